@@ -5,17 +5,28 @@ import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.request.Parts;
+import io.quorumlog.request.RequestPart;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/** Which package may import which: the arrows of {@code docs/internals/architecture.md}. */
+/** Which package may use which: the layout in {@code docs/internals/architecture.md}. */
 @AnalyzeClasses(packages = "io.quorumlog", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
     private static final String[] SANS_IO = {
@@ -28,6 +39,11 @@ final class ArchitectureTest {
         "io.quorumlog.writer..",
         "io.quorumlog.stream..",
         "io.quorumlog.session..",
+        "io.quorumlog.request..",
+        "io.quorumlog.connection..",
+        "io.quorumlog.transaction..",
+        "io.quorumlog.forward..",
+        "io.quorumlog.space..",
         "io.quorumlog.command..",
         "io.quorumlog.auth..",
         "io.quorumlog.status..",
@@ -35,6 +51,112 @@ final class ArchitectureTest {
         "io.quorumlog.replica..",
         "io.quorumlog.clock.."
     };
+
+    /**
+     * Each package, and those that it may use besides the codec. A name includes its subpackages, unless they have a line
+     * of their own.
+     */
+    private static final Map<String, List<String>> ALLOWED = parse("""
+            node: auth backup connection log membership net raft replica session state status metrics store stream table tls writer
+            net: auth clock log membership metrics platform raft replica request session state status tls
+            store: log metrics platform raft state
+            clock: membership replica
+            replica: auth connection forward log membership metrics raft request session space state status stream table writer
+            forward: auth connection log membership raft request session table transaction
+            session: auth command command.stream connection log raft request status transaction
+            command: connection log membership raft request state status stream writer
+            command.stream: log raft request stream
+            transaction: connection raft request status stream table writer
+            connection: auth log membership raft request state status stream table writer
+            space: log membership metrics raft request state status stream table
+            request: auth log raft status stream table
+            stream: log raft status table
+            writer: log raft table
+            table: log raft
+            log: raft state
+            metrics: raft status
+            state: raft
+            membership: raft
+            auth: raft
+            raft:
+            status:
+            platform:
+            backup:
+            tls:
+            codec:
+            """);
+
+    private static Map<String, List<String>> parse(final String lines) {
+        return lines.lines()
+                .map(line -> List.of(line.split(":? |:$", -1)))
+                .collect(Collectors.toMap(words -> words.get(0), words -> words.subList(1, words.size())));
+    }
+
+    /** The line that a class belongs to, or its whole package if there is none. */
+    private static String lineOf(final JavaClass type) {
+        final String name = type.getPackageName().replaceFirst("^io\\.quorumlog\\.", "");
+        return ALLOWED.keySet().stream()
+                .filter(line -> (name + ".").startsWith(line + "."))
+                .max(Comparator.comparingInt(String::length))
+                .orElse(name);
+    }
+
+    @ArchTest
+    static void packagesUseOnlyWhatTheyAreAllowedTo(final JavaClasses classes) {
+        final List<String> forbidden = classes.stream()
+                .filter(type -> !type.getPackageName().startsWith("io.quorumlog.client"))
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> use.getTargetClass().getPackageName().startsWith("io.quorumlog."))
+                .filter(use -> !isAllowed(lineOf(use.getOriginClass()), lineOf(use.getTargetClass())))
+                .map(Dependency::getDescription)
+                .toList();
+
+        assertEquals(List.of(), forbidden);
+    }
+
+    private static boolean isAllowed(final String from, final String to) {
+        final List<String> allowed = ALLOWED.get(from);
+        return allowed != null && (to.equals(from) || to.equals("codec") || allowed.contains(to));
+    }
+
+    @ArchTest
+    static final ArchRule commandHoldsOnlySubpackages =
+            noClasses().that().doNotHaveSimpleName("package-info").should().resideInAPackage("io.quorumlog.command");
+
+    @ArchTest
+    static final ArchRule transactionsForwardingAndSpaceHaveOneWayIn = classes()
+            .that()
+            .resideInAnyPackage("io.quorumlog.transaction", "io.quorumlog.forward", "io.quorumlog.space")
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .arePublic()
+            .should()
+            .haveNameMatching(".*\\.(Transactions|Forwarding|SpaceManager|SpaceHost)");
+
+    @ArchTest
+    static final ArchRule streamHandlersDoNotKnowHowTheirPartsAreKept = noClasses()
+            .that()
+            .resideInAPackage("io.quorumlog.command.stream..")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(RequestPart.class, Parts.Recorder.class);
+
+    @ArchTest
+    static final ArchRule raftDoesNotKnowTheClientProtocol = noClasses()
+            .that()
+            .resideInAPackage("io.quorumlog.raft..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.quorumlog.codec.server..");
+
+    @ArchTest
+    static final ArchRule storeOpensNoSockets = noClasses()
+            .that()
+            .resideInAPackage("io.quorumlog.store..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("java.net..");
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =
@@ -59,60 +181,6 @@ final class ArchitectureTest {
             .callMethod(System.class, "nanoTime")
             .orShould()
             .callMethod(System.class, "currentTimeMillis");
-
-    @ArchTest
-    static final ArchRule codecKnowsNobody = noClasses()
-            .that()
-            .resideInAPackage("io.quorumlog.codec..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.quorumlog.raft..",
-                    "io.quorumlog.log..",
-                    "io.quorumlog.session..",
-                    "io.quorumlog.replica..",
-                    "io.quorumlog.store..",
-                    "io.quorumlog.net..",
-                    "io.quorumlog.node..",
-                    "io.quorumlog.client..");
-
-    @ArchTest
-    static final ArchRule raftKnowsOnlyTheCodec = noClasses()
-            .that()
-            .resideInAPackage("io.quorumlog.raft..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.quorumlog.codec.server..",
-                    "io.quorumlog.log..",
-                    "io.quorumlog.session..",
-                    "io.quorumlog.replica..",
-                    "io.quorumlog.store..",
-                    "io.quorumlog.net..",
-                    "io.quorumlog.node..");
-
-    @ArchTest
-    static final ArchRule logSessionAndMetricsAreBelowTheReplica = noClasses()
-            .that()
-            .resideInAnyPackage("io.quorumlog.log..", "io.quorumlog.session..", "io.quorumlog.metrics..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.quorumlog.replica..", "io.quorumlog.store..", "io.quorumlog.net..", "io.quorumlog.node..");
-
-    @ArchTest
-    static final ArchRule commandsDoNotKnowSessionsOrTheReplica = noClasses()
-            .that()
-            .resideInAnyPackage(
-                    "io.quorumlog.command..", "io.quorumlog.auth..", "io.quorumlog.status..", "io.quorumlog.metrics..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.quorumlog.session..",
-                    "io.quorumlog.replica..",
-                    "io.quorumlog.store..",
-                    "io.quorumlog.net..",
-                    "io.quorumlog.node..");
 
     @ArchTest
     static final ArchRule sessionNamesNoCommand = noClasses()
@@ -145,31 +213,4 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("tlschannel..");
-
-    @ArchTest
-    static final ArchRule tlsKnowsNobody = noClasses()
-            .that()
-            .resideInAPackage("io.quorumlog.tls..")
-            .should()
-            .dependOnClassesThat(resideInAPackage("io.quorumlog..").and(not(resideInAPackage("io.quorumlog.tls.."))));
-
-    @ArchTest
-    static final ArchRule storeAndNetDoNotKnowEachOther = noClasses()
-            .that()
-            .resideInAPackage("io.quorumlog.store..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.quorumlog.net..", "io.quorumlog.session..", "io.quorumlog.replica..", "io.quorumlog.node..")
-            .orShould()
-            .dependOnClassesThat()
-            .resideInAPackage("java.net..");
-
-    @ArchTest
-    static final ArchRule netDoesNotKnowTheStoreOrTheNode = noClasses()
-            .that()
-            .resideInAPackage("io.quorumlog.net..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.quorumlog.store..", "io.quorumlog.node..");
 }

@@ -3,7 +3,6 @@ package io.quorumlog.connection;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Route;
@@ -31,11 +30,11 @@ public final class Admission {
         if (turn != Outcome.TAKEN) {
             return turn;
         }
-        if (!context.isFresh()) {
+        if (!context.request().isFresh()) {
             context.request().isStreamRead = command.is(CommandFlag.AS_IN_REDIS);
             return awaitFresh(context);
         }
-        context.noteReadIndex();
+        context.request().noteReadIndex();
         context.request().onLeaderReached();
         return context.consensus().level() < command.level()
                 ? levelTooLow(command, command.level(), context)
@@ -52,17 +51,18 @@ public final class Admission {
             request.freshUpTo = request.arrived;
             request.freshStartNs = consensus.nowNs();
         }
-        if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < context.freshDeadlineNs()) {
+        if (request.freshRead != Consensus.NOT_LEADER
+                && consensus.nowNs() < context.request().freshDeadlineNs()) {
             return Outcome.AFTER_FRESH_READ;
         }
         if (request.freshRead != Consensus.NOT_LEADER) {
-            context.onWaitExpired();
+            context.request().onWaitExpired();
             if (request.quitsWithoutLeader) {
-                context.quit();
+                context.closing().quit();
                 return Outcome.TAKEN;
             }
         }
-        return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
+        return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : redirect(context);
     }
 
     /** Admits a request that needs the leader and a feature level. That of a transaction depends on its commands. */
@@ -70,10 +70,11 @@ public final class Admission {
         final Consensus consensus = context.consensus();
         final RequestState request = context.request();
         if (!consensus.isLeader() || consensus.term() != request.term) {
-            if (request.changedParts() > 0) {
+            if (request.parts().changedParts() > 0) {
                 return context.fail(Errors.UNCERTAIN);
             }
-            request.restart(); // Earlier parts may have found nothing because of entries that were replaced since.
+            request.parts()
+                    .restart(); // Earlier parts may have found nothing because of entries that were replaced since.
             request.term = consensus.term();
         }
         if (context.pending().isFull()) {
@@ -84,7 +85,7 @@ public final class Admission {
         }
         if (!consensus.isLeader()) {
             if (command.is(CommandFlag.BLOCKS_IN_ELECTION)
-                    && context.isLibrary()
+                    && context.profile().isLibrary()
                     && consensus.reachableLeaderId() == 0) {
                 return null;
             }
@@ -94,7 +95,7 @@ public final class Admission {
             if (command == Command.TRANSFER || consensus.nowNs() < request.retriesEndNs) {
                 return context.fail(context.node().notLeader()); // Unlike a redirect, this keeps a library connected.
             }
-            return level >= Level.STREAMS ? context.redirectAfterElection() : context.redirect();
+            return level >= Level.STREAMS ? redirectAfterElection(context) : redirect(context);
         }
         // A membership change waits for the commit of its level by itself.
         final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? consensus.nextLevel() : consensus.level()) < level;
@@ -123,7 +124,8 @@ public final class Admission {
 
     /** Whether the command needs space in the table or on a disk that may soon be freed. */
     public static boolean awaitsRoom(final Command command, final CommandContext context) {
-        return context.consensus().awaitsDisk(DiskUse.of(command), context.arrivedNs())
+        return context.consensus()
+                        .awaitsDisk(command.diskUse(), context.request().arrivedNs())
                 || (command.is(CommandFlag.GROWS_GROUP)
                         && context.streams().awaitsPruning()
                         && diskError(command, context) == null);
@@ -131,13 +133,39 @@ public final class Admission {
 
     /** A request that may repeat an earlier one must still get that one's result, so its handler asks the disk itself. */
     public static @Nullable String diskError(final Command command, final CommandContext context) {
-        final boolean mayRepeat =
-                command == Command.XADD || command.level() == Level.WRITERS || command == Command.MULTI;
-        final String error = mayRepeat ? null : context.consensus().diskError(DiskUse.of(command), 0);
-        return error != null && command.is(CommandFlag.AS_IN_REDIS) ? Errors.asRedisOom(error) : error;
+        if (command.is(CommandFlag.MAY_REPEAT)) {
+            return null;
+        }
+        return command.is(CommandFlag.AS_IN_REDIS)
+                ? context.call().diskError(command.diskUse())
+                : context.consensus().diskError(command.diskUse(), 0);
     }
 
     private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {
         return context.fail(LevelMessages.tooLow(context.admin().status(), command.name(), level));
+    }
+
+    /** Answers NOTLEADER or NOLEADER, in request order. */
+    private static Outcome redirect(final CommandContext context) {
+        final Outcome turn = context.replyTurn();
+        if (turn == Outcome.TAKEN) {
+            context.replies().error(context.node().notLeader());
+            context.profile().onRedirected();
+        }
+        return turn;
+    }
+
+    /** The same, but first waits for an election, because frameworks may stop for good at an error. */
+    private static Outcome redirectAfterElection(final CommandContext context) {
+        final Consensus consensus = context.consensus();
+        final RequestState request = context.request();
+        if (consensus.reachableLeaderId() == 0 && consensus.nowNs() >= request.waitsAgainNs) {
+            if (consensus.nowNs() < request.leaderDeadlineNs()) {
+                return Outcome.AFTER_ELECTION;
+            }
+            // The rest of a pipeline must not wait as long again for each request.
+            request.waitsAgainNs = consensus.nowNs() + consensus.uncertainAfterNs();
+        }
+        return redirect(context);
     }
 }

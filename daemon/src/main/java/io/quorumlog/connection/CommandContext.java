@@ -1,26 +1,23 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.auth.AuthState;
-import io.quorumlog.codec.command.Command;
-import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.log.DiskWait;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyOutput;
-import io.quorumlog.request.RequestPart;
+import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
-import io.quorumlog.transaction.Transaction;
 import io.quorumlog.writer.Writers;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One connection as its command handlers see it. One thread. */
-public final class CommandContext {
+/** One client connection, as the pipeline and the handlers that need more than a {@link Call} see it. One thread. */
+public final class CommandContext implements ReplyPlan.Target {
     private final NodeContext node;
     private final Ports ports;
     private final DiskWait diskWait;
@@ -30,33 +27,21 @@ public final class CommandContext {
     private final ReplyOutput output;
     private final Replies replies;
     private final PendingReplies pending;
-    private final Set<Command> sent = EnumSet.noneOf(Command.class);
+    private final ClientProfile profile;
+    private final ConnectionCall call;
     private @Nullable Map<Class<?>, Object> states; // most connections need none
-    private final RequestState request = new RequestState();
+    private final RequestState request;
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
-    private @Nullable Transaction transaction; // kept for reuse
+    private QueuedCommands transaction = QueuedCommands.NONE;
     private @Nullable Origin origin;
     private @Nullable RemoteClient remote;
     private boolean mayForward = true;
     private Runnable onWake = () -> {};
 
-    private final long openedNs;
-    private long lastRequestNs;
-    private @Nullable Command lastCommand;
-    private String name = "";
-    private boolean isSubscriber;
     private boolean mayBlock = true;
 
-    private boolean isDraining;
-    private boolean isKilled;
-    private boolean hasQuit;
-    private boolean isLeaving;
-    private boolean wasRedirected;
-    private boolean isLibrary;
-    private boolean hasFoundLeader;
-
-    private long waitsAgainNs = Long.MIN_VALUE;
+    private final Closing closing = new Closing(this::wake);
 
     public CommandContext(
             final NodeContext node,
@@ -73,8 +58,9 @@ public final class CommandContext {
         this.output = output;
         this.replies = new Replies(output, node.traffic().errors());
         this.pending = new PendingReplies(maxPendingReplies, node);
-        openedNs = ports.consensus().nowNs();
-        lastRequestNs = openedNs;
+        profile = new ClientProfile(ports.consensus(), replies);
+        call = new ConnectionCall(this, node);
+        request = new RequestState(this, ports.consensus(), new Parts(call));
     }
 
     public NodeContext node() {
@@ -101,8 +87,21 @@ public final class CommandContext {
         return ports.writers();
     }
 
+    @Override
     public Streams streams() {
         return ports.streams();
+    }
+
+    public ConnectionCall call() {
+        return call;
+    }
+
+    public Closing closing() {
+        return closing;
+    }
+
+    public ClientProfile profile() {
+        return profile;
     }
 
     public long connectionId() {
@@ -113,10 +112,12 @@ public final class CommandContext {
         return auth;
     }
 
+    @Override
     public ReplyOutput output() {
         return output;
     }
 
+    @Override
     public Replies replies() {
         return replies;
     }
@@ -201,38 +202,6 @@ public final class CommandContext {
         return true;
     }
 
-    /** Makes the next change leave room for a reply or part of this size. */
-    public void expectReply(final int bytes) {
-        if (remote != null) {
-            proposer().expectReply(RemoteClient.SHORT_REPLY_BYTES + bytes);
-        }
-    }
-
-    /** To be called after a part's change, before its batch ends. A transaction is atomic, and has no parts. */
-    public void onPart(final RequestPart part) {
-        if (proposer().staged().isOpen()) {
-            return;
-        }
-        if (remote != null) {
-            remote.onPart(part);
-        } else if (origin != null) {
-            origin.onPart(part);
-        }
-    }
-
-    /** Whether there is memory for a long reply, here and on the client's own node. */
-    public boolean hasRoomForReply(final long bytes) {
-        return node.readMemory().fits(bytes)
-                && (remote == null || bytes <= Math.max(ReadMemory.GUARANTEED_BYTES, remote.replyRoom()));
-    }
-
-    /** When a stream command stops waiting for a leader. */
-    public long failoverDeadlineNs(final long startNs) {
-        return forwards()
-                ? node.failoverDeadlineNs(startNs)
-                : startNs + consensus().uncertainAfterNs();
-    }
-
     // Replies.
 
     /** {@link Outcome#TAKEN} if a reply may be written now, or else what it must wait for. */
@@ -251,35 +220,6 @@ public final class CommandContext {
             abortTransaction();
         }
         return turn;
-    }
-
-    /** Answers NOTLEADER or NOLEADER, in request order. */
-    Outcome redirect() {
-        final Outcome turn = replyTurn();
-        if (turn == Outcome.TAKEN) {
-            replies.error(node.notLeader());
-            wasRedirected = true;
-        }
-        return turn;
-    }
-
-    /** The same, but first waits for an election, because frameworks may stop for good at an error. */
-    Outcome redirectAfterElection() {
-        if (ports.consensus().reachableLeaderId() == 0 && ports.consensus().nowNs() >= waitsAgainNs) {
-            if (ports.consensus().nowNs() < leaderDeadlineNs()) {
-                return Outcome.AFTER_ELECTION;
-            }
-            // The rest of a pipeline must not wait as long again for each request.
-            waitsAgainNs = ports.consensus().nowNs() + ports.consensus().uncertainAfterNs();
-        }
-        return redirect();
-    }
-
-    /** Whether {@link #redirect} has answered since the last call. */
-    public boolean takeRedirected() {
-        final boolean was = wasRedirected;
-        wasRedirected = false;
-        return was;
     }
 
     /** Logs an administrative command with its user and address. */
@@ -340,148 +280,14 @@ public final class CommandContext {
                 : origin != null && origin.unblock(withError);
     }
 
-    public void onDrain() {
-        isDraining = true;
-    }
-
-    /** Whether the node is shutting down. A read with BLOCK 0 then gets no null, which its client does not expect, but a disconnect. */
-    public boolean isDraining() {
-        return isDraining;
-    }
-
     public void allowBlocking() {
         mayBlock = true;
     }
 
-    /** When the current request was first seen. Its timeouts count from then, even if it had to wait for its turn. */
-    public long arrivedNs() {
-        return request.isRetry ? request.firstSeenNs : ports.consensus().nowNs();
-    }
-
-    /** Whether the request may wait for an obstacle to pass: for as long as a transfer may take, from the first call. */
-    public boolean mayRetry() {
-        final long nowNs = ports.consensus().nowNs();
-        if (request.retriesEndNs == Long.MIN_VALUE) {
-            request.retriesEndNs = nowNs + node.transferTimeoutNs();
-        }
-        return nowNs < request.retriesEndNs;
-    }
-
-    /** To be called after each attempt to run a request. */
-    public void onAttempt(final boolean isTaken) {
-        if (isTaken) {
-            request.freshRead = isFresh() ? request.freshRead : 0;
-            request.ownsFreshRead = false;
-            request.retriesEndNs = Long.MIN_VALUE;
-            request.restart();
-            if (origin != null) {
-                origin.onTaken();
-            }
-        } else {
-            request.firstSeenNs = arrivedNs();
-            request.lastAttemptNs = ports.consensus().nowNs();
-        }
-        request.isRetry = !isTaken;
-    }
-
-    /** Whether this node has all entries that were committed anywhere before the current request. */
-    public boolean isFresh() {
-        return request.freshRead > 0 && ports.consensus().freshRead() >= request.freshRead;
-    }
-
-    /** To be called whenever the leader may have answered a fresh read, because its next answer replaces that. */
-    public void noteReadIndex() {
-        if (request.readIndex == 0 && request.freshRead > 0 && consensus().answeredFreshRead() >= request.freshRead) {
-            request.readIndex = consensus().answeredReadIndex();
-        }
-    }
-
-    public long freshDeadlineNs() {
-        return Math.min(
-                sharedDeadlineNs(),
-                request.isStreamRead
-                        ? failoverDeadlineNs(request.freshStartNs)
-                        : request.freshStartNs + consensus().uncertainAfterNs());
-    }
-
-    /**
-     * A request has waited for a leader in vain. The rest of its pipeline must not wait as long again, and may still be in the socket,
-     * so that is whatever is read within an election timeout.
-     */
-    public void onWaitExpired() {
-        if (!request.sharesWait) {
-            request.sharedWaitEndNs = consensus().nowNs() + consensus().electionTimeoutNs();
-        }
-    }
-
-    /** When the current request stops waiting for a leader, if it shares an expired wait; otherwise {@link Long#MAX_VALUE}. */
-    public long sharedDeadlineNs() {
-        if (!request.sharesWait) {
-            return Long.MAX_VALUE;
-        }
-        // The last request may be a retry, which deserves a chance.
-        return request.hasSuccessor && consensus().reachableLeaderId() == 0
-                ? consensus().nowNs()
-                : request.sharedWaitEndNs;
-    }
-
-    /** Until when the current request may wait for an election. */
-    public long leaderDeadlineNs() {
-        return arrivedNs() + ports.consensus().uncertainAfterNs();
-    }
-
     // Connection state.
-
-    public void onRequest(final @Nullable Command command) {
-        lastCommand = command;
-        lastRequestNs = ports.consensus().nowNs();
-    }
-
-    public @Nullable Command lastCommand() {
-        return lastCommand;
-    }
-
-    public long lastRequestNs() {
-        return lastRequestNs;
-    }
-
-    public long openedNs() {
-        return openedNs;
-    }
-
-    /** Empty if the client has set none. */
-    public String name() {
-        return name;
-    }
-
-    public void setName(final String newName) {
-        name = newName;
-    }
 
     public boolean isBlocked() {
         return (active != null && active.isBlocked()) || (origin != null && origin.isBlocked());
-    }
-
-    /** Whether this connection has run a command. Pipelined commands are not recorded. */
-    public boolean hasSent(final Command command) {
-        return sent.contains(command);
-    }
-
-    public void onSent(final Command command) {
-        sent.add(command);
-        isLibrary |= command.is(CommandFlag.IDENTIFIES_LIBRARY);
-        hasFoundLeader =
-                hasFoundLeader || (sent.contains(Command.STATUS) && consensus().isLeader());
-    }
-
-    /** Whether the client chose this node as the leader by STATUS, like the Java client, which stays until NOTLEADER. */
-    public boolean expectsRedirect() {
-        return hasFoundLeader && !isLibrary;
-    }
-
-    /** Whether the client is a Redis library, which looks for the leader only after a disconnect. */
-    public boolean isLibrary() {
-        return isLibrary;
     }
 
     public WriterOrder writerOrder() {
@@ -492,31 +298,29 @@ public final class CommandContext {
     public void onRefused(final long writer, final long seq) {
         if (writer != 0) {
             writerOrder.onRefused(writer, seq);
-            hasQuit |= writerOrder.isOverflowed();
+            if (writerOrder.isOverflowed()) {
+                closing.quit();
+            }
         }
-    }
-
-    /** Whether a writer's append must wait for the replies to requests of an earlier term. */
-    public boolean mayHaveLostRequests() {
-        return writerOrder.mustWait(ports.consensus().term(), pending);
     }
 
     /** Whether the connection is between MULTI and EXEC. */
     public boolean isInTransaction() {
-        return transaction != null && transaction.isOpen();
+        return transaction.isOpen();
     }
 
-    public Transaction transaction() {
-        if (transaction == null) {
-            transaction = new Transaction(node);
-        }
+    public QueuedCommands transaction() {
         return transaction;
+    }
+
+    public void setTransaction(final QueuedCommands queue) {
+        transaction = queue;
     }
 
     /** Makes EXEC fail, because a command of the open transaction has failed. */
     public void abortTransaction() {
         if (isInTransaction()) {
-            transaction().abort("Transaction discarded because of previous errors.");
+            transaction.abort("Transaction discarded because of previous errors.");
         }
     }
 
@@ -528,49 +332,6 @@ public final class CommandContext {
         if (active != null) {
             active.onClose();
         }
-        if (transaction != null) {
-            transaction.end();
-        }
-    }
-
-    public boolean isSubscriber() {
-        return isSubscriber;
-    }
-
-    public void setSubscriber(final boolean value) {
-        isSubscriber = value;
-    }
-
-    /** In RESP2 a client can't tell a message from a reply, so a subscriber's commands are restricted. */
-    public boolean isResp2Subscriber() {
-        return isSubscriber && !replies.isResp3();
-    }
-
-    /** Takes no more requests, and closes the connection when all are answered. */
-    public void quit() {
-        hasQuit = true;
-    }
-
-    /** Closes the connection now, without the replies that are due. */
-    public void kill() {
-        isKilled = true;
-        wake();
-    }
-
-    public boolean isKilled() {
-        return isKilled;
-    }
-
-    /** Closes the connection as soon as all requests that have arrived are answered. */
-    public void leave() {
-        isLeaving = true;
-    }
-
-    public boolean isLeaving() {
-        return isLeaving;
-    }
-
-    public boolean hasQuit() {
-        return hasQuit;
+        transaction.end();
     }
 }

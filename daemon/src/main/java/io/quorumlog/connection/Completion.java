@@ -1,10 +1,11 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.request.Errors;
+import io.quorumlog.request.Result;
 
 /** Writes the reply to a pending request, once {@link PendingReplies} has decided it. The request's values are in its slot. */
 @FunctionalInterface
-public interface Completion {
+public interface Completion extends Result.Pending {
     void succeed(PendingReplies slot, CommandContext context);
 
     /** The error if it is unknown whether the request's entry is committed. */

@@ -1,6 +1,6 @@
 package io.quorumlog.connection;
 
-import io.quorumlog.command.DiskUse;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.raft.RoleKind;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

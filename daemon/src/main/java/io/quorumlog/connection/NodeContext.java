@@ -9,7 +9,6 @@ import io.quorumlog.request.RequestLimits;
 import io.quorumlog.request.Result;
 import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.index.RequestCache;
-import io.quorumlog.transaction.TransactionMemory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +35,7 @@ public final class NodeContext {
     private final LogRecord view = new LogRecord();
 
     private final ReadMemory readMemory;
-    // Watches and open transactions have no time limit, so they must not use what more important requests need.
-    private final ReadMemory watchMemory = new ReadMemory(RequestLimits.SMALL.readBytes());
-    private final TransactionMemory writersMemory;
-    private final TransactionMemory readersMemory = new TransactionMemory(TransactionMemory.READERS_BYTES);
+
     private final BlockedReaders blockedReaders;
     private final RequestLimits limits;
     private final Map<Long, CommandContext> connections = new LinkedHashMap<>();
@@ -47,14 +43,12 @@ public final class NodeContext {
     private ForwardMode forwardMode = ForwardMode.OFF;
     private long iterationNs;
     private long stallEndNs = Long.MIN_VALUE;
-    /** No slow transaction starts before this, so that other clients get their turn between two. */
-    public long nextSlowTransactionNs = Long.MIN_VALUE;
 
     public NodeContext(final Ports ports, final long transferTimeoutNs, final RequestLimits limits) {
         this.limits = limits;
         requestCaches = new RequestCache.Memory(limits.requestCacheBytes());
         readMemory = new ReadMemory(limits.readBytes());
-        writersMemory = new TransactionMemory(limits.queuedBytes());
+
         this.ports = ports;
         reads = ports.log().reads();
         iterationNs = ports.consensus().nowNs();
@@ -159,14 +153,6 @@ public final class NodeContext {
 
     public ReadMemory readMemory() {
         return readMemory;
-    }
-
-    public ReadMemory watchMemory() {
-        return watchMemory;
-    }
-
-    public TransactionMemory transactionMemory(final boolean mayAppend) {
-        return mayAppend ? writersMemory : readersMemory;
     }
 
     /** A flyweight for reading entries, valid during one call. */

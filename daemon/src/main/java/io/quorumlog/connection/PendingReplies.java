@@ -1,6 +1,7 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.request.Await;
+import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +102,7 @@ public final class PendingReplies {
      * @param second a detail for the completion, like {@code first}; not available with {@link Await#READ_BARRIER}
      */
     public void add(
-            final Completion completion,
+            final Result.Pending reply,
             final Await await,
             final long earlierIndex,
             final long first,
@@ -119,7 +120,7 @@ public final class PendingReplies {
             resize(completions.length, DETAILED_WIDTH);
         }
         final int slot = slot(tail++);
-        completions[slot] = completion;
+        completions[slot] = ValueCompletion.of(reply);
         values[slot * width + NUMBER] = number | bits(await);
         values[slot * width + TERM] = consensus.term();
         if (width == DETAILED_WIDTH) {
@@ -305,7 +306,8 @@ public final class PendingReplies {
         }
         final long nowNs = consensus.nowNs();
         final long lostNs = context.node().lostTerms().sinceNs(term(), nowNs);
-        final long uncertainAtNs = isKept ? context.failoverDeadlineNs(lostNs) : lostNs + consensus.uncertainAfterNs();
+        final long uncertainAtNs =
+                isKept ? context.request().failoverDeadlineNs(lostNs) : lostNs + consensus.uncertainAfterNs();
         if (nowNs < uncertainAtNs) {
             deadlineNs = uncertainAtNs;
             return Fate.OPEN;

@@ -17,7 +17,7 @@ public final class Prefetch {
         context.diskWait().cancel();
         final boolean wasDeferring = reads.beginStep();
         try {
-            return handler.prefetch(request, context) ? Outcome.TAKEN : Outcome.YIELD;
+            return handler.prefetch(request, context.call()) ? Outcome.TAKEN : Outcome.YIELD;
         } catch (ReadPending e) {
             context.diskWait().onPending();
             return Outcome.AFTER_DISK_READ;

@@ -12,7 +12,7 @@ public final class ReadMemory {
     private final int sharedBytes;
     private long takenBytes;
 
-    ReadMemory(final int sharedBytes) {
+    public ReadMemory(final int sharedBytes) {
         this.sharedBytes = sharedBytes;
     }
 

@@ -1,27 +1,22 @@
 package io.quorumlog.connection;
 
-import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.RequestPart;
-import io.quorumlog.request.Result;
-import io.quorumlog.stream.StreamOperations;
-import io.quorumlog.stream.index.Prefetcher;
-import io.quorumlog.stream.index.StreamId;
 import java.util.List;
 
-/**
- * What the pipeline keeps between the attempts of a connection's current request. A command whose changes exceed a batch
- * runs in parts, one per iteration, and only each part is atomic.
- */
+/** What the pipeline keeps between the attempts of a connection's current request, and how long that request may wait. */
 public final class RequestState {
-    private final Prefetcher prefetcher = new Prefetcher();
+    /** A request must learn of a leader change even if the disk hangs. */
+    private static final long SLOW_READ_NS = 1_000_000_000;
 
-    /** The last message that a trim in parts has examined. Another leader starts again. */
-    public final StreamId examined = new StreamId();
+    private final CommandContext context;
+    private final Consensus consensus;
+    private final Parts parts;
 
     boolean isRetry;
     long firstSeenNs;
-    public long lastAttemptNs;
+    long lastAttemptNs;
 
     /** The fresh read that was requested after the request had arrived; 0 if there is none. */
     long freshRead;
@@ -49,34 +44,29 @@ public final class RequestState {
     /** Whether the current request is a library's {@code XREAD BLOCK 0}, whose caller expects only messages or a disconnect. */
     public boolean quitsWithoutLeader;
 
-    /** Set by {@link CommandContext#mayRetry}. */
+    /** Set by {@link #mayRetry}. */
     long retriesEndNs = Long.MIN_VALUE;
 
     /** Of the last attempt. */
     long term;
 
-    private int position;
-    private long total;
-    private int changedParts;
-    private List<RequestPart> resumed = List.of();
+    /** Until this time, no request waits for an election again. */
+    long waitsAgainNs = Long.MIN_VALUE;
+
+    RequestState(final CommandContext context, final Consensus consensus, final Parts parts) {
+        this.context = context;
+        this.consensus = consensus;
+        this.parts = parts;
+    }
+
+    public Parts parts() {
+        return parts;
+    }
 
     /** Lets the next request continue after the parts that an earlier leader has committed. */
-    public void resume(final List<RequestPart> parts, final long currentTerm) {
-        final RequestPart last = parts.get(parts.size() - 1);
-        resumed = parts;
-        term = currentTerm;
-        position = last.position();
-        total = last.count();
-        changedParts = parts.size();
-    }
-
-    public List<RequestPart> resumed() {
-        return resumed;
-    }
-
-    /** The sum of the earlier parts' counts. */
-    public long total() {
-        return total;
+    public void resume(final List<RequestPart> committed) {
+        term = consensus.term();
+        parts.resume(committed);
     }
 
     /** The next request has been waiting on another member since this time. */
@@ -111,52 +101,111 @@ public final class RequestState {
         sharesWait = false;
     }
 
-    public Prefetcher prefetcher() {
-        return prefetcher;
+    /** When a stream command stops waiting for a leader. */
+    public long failoverDeadlineNs(final long startNs) {
+        return context.forwards() ? context.node().failoverDeadlineNs(startNs) : startNs + consensus.uncertainAfterNs();
     }
 
-    /** The argument at which the next part starts; 0 before the first part. */
-    public int position() {
-        return position;
+    /** When the current request was first seen. Its timeouts count from then, even if it had to wait for its turn. */
+    public long arrivedNs() {
+        return isRetry ? firstSeenNs : consensus.nowNs();
     }
 
-    /** How many of the earlier parts have changed something. */
-    public int changedParts() {
-        return changedParts;
+    /** Whether the request may wait for an obstacle to pass: for as long as a transfer may take, from the first call. */
+    public boolean mayRetry() {
+        final long nowNs = consensus.nowNs();
+        if (retriesEndNs == Long.MIN_VALUE) {
+            retriesEndNs = nowNs + context.node().transferTimeoutNs();
+        }
+        return nowNs < retriesEndNs;
+    }
+
+    /** To be called after each attempt to run a request. */
+    public void onAttempt(final boolean isTaken) {
+        if (isTaken) {
+            freshRead = isFresh() ? freshRead : 0;
+            ownsFreshRead = false;
+            retriesEndNs = Long.MIN_VALUE;
+            parts.restart();
+            final Origin origin = context.origin();
+            if (origin != null) {
+                origin.onTaken();
+            }
+        } else {
+            firstSeenNs = arrivedNs();
+            lastAttemptNs = consensus.nowNs();
+        }
+        isRetry = !isTaken;
+    }
+
+    /** Whether this node has all entries that were committed anywhere before the current request. */
+    boolean isFresh() {
+        return freshRead > 0 && consensus.freshRead() >= freshRead;
+    }
+
+    /** To be called whenever the leader may have answered a fresh read, because its next answer replaces that. */
+    public void noteReadIndex() {
+        if (readIndex == 0 && freshRead > 0 && consensus.answeredFreshRead() >= freshRead) {
+            readIndex = consensus.answeredReadIndex();
+        }
+    }
+
+    long freshDeadlineNs() {
+        return Math.min(
+                sharedDeadlineNs(),
+                isStreamRead ? failoverDeadlineNs(freshStartNs) : freshStartNs + consensus.uncertainAfterNs());
     }
 
     /**
-     * Ends a part. The last one's value is the sum of all counts.
-     *
-     * @param count of the things that it has changed, or {@link StreamOperations#NOT_ACCEPTED}
-     * @param rest the arguments that are left
+     * A request has waited for a leader in vain. The rest of its pipeline must not wait as long again, and may still be in the socket,
+     * so that is whatever is read within an election timeout.
      */
-    public Result endPart(final int count, final ArgumentCursor rest, final Result result) {
-        if (count == StreamOperations.NOT_ACCEPTED) {
-            return result.changed(false);
+    public void onWaitExpired() {
+        if (!sharesWait) {
+            sharedWaitEndNs = consensus.nowNs() + consensus.electionTimeoutNs();
         }
-        position = rest.position();
-        return endPart(count, !rest.hasNext(), result.changes(count > 0 ? 1 : 0));
     }
 
-    /** The same for a part whose change, if it has made one, is noted in the result. */
-    public Result endPart(final long count, final boolean isLast, final Result result) {
-        total += count;
-        if (isLast) {
-            return result.integer(total);
+    /** When the current request stops waiting for a leader, if it shares an expired wait; otherwise {@link Long#MAX_VALUE}. */
+    public long sharedDeadlineNs() {
+        if (!sharesWait) {
+            return Long.MAX_VALUE;
         }
-        changedParts += result.changes();
-        prefetcher.reset();
-        return result.outcome(Outcome.YIELD);
+        // The last request may be a retry, which deserves a chance.
+        return hasSuccessor && consensus.reachableLeaderId() == 0 ? consensus.nowNs() : sharedWaitEndNs;
     }
 
-    /** Forgets all parts. */
-    public void restart() {
-        position = 0;
-        total = 0;
-        changedParts = 0;
-        resumed = List.of();
-        prefetcher.reset();
-        examined.set(0, 0);
+    /** Until when the current request may wait for an election. */
+    public long leaderDeadlineNs() {
+        return arrivedNs() + consensus.uncertainAfterNs();
+    }
+
+    /** Whether the next request may run now, after one that had this outcome. */
+    public boolean allowsNext(final Outcome outcome) {
+
+        return switch (outcome) {
+            case TAKEN -> true;
+            case AFTER_EARLIER_REPLIES -> context.pending().isEmpty();
+            case AFTER_FREE_SLOT -> !context.pending().isFull();
+            case AFTER_OUTPUT_DRAINS -> !context.output().isOverfull();
+            case AFTER_APPENDS_RESUME -> consensus.acceptsAppends() || !consensus.isLeader();
+            case AFTER_FIRST_COMMIT ->
+                (consensus.acceptsAppends() && consensus.knowsWhatIsCommitted()) || !consensus.isLeader();
+            case AFTER_ELECTION -> consensus.reachableLeaderId() != 0 || consensus.nowNs() >= leaderDeadlineNs();
+            case YIELD, POLL, AFTER_DISK_READ -> consensus.nowNs() >= deadlineNs(outcome);
+            case AFTER_FRESH_READ -> isFresh() || consensus.nowNs() >= deadlineNs(outcome);
+        };
+    }
+
+    /** When the request must be retried at the latest; {@link Long#MAX_VALUE} for never. */
+    public long deadlineNs(final Outcome outcome) {
+        return switch (outcome) {
+            case AFTER_ELECTION -> leaderDeadlineNs();
+            case YIELD -> lastAttemptNs + 1;
+            case AFTER_DISK_READ -> lastAttemptNs + (context.diskWait().isWaiting() ? SLOW_READ_NS : 1);
+            case POLL -> lastAttemptNs + Outcome.POLL_NS;
+            case AFTER_FRESH_READ -> freshDeadlineNs();
+            default -> Long.MAX_VALUE;
+        };
     }
 }

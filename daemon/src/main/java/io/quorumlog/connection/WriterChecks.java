@@ -24,7 +24,7 @@ public final class WriterChecks {
     public static boolean select(final long writer, final long seq, final CommandContext context, final Result result) {
         final Writers writers = context.writers();
         result.forWriter(writer, seq);
-        if (context.mayHaveLostRequests()) {
+        if (context.writerOrder().mustWait(context.consensus().term(), context.pending())) {
             result.outcome(Outcome.AFTER_EARLIER_REPLIES);
             return false;
         }
@@ -65,7 +65,7 @@ public final class WriterChecks {
         return result.error(error);
     }
 
-    static String trimmed(final long seq, final CommandContext context) {
+    public static String trimmed(final long seq, final CommandContext context) {
         return "TRIMMED " + context.log().firstIndex() + " number " + seq
                 + " was appended or skipped, but the entries that say which have been deleted";
     }

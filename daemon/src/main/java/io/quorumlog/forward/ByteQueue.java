@@ -3,7 +3,7 @@ package io.quorumlog.forward;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Contiguous bytes that are added at the end and removed at the start. An empty queue holds no memory. */
-public final class ByteQueue {
+final class ByteQueue {
     private static final UnsafeBuffer NONE = new UnsafeBuffer(0, 0);
 
     private final QueueMemory memory;
@@ -11,25 +11,25 @@ public final class ByteQueue {
     private int head;
     private int tail;
 
-    public ByteQueue(final QueueMemory memory) {
+    ByteQueue(final QueueMemory memory) {
         this.memory = memory;
     }
 
     /** Valid until the queue changes. */
-    public UnsafeBuffer buffer() {
+    UnsafeBuffer buffer() {
         return buffer;
     }
 
-    public int head() {
+    int head() {
         return head;
     }
 
-    public int length() {
+    int length() {
         return tail - head;
     }
 
     /** Its share of {@link QueueMemory#takenBytes}. */
-    public int takenBytes() {
+    int takenBytes() {
         return QueueMemory.counted(buffer.capacity());
     }
 
@@ -41,7 +41,7 @@ public final class ByteQueue {
     }
 
     /** Returns the offset at which the caller writes that many bytes. */
-    public int add(final int bytes) {
+    int add(final int bytes) {
         if (tail + bytes > buffer.capacity()) {
             moveTo(capacityWith(bytes));
         }
@@ -49,7 +49,7 @@ public final class ByteQueue {
         return tail - bytes;
     }
 
-    public void remove(final int bytes) {
+    void remove(final int bytes) {
         head += bytes;
         if (head == tail && tail > 0) {
             memory.release(buffer);

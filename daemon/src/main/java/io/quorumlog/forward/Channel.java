@@ -20,7 +20,7 @@ final class Channel {
 
     private final RemoteClients owner;
     private final LogView log;
-    private final ChannelTransport transport;
+    private final PeerChannels transport;
     private final Long2ObjectHashMap<RemoteSession> sessions = new Long2ObjectHashMap<>();
     private final ArrayDeque<RemoteSession> directReplies = new ArrayDeque<>();
     private final LongArrayQueue refused = new LongArrayQueue();
@@ -35,7 +35,7 @@ final class Channel {
             final long barrier,
             final RemoteClients owner,
             final LogView log,
-            final ChannelTransport transport) {
+            final PeerChannels transport) {
         this.member = member;
         this.barrier = barrier;
         this.owner = owner;

@@ -18,7 +18,8 @@ import io.quorumlog.connection.NodeContext;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
-import io.quorumlog.transaction.Transaction;
+import io.quorumlog.session.Router;
+import io.quorumlog.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,17 +33,18 @@ import org.jspecify.annotations.Nullable;
  * requests have run. A channel starts with an entry of its own, the <em>barrier</em>. A request without a reply before the
  * newest barrier has had no effect and never will, so it is sent again.
  */
-public final class Forwarder implements LogListener {
+final class Forwarder implements LogListener, Router {
     private static final long NONE = 0;
     private static final int TICKS_PER_TIMEOUT = 2;
     private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT * NodeContext.FAILOVER_TIMEOUTS;
     /** Further sessions are closed when they become idle, because each takes memory on the leader. */
     private static final int MAX_IDLE_SESSIONS = 1024;
 
+    final Transactions transactions;
     private final NodeContext node;
     private final Consensus consensus;
     private final LogView log;
-    private final ChannelTransport transport;
+    private final PeerChannels transport;
     private final KeptRequests.Budget budget;
     private final Long2ObjectHashMap<OriginSession> sessions = new Long2ObjectHashMap<>();
     private final ArrayDeque<OriginConnection> toSend = new ArrayDeque<>();
@@ -78,8 +80,9 @@ public final class Forwarder implements LogListener {
     private long probeIndex = NONE;
 
     /** The seed for the IDs of channels and sessions must differ between members, and at every start. */
-    public Forwarder(final NodeContext node, final ChannelTransport transport, final long seed) {
+    Forwarder(final NodeContext node, final Transactions transactions, final PeerChannels transport, final long seed) {
         this.node = node;
+        this.transactions = transactions;
         this.transport = transport;
         consensus = node.ports().consensus();
         log = node.ports().log();
@@ -88,7 +91,7 @@ public final class Forwarder implements LogListener {
         lastId = (seed * 0x9E37_79B9_7F4A_7C15L) >>> 2;
     }
 
-    /** The stage before admission, for a request that needs the leader. Returns null if it is to run on this node. */
+    @Override
     public @Nullable Outcome admit(
             final Command command, final Request request, final Handler handler, final CommandContext context) {
         if (usesPlainLog(command, request, context) || mustRedirect(context)) {
@@ -98,18 +101,18 @@ public final class Forwarder implements LogListener {
             context.stopForwarding();
             return null;
         }
-        if (command == Command.EXEC ? !needsLeader(context) : !command.is(CommandFlag.AS_IN_REDIS)) {
+        if (command == Command.EXEC ? !transactions.needsLeader(context) : !command.is(CommandFlag.AS_IN_REDIS)) {
             return null;
         }
         if (context.origin() == null && !node.forwards()) {
             final boolean maySoonForward = node.forwardMode() != ForwardMode.OFF
                     && (log.lastIndex() == 0 || consensus.nextLevel() >= Level.VERSION_0_4);
-            return maySoonForward && consensus.nowNs() < context.leaderDeadlineNs() ? Outcome.POLL : null;
+            return maySoonForward && consensus.nowNs() < context.request().leaderDeadlineNs() ? Outcome.POLL : null;
         }
         if (command == Command.WATCH) {
             return null;
         }
-        if (context.origin() == null && context.request().changedParts() == 0) {
+        if (context.origin() == null && context.request().parts().changedParts() == 0) {
             context.setOrigin(new OriginConnection(this, budget, context));
         }
         return context.origin() instanceof OriginConnection connection
@@ -117,26 +120,18 @@ public final class Forwarder implements LogListener {
                 : null;
     }
 
-    private static boolean usesPlainLog(final Command command, final Request request, final CommandContext context) {
+    private boolean usesPlainLog(final Command command, final Request request, final CommandContext context) {
         return command == Command.EXEC
-                ? context.isInTransaction() && context.transaction().appends() > 0
+                ? transactions.hasAppends(context)
                 : !command.is(CommandFlag.AS_IN_REDIS)
                         && command.permission(request.argumentCount()) != Permission.ADMIN;
     }
 
     /** Requests that have started still finish through the next leader. */
     private boolean mustRedirect(final CommandContext context) {
-        return context.expectsRedirect()
+        return context.profile().expectsRedirect()
                 && !consensus.isLeader()
                 && !(context.origin() instanceof OriginConnection connection && connection.hasCurrent());
-    }
-
-    private static boolean needsLeader(final CommandContext context) {
-        final Transaction transaction = context.transaction();
-        return context.isInTransaction()
-                && transaction.isSupported()
-                && transaction.failure() == null
-                && (transaction.hasCommands() || !transaction.watched().isEmpty());
     }
 
     // Connections.
@@ -219,7 +214,7 @@ public final class Forwarder implements LogListener {
     }
 
     /** An entry with replies was appended. */
-    public void onReplies(final long index, final DirectBuffer segments, final int offset, final int length) {
+    void onReplies(final long index, final DirectBuffer segments, final int offset, final int length) {
         if (busy > 0 || opening != NONE) {
             entries.add(index, segments, offset, length);
         }
@@ -239,7 +234,7 @@ public final class Forwarder implements LogListener {
         }
     }
 
-    public void onMessage(final int from, final ForwardMessage message) {
+    void onMessage(final int from, final ForwardMessage message) {
         if (channel == NONE || from != leader || message.term() != term || message.channel() != channel) {
             return;
         }
@@ -295,7 +290,7 @@ public final class Forwarder implements LogListener {
     }
 
     /** Passes the committed replies to their clients. It must run before files are deleted. */
-    public void answerClients() {
+    void answerClients() {
         readLog(log.commitIndex());
         while (!toWake.isEmpty()) {
             final OriginConnection connection = toWake.remove();
@@ -310,7 +305,7 @@ public final class Forwarder implements LogListener {
     // The channel.
 
     /** A connection to a member was opened or closed. */
-    public void onConnection(final int member) {
+    void onConnection(final int member) {
         if (member == leader) {
             closeChannel();
         }
@@ -331,7 +326,7 @@ public final class Forwarder implements LogListener {
     }
 
     /** To be called once per iteration, after the clients' requests. */
-    public void sendPending() {
+    void sendPending() {
         // A term has one leader, so the channel outlives a pre-vote, unless this node was that leader.
         if (term != consensus.term()
                 || (leader != consensus.leaderId() && (consensus.leaderId() != 0 || isOwnLeader))) {
@@ -453,7 +448,7 @@ public final class Forwarder implements LogListener {
         }
     }
 
-    public long deadlineNs() {
+    long deadlineNs() {
         if (!toWake.isEmpty() || mustOpen()) {
             return consensus.nowNs();
         }

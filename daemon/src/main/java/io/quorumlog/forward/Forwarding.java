@@ -3,52 +3,53 @@ package io.quorumlog.forward;
 import io.quorumlog.codec.peer.ForwardMessage;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
-import io.quorumlog.codec.record.SegmentWriter;
+import io.quorumlog.connection.ForwardMode;
+import io.quorumlog.connection.Ports;
+import io.quorumlog.log.LogListener;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.Raft;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.session.Sessions;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import org.agrona.MutableDirectBuffer;
+import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.NullMarked;
 
-/** Joins both ends of forwarding to the peer connections. */
-@NullMarked
-public final class Forwarding implements ChannelTransport {
-    private static final int MAX_QUEUED_BYTES = 512 * 1024;
+/** Both ends of forwarding on one member, joined to its peer connections. */
+public final class Forwarding {
 
-    public final Forwarder origin;
-    public final RemoteClients leader;
+    private final Forwarder origin;
+    private final RemoteClients leader;
 
     private final int self;
-    private final Raft raft;
-    private final PeerTransport transport;
+    private final PeerChannels channels;
     private final FrameReader reader;
-    private final SegmentWriter segments = new SegmentWriter(ForwardMessage.LENGTH);
-    private final ForwardMessage frame = new ForwardMessage();
-    private final ArrayDeque<byte[]> toSelf = new ArrayDeque<>();
 
+    /**
+     * @param hasHeapFor whether this many sessions for other members' clients fit beside the node's own
+     * @param seed for IDs; it must differ between members, and at every start
+     */
     public Forwarding(
-            final ReplicaConfig config,
             final Raft raft,
             final Sessions sessions,
             final PeerTransport transport,
-            final ReplicaEnvironment surroundings,
-            final long nowNs) {
-        this.raft = raft;
-        this.transport = transport;
-        self = config.memberId();
-        reader = new FrameReader(new PeerLimits(config.maxEntryBytes()));
-        origin = new Forwarder(sessions.node(), this, config.newClusterIdLow() + nowNs);
+            final PeerLimits limits,
+            final ForwardMode mode,
+            final IntPredicate hasHeapFor,
+            final long seed) {
+        final Ports ports = sessions.node().ports();
+        self = ports.consensus().memberId();
+        reader = new FrameReader(limits);
+        channels = new PeerChannels(self, raft, transport);
+        origin = new Forwarder(sessions.node(), sessions.transactions(), channels, seed);
         leader = new RemoteClients(
-                sessions,
-                this,
-                member -> member == self ? Long.MAX_VALUE : raft.matchIndex(member),
-                surroundings::hasHeapForSessions);
-        sessions.forwardWith(origin, surroundings.forwardMode());
+                sessions, channels, member -> member == self ? Long.MAX_VALUE : raft.matchIndex(member), hasHeapFor);
+        sessions.forwardWith(origin, mode);
+        ports.proposer()
+                .onReplies((replies, index) ->
+                        origin.onReplies(index, replies.buffer(), Long.BYTES, replies.length() - Long.BYTES));
+    }
+
+    /** It must be told of the entries that the log gets from a leader. */
+    public LogListener logListener() {
+        return origin;
     }
 
     public void onMessage(final int from, final ForwardMessage message) {
@@ -66,42 +67,31 @@ public final class Forwarding implements ChannelTransport {
 
     /** Runs what has arrived. */
     public void onIteration() {
-        while (!toSelf.isEmpty()) {
-            final byte[] bytes = toSelf.remove();
+        while (!channels.toSelf.isEmpty()) {
+            final byte[] bytes = channels.toSelf.remove();
             onMessage(self, (ForwardMessage) reader.message(new UnsafeBuffer(bytes), 0, bytes.length));
         }
         leader.run();
         origin.answerClients();
     }
 
+    /** To be called once per iteration, after the clients' requests. */
+    public void sendRequests() {
+        origin.sendPending();
+    }
+
+    /** To be called once per iteration, when the commit index is final. */
+    public void answerClients() {
+        leader.sendReplies();
+        origin.answerClients();
+    }
+
+    /** Whether this leader serves clients of another member, whose frames it must read at once. */
+    public boolean servesOtherMembers() {
+        return leader.hasChannelOfOtherThan(self);
+    }
+
     public long deadlineNs(final long nowNs) {
-        return toSelf.isEmpty() ? Math.min(origin.deadlineNs(), leader.deadlineNs()) : nowNs;
-    }
-
-    @Override
-    public boolean hasRoom(final int member) {
-        return (member == self ? (long) toSelf.size() * SegmentWriter.FULL_BYTES : transport.queuedBytes(member))
-                < MAX_QUEUED_BYTES;
-    }
-
-    @Override
-    public SegmentWriter segments() {
-        return segments;
-    }
-
-    @Override
-    public void send(final int member, final int type, final long channel, final long number) {
-        frame.wrapAndEncode(segments, self, raft.term(), raft.commitIndex()).set(type, channel, number);
-        final int length = segments.length();
-        segments.clear();
-        if (member == self) {
-            toSelf.add(Arrays.copyOf(segments.buffer().byteArray(), length));
-            return;
-        }
-        final MutableDirectBuffer target = transport.claim(member, length);
-        if (target != null) {
-            target.putBytes(transport.claimedOffset(), segments.buffer(), 0, length);
-            transport.commit(length);
-        }
+        return channels.toSelf.isEmpty() ? Math.min(origin.deadlineNs(), leader.deadlineNs()) : nowNs;
     }
 }

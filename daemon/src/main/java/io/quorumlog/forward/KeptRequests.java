@@ -4,21 +4,21 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.RequestLimits;
-import io.quorumlog.transaction.Transaction;
+import io.quorumlog.transaction.Transactions;
 
 /**
  * One connection's unanswered requests, as the leader gets them: {@code total length (4) | flags (1) | RESP}. A transaction has
  * {@code length (4) | watches} before its RESP, which is its commands and EXEC.
  */
-public final class KeptRequests {
-    public static final int HEADER_LENGTH = Integer.BYTES + 1;
-    public static final String EXEC = "*1\r\n$4\r\nEXEC\r\n";
+final class KeptRequests {
+    static final int HEADER_LENGTH = Integer.BYTES + 1;
+    static final String EXEC = "*1\r\n$4\r\nEXEC\r\n";
 
     // Flags.
-    public static final int TRANSACTION = 1;
-    public static final int WATCH_FAILED = 2;
+    static final int TRANSACTION = 1;
+    static final int WATCH_FAILED = 2;
     /** Nothing is sent after it until it is answered, which bounds the memory for replies. */
-    public static final int LONG_REPLY = 4;
+    static final int LONG_REPLY = 4;
 
     static final int BLOCKS = 8;
     static final int GROUP_READ = 16;
@@ -50,11 +50,11 @@ public final class KeptRequests {
     }
 
     /** Of the request that starts this many bytes after the queue's head. */
-    public static int lengthAt(final ByteQueue queue, final int offset) {
+    static int lengthAt(final ByteQueue queue, final int offset) {
         return queue.buffer().getInt(queue.head() + offset, LITTLE_ENDIAN);
     }
 
-    public static int flagsAt(final ByteQueue queue, final int offset) {
+    static int flagsAt(final ByteQueue queue, final int offset) {
         return queue.buffer().getByte(queue.head() + offset + Integer.BYTES);
     }
 
@@ -79,10 +79,8 @@ public final class KeptRequests {
         return true;
     }
 
-    boolean add(final Transaction transaction, final long commitIndex) {
-        final byte[] encoded = transaction.watched().isEmpty()
-                ? NO_WATCHES
-                : transaction.watched().encode(commitIndex);
+    boolean add(final Transactions.Outgoing transaction, final long commitIndex) {
+        final byte[] encoded = transaction.encodeWatches(commitIndex);
         final byte[] watches = encoded == null ? NO_WATCHES : encoded;
         final int length = Integer.BYTES + watches.length + transaction.commandBytes() + EXEC.length();
         if (!hasRoom(length)) {

@@ -10,11 +10,12 @@ import io.quorumlog.connection.LongReplies;
 import io.quorumlog.connection.NodeContext;
 import io.quorumlog.connection.Origin;
 import io.quorumlog.connection.PendingReplies;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.RequestPart;
+import io.quorumlog.transaction.Transactions;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ final class OriginConnection implements Origin {
         if (wait != null || isSameTerm) {
             return wait;
         }
-        context.request().restart();
+        context.request().parts().restart();
         if (isLeader && !parts.has(answered + taken)) {
             term = consensus.term();
             context.request().onLeaderReached();
@@ -105,9 +106,9 @@ final class OriginConnection implements Origin {
         pending.addForwarded();
         forward(1);
         // The rest of a pipeline must not wait as long again.
-        if (forwarded == 1 && consensus.nowNs() >= context.sharedDeadlineNs()) {
+        if (forwarded == 1 && consensus.nowNs() >= context.request().sharedDeadlineNs()) {
             failAll(NO_LEADER);
-        } else if (context.sharedDeadlineNs() != Long.MAX_VALUE) {
+        } else if (context.request().sharedDeadlineNs() != Long.MAX_VALUE) {
             forwarder.shortenWait(this);
         }
         return Outcome.TAKEN;
@@ -130,10 +131,11 @@ final class OriginConnection implements Origin {
             return Outcome.AFTER_OUTPUT_DRAINS;
         }
         if (command == Command.EXEC) {
-            if (!context.transaction().watched().isEmpty() && context.streams().isLoading()) {
+            final Transactions.Outgoing transaction = forwarder.transactions.outgoing(context);
+            if (transaction.hasWatches() && context.streams().isLoading()) {
                 return Outcome.POLL;
             }
-            hasCurrent = requests.add(context.transaction(), context.log().commitIndex());
+            hasCurrent = requests.add(transaction, context.log().commitIndex());
         } else {
             hasCurrent = requests.add(request, command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0);
         }
@@ -142,7 +144,9 @@ final class OriginConnection implements Origin {
 
     /** During an outage, that wait counts too. Otherwise the connections of clients that have given up would pile up. */
     private Outcome awaitMemory(final Command command) {
-        final long deadlineNs = Math.min(context.sharedDeadlineNs(), context.failoverDeadlineNs(context.arrivedNs()));
+        final long deadlineNs = Math.min(
+                context.request().sharedDeadlineNs(),
+                context.request().failoverDeadlineNs(context.request().arrivedNs()));
         if (!pending.isEmpty() || consensus.nowNs() < deadlineNs || !forwarder.isOutOfReach()) {
             return Outcome.POLL;
         }
@@ -155,11 +159,10 @@ final class OriginConnection implements Origin {
     }
 
     private int flags(final Command command, final Handler handler) {
-        arrivedNs = context.arrivedNs();
+        arrivedNs = context.request().arrivedNs();
         unblock = context.mayBlock() ? Unblock.NO : Unblock.WITH_NULL;
-        final boolean blocks = !(handler instanceof BlockingRead.Attempts read) || read.untilNs(0) > 0;
-        blocksForever =
-                handler instanceof BlockingRead.Attempts attempts && attempts.untilNs(arrivedNs) == Long.MAX_VALUE;
+        final boolean blocks = !(handler instanceof LongRequest read) || read.untilNs(0) > 0;
+        blocksForever = handler instanceof LongRequest attempts && attempts.untilNs(arrivedNs) == Long.MAX_VALUE;
         isCanceled = false;
         return KeptRequests.LONG_REPLY
                 | (blocks ? KeptRequests.BLOCKS : 0)
@@ -251,13 +254,13 @@ final class OriginConnection implements Origin {
 
     /** Whether the oldest request gets a disconnect in place of a reply without messages. */
     boolean quitsAtNull() {
-        return context.isDraining() && blocksForever && taken == 1 && isNewestBlockedGroupRead();
+        return context.closing().isDraining() && blocksForever && taken == 1 && isNewestBlockedGroupRead();
     }
 
     /** The client would take the reply to a later MULTI for the missing one. */
     void quitWithoutReply() {
         pending.release();
-        context.quit();
+        context.closing().quit();
     }
 
     /** Answers all forwarded requests with an error, because their outcome can't be learned in time. */
@@ -297,14 +300,14 @@ final class OriginConnection implements Origin {
         for (; forwarded > 0; sent--) {
             final boolean mayHaveRun = sent > 0 || parts.has(answered);
             // Frameworks may stop a consumer for good after an error, but they reconnect.
-            final boolean isSilent = context.isLibrary()
+            final boolean isSilent = context.profile().isLibrary()
                     && taken == 1
                     && pending.size() == 1
                     && error.equals(NO_LEADER)
                     && (KeptRequests.flagsAt(requests.bytes, 0) & KeptRequests.GROUP_READ) != 0;
             beginReply();
             if (isSilent) {
-                context.quit();
+                context.closing().quit();
             } else {
                 context.replies().error(mayHaveRun && !error.equals(STOPPING) ? Errors.UNCERTAIN : error);
             }
@@ -314,9 +317,9 @@ final class OriginConnection implements Origin {
 
     /** A library tries another node only after a disconnect. */
     private void onGivenUp() {
-        context.onWaitExpired();
-        if (context.isLibrary()) {
-            context.leave();
+        context.request().onWaitExpired();
+        if (context.profile().isLibrary()) {
+            context.closing().leave();
         }
     }
 

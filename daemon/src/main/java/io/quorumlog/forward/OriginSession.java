@@ -176,7 +176,7 @@ final class OriginSession {
     }
 
     private ReplyPlan takePlan() {
-        final ReplyPlan plan = decoder == null ? new ReplyPlan(context) : decoder.plan();
+        final ReplyPlan plan = decoder == null ? context.call().newPlan() : decoder.plan();
         close();
         return plan;
     }

@@ -10,19 +10,19 @@ import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
 
 /** Builds one {@link ReplyPlan} from another member's segments. Index snapshots mean the same on every member. */
-public final class PlanDecoder {
+final class PlanDecoder {
     private final ReplyPlan plan;
     private byte[] lagSnapshot = {};
 
-    public PlanDecoder(final CommandContext context) {
-        plan = new ReplyPlan(context);
+    PlanDecoder(final CommandContext context) {
+        plan = context.call().newPlan();
     }
 
-    public ReplyPlan plan() {
+    ReplyPlan plan() {
         return plan;
     }
 
-    public void add(final Segment in) {
+    void add(final Segment in) {
         switch (in.type()) {
             case Segment.TEXT -> plan.replies.bytes(in.buffer(), in.position(), in.remaining());
             case Segment.MESSAGE_RANGE -> MessageRange.decode(in).addTo(plan);

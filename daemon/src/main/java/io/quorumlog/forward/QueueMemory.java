@@ -9,7 +9,7 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reusable buffers for {@link ByteQueue}s. All but the smallest are outside the heap, and are counted. */
-public final class QueueMemory {
+final class QueueMemory {
     /** A connection may always have one buffer of this size. */
     static final int SMALL_BYTES = 1024;
 
@@ -24,16 +24,16 @@ public final class QueueMemory {
     private final int budgetBytes;
     private long cachedBytes;
 
-    public QueueMemory(final RequestLimits limits) {
+    QueueMemory(final RequestLimits limits) {
         budgetBytes = Math.max(2 * RequestLimits.MIB, limits.longListBytes());
     }
 
     /** What the pipelines of all clients of one node may take. */
-    public int budgetBytes() {
+    int budgetBytes() {
         return budgetBytes;
     }
 
-    public long takenBytes() {
+    long takenBytes() {
         return memory.bytes() - cachedBytes;
     }
 

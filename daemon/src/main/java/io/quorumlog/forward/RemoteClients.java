@@ -18,7 +18,7 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests that members forward to this leader. A new leader also forwards its own kept requests to itself. */
-public final class RemoteClients {
+final class RemoteClients {
     /** Of requests per iteration, so that heartbeats are not delayed. */
     private static final int BYTES_PER_ITERATION = 256 * 1024;
 
@@ -27,7 +27,7 @@ public final class RemoteClients {
     private final Sessions sessions;
     private final Ports ports;
     private final Consensus consensus;
-    private final ChannelTransport transport;
+    private final PeerChannels transport;
     private final IntToLongFunction storedIndex;
     private final IntPredicate hasHeapFor;
     private final QueueMemory memory;
@@ -42,9 +42,9 @@ public final class RemoteClients {
      * @param storedIndex up to which a member is known to have this leader's log
      * @param hasHeapFor whether this many sessions fit beside the node's own clients
      */
-    public RemoteClients(
+    RemoteClients(
             final Sessions sessions,
-            final ChannelTransport transport,
+            final PeerChannels transport,
             final IntToLongFunction storedIndex,
             final IntPredicate hasHeapFor) {
         this.sessions = sessions;
@@ -56,7 +56,7 @@ public final class RemoteClients {
         memory = new QueueMemory(sessions.node().limits());
     }
 
-    public void onMessage(final int from, final ForwardMessage message) {
+    void onMessage(final int from, final ForwardMessage message) {
         closeIfDeposed();
         if (!consensus.isLeader() || message.term() != term) {
             return;
@@ -96,7 +96,7 @@ public final class RemoteClients {
         return null;
     }
 
-    public void closeChannel(final int member) {
+    void closeChannel(final int member) {
         final Channel channel = channelOf(member);
         if (channel != null) {
             channels.remove(channel);
@@ -128,7 +128,7 @@ public final class RemoteClients {
     }
 
     /** Logs barriers and runs requests. It must precede anything else that resumes their commands. */
-    public void run() {
+    void run() {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
             if (channels.get(i).index == 0) {
@@ -159,18 +159,18 @@ public final class RemoteClients {
     }
 
     /** To be called once per iteration, when the commit index is final. */
-    public void sendReplies() {
+    void sendReplies() {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
             channels.get(i).send(storedIndex.applyAsLong(channels.get(i).member));
         }
     }
 
-    public boolean hasChannelOfOtherThan(final int member) {
+    boolean hasChannelOfOtherThan(final int member) {
         return channels.size() > (channelOf(member) == null ? 0 : 1);
     }
 
-    public long deadlineNs() {
+    long deadlineNs() {
         if (!ready.isEmpty()) {
             return consensus.nowNs();
         }

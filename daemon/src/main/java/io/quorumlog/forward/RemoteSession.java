@@ -4,10 +4,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.auth.Credentials;
 import io.quorumlog.codec.ProtocolException;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.RemoteClient;
 import io.quorumlog.request.ReplyOutput;
@@ -18,7 +18,6 @@ import io.quorumlog.request.Value;
 import io.quorumlog.session.ClientSession;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.table.Proposer;
-import io.quorumlog.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -124,7 +123,8 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
             }
             case Segment.CONFIRM -> state = state == State.UNCONFIRMED ? State.IDLE : state;
             case Segment.PART -> {
-                parts.add(RequestPart.decode(in, decoder == null ? new ReplyPlan(context) : decoder.plan()));
+                parts.add(
+                        RequestPart.decode(in, decoder == null ? context.call().newPlan() : decoder.plan()));
                 decoder = null;
             }
             default -> {
@@ -169,27 +169,22 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
         }
         isResumed = !parts.isEmpty();
         if (!parts.isEmpty()) {
-            context.request().resume(parts, context.consensus().term());
+            context.request().resume(parts);
             parts = new ArrayList<>();
         }
         return true;
     }
 
     private void beginTransaction() {
-        final Transaction transaction = context.transaction();
-        transaction.begin(true, mayAppend(), context.consensus().nowNs());
+
         final int length = unconsumed < Integer.BYTES ? -1 : input.buffer().getInt(input.head(), LITTLE_ENDIAN);
         consume(Integer.BYTES);
         if (length > unconsumed || !Segment.areWellFormed(input.buffer(), input.head(), length)) {
             throw new ProtocolException("a forwarded transaction has malformed watches");
         }
-        if (is(KeptRequests.WATCH_FAILED)) {
-            transaction.watched().onRefused();
-        } else if (length > 0) {
-            final byte[] watches = new byte[length];
-            input.buffer().getBytes(input.head(), watches);
-            transaction.watched().decode(watches);
-        }
+        final byte[] watches = new byte[length];
+        input.buffer().getBytes(input.head(), watches);
+        sessions.transactions().beginForwarded(is(KeptRequests.WATCH_FAILED) ? null : watches, context);
         consume(length);
     }
 
@@ -216,7 +211,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
 
     private boolean offer() {
         final int offered = isQueueing() ? Math.min(window, unconsumed - KeptRequests.EXEC.length()) : unconsumed;
-        context.expectReply(0);
+        context.call().reserveReply(0);
         final int consumed = session.onInput(input.buffer(), input.head(), input.head() + offered);
         consume(consumed);
         if (consumed == 0 && offered == window && session.bytesNeeded() > offered) {
@@ -264,7 +259,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     /** A short reply without a change is logged too, if that keeps a pipeline moving. */
     private boolean reserveForReply() {
         final int bytes = plan == null ? textLength : plan.bytes();
-        context.expectReply(bytes);
+        context.call().reserveReply(bytes);
         return bytes <= LEAST_ROOM_BYTES
                 && mayAppend()
                 && context.streams().isReady()

@@ -28,8 +28,6 @@ import org.agrona.DirectBuffer;
  * {@code StorageException}, which stops the node.
  */
 public final class ReplicaLog implements RaftLog {
-    /** Number of files at the start of the log whose entries a follower can be expected to fetch soon. */
-    private static final int NEAR_FILES = 4;
 
     private final RecordStream stream;
     private final LogState state;
@@ -40,8 +38,7 @@ public final class ReplicaLog implements RaftLog {
     private long maxFileBytes = Long.MAX_VALUE;
     private final EntryCursor readable = new EntryCursor(1);
     private LogListener listener = new LogListener() {};
-    /** Files before this one have been deleted or are scheduled for deletion. */
-    private int oldestOnDisk;
+    private final LogTrimming trimming;
 
     /**
      * Continues a recovered log, or starts the first file of a new log.
@@ -60,7 +57,7 @@ public final class ReplicaLog implements RaftLog {
         reader = new LogReader(stream, state);
         rolls = new RollPolicy(state);
         offsets = new LogOffsets(stream, state, writer);
-        oldestOnDisk = state.files().oldest();
+        trimming = new LogTrimming(this, stream, state, writer, rolls);
         if (state.hasLostEntries() || state.isCopy()) {
             writer.mark();
         }
@@ -150,13 +147,6 @@ public final class ReplicaLog implements RaftLog {
     /** Lets the next atomic batch start a new file once the current one has this size. */
     public void limitFileBytes(final long bytes) {
         maxFileBytes = bytes;
-    }
-
-    /** Starts a new file if the current one holds this committed index. */
-    public void closeFileOf(final long index) {
-        if (index >= state.entries().newestFirstIndex() && index <= state.commitIndex()) {
-            writer.rollEarly();
-        }
     }
 
     public LogOffsets offsets() {
@@ -262,28 +252,8 @@ public final class ReplicaLog implements RaftLog {
         return !(isReplicated ? stream.isReserveLow() : stream.isUsingReserve());
     }
 
-    /**
-     * Limits the time between the first and the last client entry or message of a file.
-     *
-     * @param spanMs {@link Long#MAX_VALUE} for no limit
-     * @param expiredBeforeMs entries older than this never start a new file, because they are about to be trimmed
-     */
-    public void limitFileSpan(final long spanMs, final long expiredBeforeMs) {
-        rolls.limitSpan(spanMs, expiredBeforeMs);
-    }
-
-    /** Rolls if the current file can never be the log's first file, so that existing files can be deleted sooner. */
-    public void rollIfUnusable() {
-        if (rolls.isCurrentFileUnusable()
-                && newestFile() > state.files().oldest()
-                && state.commitIndex() >= state.entries().newestFirstIndex()) {
-            writer.rollEarly();
-        }
-    }
-
-    /** Whether a {@code TRIM} to this index would start a new file, because the current one holds only trimmed data. */
-    public boolean needsNewFile(final long firstIndex) {
-        return rolls.needsNewFile(firstIndex);
+    public LogTrimming trimming() {
+        return trimming;
     }
 
     public LogReader reader() {
@@ -309,101 +279,9 @@ public final class ReplicaLog implements RaftLog {
         writer.installSnapshot(new FileStateRecord().wrap(record.buffer()));
     }
 
-    /**
-     * Releases the oldest fully trimmed files, once the trim is durable enough for recovery to see it. The table's last
-     * checkpoint is always retained, so that every member that can be elected can load the table.
-     *
-     * @param neededIndex entries from this index on are still needed
-     * @return whether any file was released for deletion
-     */
-    public boolean dropTrimmed(final long neededIndex) {
-        final LogFiles files = state.files();
-        final boolean isTrimSafe = state.releaseIndex() <= writer.flushedWatermark();
-        final long first = Math.min(state.releasedBefore(), neededIndex);
-        int kept = files.oldest();
-        for (int file = kept + 1;
-                isTrimSafe && file <= files.newest() && state.entries().firstIndex(file) <= first;
-                file++) {
-            if (hasDurableSnapshot(file)) {
-                kept = file;
-            }
-        }
-        if (kept > files.oldest()) {
-            state.dropBefore(kept);
-        }
-        if (files.oldest() > oldestOnDisk && hasDurableSnapshot(files.oldest())) {
-            oldestOnDisk = files.oldest();
-            stream.deleteBefore(oldestOnDisk);
-            return true;
-        }
-        return false;
-    }
-
-    /** Whether any file is fully trimmed, or is due for deletion for another reason. */
-    public boolean hasTrimmedFile() {
-        final LogFiles files = state.files();
-        return files.oldest() > oldestOnDisk
-                || files.newest() > files.oldest()
-                        && state.entries().firstIndex(files.oldest() + 1)
-                                <= state.trimmedBefore().value();
-    }
-
-    /**
-     * Like {@link #hasTrimmedFile()}, but ignores files that can be deleted only together with an untrimmed file, and those
-     * from the oldest live message on.
-     */
-    public boolean hasFileToDelete() {
-        return hasFileBefore(Math.min(state.trimmedBefore().value(), oldestMessageIndex()));
-    }
-
-    /** Whether trimmed files stay because of a live message of a stream. */
-    public boolean isKeptForStreams() {
-        return !hasFileToDelete() && hasFileBefore(state.trimmedBefore().value());
-    }
-
-    /** A committed lower bound on the live messages; {@link Long#MAX_VALUE} if the last checkpoint covers them anyway. */
-    private long oldestMessageIndex() {
-        final long needed = state.neededFrom().value();
-        return needed < state.checkpoint().value() ? needed : Long.MAX_VALUE;
-    }
-
-    private boolean hasFileBefore(final long index) {
-        final LogFiles files = state.files();
-        for (int file = files.oldest() + 1;
-                file <= files.newest() && state.entries().firstIndex(file) <= index;
-                file++) {
-            if (files.stateOffset(file) > 0) {
-                return true;
-            }
-        }
-        return files.oldest() > oldestOnDisk;
-    }
-
-    /** Whether another trim would free nothing now, because a trim entry awaits commit or a file awaits deletion. */
-    public boolean isTrimPending() {
-        return nextFirstIndex() > state.trimmedBefore().value()
-                || hasFileBefore(state.trimmedBefore().value());
-    }
-
-    /** Whether a trimmed client entry is still in a file whose deletion has not started. */
-    public boolean hasTrimmedEntries() {
-        return state.files().oldest() > oldestOnDisk
-                || lastClientIndexAtMost(Math.max(0, firstIndex() - 1)) > state.baseIndex();
-    }
-
-    /** Index of the newest committed entry that trimmed the log, or 0 if unknown. */
-    public long trimIndex() {
-        return state.trimmedBefore().index();
-    }
-
     /** The index below which entries are trimmed, and not needed by the table or its streams. */
     public long releasedBefore() {
         return state.releasedBefore();
-    }
-
-    /** Whether trimmed entries must be retained until the table has a newer checkpoint. */
-    public boolean awaitsCheckpoint() {
-        return state.releasedBefore() < state.trimmedBefore().value();
     }
 
     /** Where the table's newest checkpoint starts, committed or not; 0 if the table has never been used. */
@@ -416,50 +294,9 @@ public final class ReplicaLog implements RaftLog {
         return state.neededFrom().newest();
     }
 
-    /** Total size of the closed files that hold this index or later ones. */
-    public long closedBytesFrom(final long index) {
-        final LogFiles files = state.files();
-        long bytes = 0;
-        for (int file = files.newest(); file > files.oldest() && state.entries().firstIndex(file) > index; file--) {
-            bytes += files.bytes(file - 1);
-        }
-        return bytes;
-    }
-
-    /** The first index of the file after the one that holds this index, or of the newest file if that holds it. */
-    public long endOfClosedFile(final long index) {
-        int file = newestFile();
-        while (file > state.files().oldest() && state.entries().firstIndex(file - 1) > index) {
-            file--;
-        }
-        return state.entries().firstIndex(file);
-    }
-
     /** Number of the file being appended to. */
     public int newestFile() {
         return state.files().newest();
-    }
-
-    /** Whether an entry is in the oldest file or one of the next three. */
-    public boolean isNearStart(final long index) {
-        final LogFiles files = state.files();
-        final int endFile = files.oldest() + NEAR_FILES;
-        return index > state.baseIndex()
-                && (endFile > files.newest() || index < state.entries().firstIndex(endFile));
-    }
-
-    /**
-     * Returns the first index of the oldest file such that it and all later files fit in {@code bytes}. The two newest
-     * files are always retained.
-     */
-    public long firstIndexWithin(final long bytes) {
-        final LogFiles files = state.files();
-        long left = stream.bytes();
-        int file = files.oldest();
-        while (left > bytes && file + 2 <= files.newest()) {
-            left -= files.bytes(file++);
-        }
-        return state.entries().firstIndex(file);
     }
 
     /** First index of the oldest file that may hold an entry at or after this time. All earlier entries are older. */
@@ -500,44 +337,6 @@ public final class ReplicaLog implements RaftLog {
             file++;
         }
         return file;
-    }
-
-    /**
-     * Returns the index to trim to so that {@code count} more files can be deleted. More files are freed if the next
-     * file cannot be the log's first file, and fewer if no later file can. The two newest files are retained.
-     *
-     * @param isUrgent retain only the newest file if no other file can be the log's first file
-     */
-    public long trimIndexToFree(final int count, final boolean isUrgent) {
-        final LogFiles files = state.files();
-        final int first = firstUntrimmedFile();
-        int begin = first;
-        for (int file = first + 1; file < files.newest() && begin - first < count; file++) {
-            if (files.stateOffset(file) > 0) {
-                begin = file;
-            }
-        }
-        final boolean isStuck = begin == first
-                && files.newest() - files.oldest() >= 2
-                && (first == files.oldest() || files.stateOffset(first) == 0);
-        return state.entries()
-                .firstIndex(isUrgent && isStuck && files.stateOffset(files.newest()) > 0 ? files.newest() : begin);
-    }
-
-    /** The file that holds the first untrimmed entry. */
-    private int firstUntrimmedFile() {
-        final LogFiles files = state.files();
-        int file = files.oldest();
-        while (file < files.newest() && state.entries().firstIndex(file + 1) <= nextFirstIndex()) {
-            file++;
-        }
-        return file;
-    }
-
-    /** Whether the file's {@code FILE_STATE} is on disk, so that the log can start with this file. */
-    private boolean hasDurableSnapshot(final int file) {
-        final int offset = state.files().stateOffset(file);
-        return offset > 0 && writer.isFlushed(RecordStream.position(file, offset));
     }
 
     // In-memory state.

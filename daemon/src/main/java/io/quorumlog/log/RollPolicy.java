@@ -24,7 +24,7 @@ final class RollPolicy {
         this.state = state;
     }
 
-    /** See {@link ReplicaLog#limitFileSpan}. */
+    /** See {@link LogTrimming#limitFileSpan}. */
     void limitSpan(final long spanMs, final long newExpiredBeforeMs) {
         maxSpanMs = spanMs;
         expiredBeforeMs = newExpiredBeforeMs;

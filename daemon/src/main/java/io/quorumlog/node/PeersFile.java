@@ -1,9 +1,9 @@
 package io.quorumlog.node;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.replica.KnownPeers;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.store.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.log.Retained;
 import java.util.Map;
 
 /**

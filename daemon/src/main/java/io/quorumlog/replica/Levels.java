@@ -10,7 +10,7 @@ import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.space.Retention;
+import io.quorumlog.space.SpaceManager;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level. An
  * existing cluster passes {@link Level#HIGHEST_AUTOMATIC} only by command.
  */
-public final class Levels {
+final class Levels {
     /** What another member said when it was last connected; zeros if it never was. */
     private static final class Peer {
         int speaks;
@@ -46,7 +46,7 @@ public final class Levels {
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES + 1]);
 
     /** @param identity becomes the first entry of a cluster that this member would found now */
-    public Levels(
+    Levels(
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
@@ -69,7 +69,7 @@ public final class Levels {
     }
 
     /** What a member speaks, as it said when it was connected last; 0 if it never was. */
-    public int speaks(final int member) {
+    int speaks(final int member) {
         return member == config.memberId() ? ownLevel() : others.of(member).speaks;
     }
 
@@ -92,7 +92,7 @@ public final class Levels {
     }
 
     /** What an operator must do so that retention can work. */
-    public String howToRaise() {
+    String howToRaise() {
         final int member = blockingMember();
         if (member != 0) {
             return "Member " + member + " allows only level " + speaks(member) + ": "
@@ -182,12 +182,12 @@ public final class Levels {
     }
 
     /** Raises the level if that is due and this member leads. Costs next to nothing otherwise. */
-    void onIteration(final Raft raft, final Retention retention, final long nowNs) {
+    void onIteration(final Raft raft, final SpaceManager space, final long nowNs) {
         if (nowNs >= nextLookNs) {
             nextLookNs = nowNs + config.heartbeatNs();
             if (raft.role() == RoleKind.LEADER && risesInNs(nowNs) == 0) {
                 raise(raft, automaticLevel());
-            } else if (raft.role() == RoleKind.LEADER && isRetentionLevelAllowed() && retention.isSpaceUrgent()) {
+            } else if (raft.role() == RoleKind.LEADER && isRetentionLevelAllowed() && space.isUrgent()) {
                 raise(raft, Level.RETENTION);
             }
         }

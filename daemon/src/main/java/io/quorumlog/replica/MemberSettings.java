@@ -1,7 +1,7 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.log.Retained;
 import io.quorumlog.membership.NodeAddresses;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.Map;
 
 /**

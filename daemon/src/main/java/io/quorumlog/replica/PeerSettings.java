@@ -2,8 +2,8 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.state.Compaction;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  * The settings of all members, as far as this one has learned them. They count while a member is away. Allocates only
  * when a connection begins.
  */
-public final class PeerSettings {
+final class PeerSettings {
     private final ReplicaConfig config;
     private final PeerDirectory directory;
     private final ReplicaEnvironment surroundings;
@@ -26,7 +26,7 @@ public final class PeerSettings {
     private int lowestLevel;
     private int version;
 
-    public PeerSettings(
+    PeerSettings(
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
@@ -92,11 +92,11 @@ public final class PeerSettings {
     }
 
     /** Changes whenever anything may have been learned. */
-    public int version() {
+    int version() {
         return version;
     }
 
-    public PeerDirectory directory() {
+    PeerDirectory directory() {
         return directory;
     }
 
@@ -109,12 +109,12 @@ public final class PeerSettings {
     }
 
     /** The most generous value of each setting, among this member and all voters whose settings are known. */
-    public Retained mostGenerous() {
+    Retained mostGenerous() {
         return mostGenerous;
     }
 
     /** A voter whose retention settings were never learned; 0 if there is none. */
-    public int unknownMember() {
+    int unknownMember() {
         return unknownMember;
     }
 
@@ -124,7 +124,7 @@ public final class PeerSettings {
     }
 
     /** The settings of this member and of all that are known, by ID. */
-    public Map<Integer, Retained> all() {
+    Map<Integer, Retained> all() {
         final Map<Integer, Retained> all = new TreeMap<>(retention);
         all.keySet().removeIf(id -> !directory.isPeer(id));
         all.put(config.memberId(), config.retention());
@@ -132,7 +132,7 @@ public final class PeerSettings {
     }
 
     /** The member whose value of a setting is in effect: this one, unless another is more generous. */
-    public int memberThatSets(final ToLongFunction<Retained> setting) {
+    int memberThatSets(final ToLongFunction<Retained> setting) {
         final long value = setting.applyAsLong(mostGenerous);
         if (setting.applyAsLong(config.retention()) != value) {
             for (final Map.Entry<Integer, Retained> peer : retention.entrySet()) {

@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.BatchPart;
@@ -11,11 +12,9 @@ import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.connection.Ports;
 import io.quorumlog.forward.Forwarding;
-import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
@@ -32,37 +31,21 @@ import io.quorumlog.request.RequestLimits;
 import io.quorumlog.session.DrainStage;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
-import io.quorumlog.space.BackupHold;
-import io.quorumlog.space.CleaningPolicy;
-import io.quorumlog.space.DiskAdmission;
-import io.quorumlog.space.MemberCapacity;
-import io.quorumlog.space.Retention;
-import io.quorumlog.space.RetentionWarnings;
-import io.quorumlog.space.TrimHistory;
-import io.quorumlog.space.TrimmedFiles;
+import io.quorumlog.space.SpaceManager;
 import io.quorumlog.status.LevelMessages;
-import io.quorumlog.stream.DeletionMarkSweeper;
 import io.quorumlog.stream.DeliveryTimeWriter;
-import io.quorumlog.stream.GroupPruner;
-import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.LossWarnings;
 import io.quorumlog.stream.OutageTracker;
-import io.quorumlog.stream.PolicySweeper;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.cleaner.Cleaner;
-import io.quorumlog.stream.cleaner.LogSamples;
-import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.BackgroundTask;
-import io.quorumlog.table.Checkpointer;
 import io.quorumlog.table.Proposer;
-import io.quorumlog.table.ReadingTask;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.writer.Writers;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -71,11 +54,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * allocates.
  */
 public final class Replica implements ReplicaPort {
-    /**
-     * Time without a new record after which the log records what was flushed last. Long compared with the gaps in a
-     * burst.
-     */
-    private static final long MARK_AFTER_NS = 50_000_000;
 
     /**
      * Election timeouts for which a handover is waited for: three for the leader's attempt, and as many as an election
@@ -95,15 +73,14 @@ public final class Replica implements ReplicaPort {
     private final ReplicaMetrics measures;
     private final PeerSettings peers;
     private final Levels levels;
-    private final Retention retention;
-
-    private final TrimHistory trims;
+    private final SpaceManager space;
 
     private final CatchUp catchUp;
     private final HungDiskGuard hungDisk;
+    private final MarkTimer marks;
     private final ReplicatedTable table;
     private final Proposer proposer;
-    private final MemberCapacity capacity;
+
     private final EntrySender entrySender;
     private final BatchAssembler assembler;
 
@@ -124,10 +101,6 @@ public final class Replica implements ReplicaPort {
     private long nowNs;
 
     private long progressNs;
-    private long seenSeq;
-    private long markDeadlineNs = Long.MAX_VALUE;
-    /** When the files must show the commit index, for tailers. New records do not postpone it. */
-    private long commitMarkDeadlineNs = Long.MAX_VALUE;
 
     private long shutdownDeadlineNs = Long.MAX_VALUE;
 
@@ -156,11 +129,7 @@ public final class Replica implements ReplicaPort {
         membershipTracker = new MembershipTracker(config.memberId(), log, directory, transport);
         peers = new PeerSettings(config, log, directory, surroundings);
         levels = new Levels(config, log, directory, peers, identity, nowNs);
-        trims = new TrimHistory(log, events::onTrim);
-        retention = new Retention(config, log, surroundings, peers, trims, nowNs);
-        final TrimmedFiles trimmedFiles = new TrimmedFiles(config, log, surroundings, retention.disks());
-        final RetentionWarnings warnings =
-                new RetentionWarnings(config, log, surroundings, peers, levels, retention, trimmedFiles, nowNs);
+
         catchUp = new CatchUp(log, config.electionTimeoutNs());
         final RaftConfig raftConfig = new RaftConfig(
                 config.memberId(),
@@ -172,38 +141,21 @@ public final class Replica implements ReplicaPort {
         trace = traceOutput == null
                 ? new CoreTrace(log)
                 : new ActionTrace(config.memberId(), config.membership(), log, traceOutput);
-        capacity = new MemberCapacity(config.memberId(), log, surroundings, directory);
+
         entrySender = new EntrySender(log.reader(), transport, surroundings, limits);
+        final ReplicaEffects effects =
+                new ReplicaEffects(log, transport, surroundings, events, levels, entrySender, limits);
         raft = new Raft(
                 raftConfig,
                 trace.log(),
-                trace.effects(new ReplicaEffects(
-                        log,
-                        transport,
-                        surroundings,
-                        events,
-                        levels,
-                        retention.disks(),
-                        capacity,
-                        entrySender,
-                        limits)),
+                trace.effects(effects),
                 timeouts,
                 log.term(),
                 log.votedFor(),
                 log.isBlank(),
                 log.commitWatermark(),
                 nowNs);
-        membershipChanges = new MembershipChanges(
-                config.memberId(),
-                raft,
-                directory,
-                surroundings::maxPeers,
-                retention.disks()::lacksSpace,
-                config.heartbeatNs(),
-                config.electionTimeoutNs(),
-                nowNs);
-        status = new ReplicaStatus(
-                config, log, raft, directory, surroundings, levels, retention, trimmedFiles, membershipChanges, nowNs);
+
         table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
 
         log.duringLargeBatch(this::sendProgress);
@@ -211,48 +163,41 @@ public final class Replica implements ReplicaPort {
         assembler = new BatchAssembler(table.memory(), limits);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
-        final StreamSweeper sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
-        final Cleaner cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper);
-        final LogSamples samples = new LogSamples(log, table, proposer, streams);
-        final BackupHold backupHold = new BackupHold(log, table.rows(), proposer, streams);
-        final CleaningPolicy cleaning = new CleaningPolicy(
+        space = new SpaceManager(
+                new ReplicaSpaceHost(config, surroundings, peers, levels, events, this::sessions),
                 raft,
                 log,
+                table,
+                proposer,
                 streams,
-                samples,
-                cleaner,
-                retention,
-                capacity,
-                backupHold,
-                surroundings::onRetentionWarning,
                 nowNs);
-        final DiskAdmission disks =
-                new DiskAdmission(log, samples, cleaning, capacity, surroundings::onRetentionWarning, nowNs);
-        retention.withStreams(
-                samples::copiedBytes,
-                () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
-                backupHold::firstIndex);
-        final Checkpointer checkpointer =
-                new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, sweeper::oldestLiveIndex);
+        effects.use(space);
+        membershipChanges = new MembershipChanges(
+                config.memberId(),
+                raft,
+                directory,
+                surroundings::maxPeers,
+                space::lacksSpace,
+                config.heartbeatNs(),
+                config.electionTimeoutNs(),
+                nowNs);
+        status = new ReplicaStatus(config, log, raft, directory, surroundings, levels, space, membershipChanges, nowNs);
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
-        consensus = new ReplicaConsensus(
-                config, log, raft, trace, surroundings, disks, capacity, proposer, freshReads, directory);
+        consensus =
+                new ReplicaConsensus(config, log, raft, trace, surroundings, space, proposer, freshReads, directory);
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
-                config.memberId(),
                 raft,
                 consensus,
                 surroundings,
                 events.recent(),
                 levels,
-                retention,
+                space,
                 status,
                 proposer,
                 streams,
-                disks,
-                backupHold,
                 membershipChanges);
         sessions = new Sessions(
                 new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
@@ -264,66 +209,30 @@ public final class Replica implements ReplicaPort {
         sessions.setPolicy(surroundings.accessPolicy());
         sessions.node().isReadOnly = surroundings.isReadOnly();
         status.sessions(sessions);
-        forwarding = new Forwarding(config, raft, sessions, transport, surroundings, nowNs);
-        log.listen(LogListener.both(table, forwarding.origin));
-        proposer.onReplies((replies, index) ->
-                forwarding.origin.onReplies(index, replies.buffer(), Long.BYTES, replies.length() - Long.BYTES));
+        forwarding = new Forwarding(
+                raft,
+                sessions,
+                transport,
+                limits,
+                surroundings.forwardMode(),
+                surroundings::hasHeapForSessions,
+                config.newClusterIdLow() + nowNs);
+        log.listen(LogListener.both(table, forwarding.logListener()));
         final LagCollector lags = new LagCollector(
                 raft, log, table.rows(), streams, new LossWarnings(streams, surroundings::onGroupWarning));
         measures = new ReplicaMetrics(config, raft, lags);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
+        marks = new MarkTimer(log);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
-        final Function<BackgroundTask, ReadingTask> reading =
-                task -> new ReadingTask(task, log.reader().reads(), proposer);
         final DeliveryTimeWriter deliveryTimes = new DeliveryTimeWriter(
                 raft, table.rows(), proposer, streams, sessions.node().blockedReaders()::wakeAll, config.heartbeatNs());
-        outages = new OutageTracker(
-                raft,
-                table,
-                streams.groups(),
-                () -> consensus.diskError(DiskUse.UPDATES, 0) == null,
-                deliveryTimes,
-                config.electionTimeoutNs());
+        final BooleanSupplier hasRoom = () -> space.refusal(DiskUse.UPDATES, 0) == null;
+        outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::update);
-        final List<BackgroundTask> allTasks = List.of(
-                now -> outages.update(),
-                deliveryTimes,
-                new DeletionMarkSweeper(raft, table.rows(), proposer, streams),
-                new IdmpSweeper(raft, table, proposer, streams),
-                reading.apply(new GroupPruner(raft, table.rows(), streams, surroundings::onGroupWarning)),
-                reading.apply(new PolicySweeper(
-                        raft,
-                        table.rows(),
-                        proposer,
-                        streams,
-                        retention.ageLimit(),
-                        () -> consensus.diskError(DiskUse.MESSAGES, 0),
-                        surroundings::onGroupWarning)),
-                new SpaceReclaimer(
-                        raft,
-                        sessions,
-                        streams::nowMs,
-                        reading.apply(sweeper),
-                        reading.apply(cleaning::onIteration),
-                        reading.apply(cleaning::plan),
-                        cleaner,
-                        cleaning,
-                        disks,
-                        capacity,
-                        checkpointer,
-                        retention,
-                        trimmedFiles,
-                        warnings),
-                reading.apply(lags),
-                now -> levels.onIteration(raft, retention, now),
-                membershipChanges::onIteration);
+        final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags);
         tasks = surroundings.isReadOnly()
-                ? List.of(reading.apply(lags), reading.apply(now -> {
-                    if (table.awaitsRepair()) {
-                        sweeper.onIteration(now); // Otherwise the streams of a damaged log could never be read.
-                    }
-                }))
-                : allTasks;
+                ? all.readOnly()
+                : all.of(outages, deliveryTimes, levels, membershipChanges, surroundings::onGroupWarning);
         followMembership();
     }
 
@@ -334,8 +243,7 @@ public final class Replica implements ReplicaPort {
         if (membershipTracker.update()) {
             peers.onMembership();
             levels.onMembership();
-            retention.disks().onMembership();
-            capacity.onMembership();
+            space.onMembership();
             measures.onMembership(directory.members());
             if (!directory.members().equals(reportedMembers)) {
                 reportedMembers = directory.members();
@@ -355,8 +263,8 @@ public final class Replica implements ReplicaPort {
         raft.time(now, wallClockMs);
         consensus.time(now);
         sessions.node().onIteration();
-        capacity.update(raft, streams, retention.limits().freeBytes(), now);
-        streams.time(wallClockMs, isLeader() && !surroundings.isReadOnly() && retention.trustsClock(now, wallClockMs));
+        space.beforeRequests(now);
+        streams.time(wallClockMs, isLeader() && !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
         outages.update();
         sessions.setPolicy(surroundings.accessPolicy());
     }
@@ -401,8 +309,7 @@ public final class Replica implements ReplicaPort {
         } else if (message instanceof StartLog start && start.term() >= raft.term()) {
             clusterIdCheck.checkSnapshot(from, start);
         } else if (message instanceof AppendReply reply) {
-            retention.disks().onReply(from, reply);
-            capacity.onReply(from, reply);
+            space.onReply(from, reply);
         }
         raft.onMessage(from, message);
         followMembership();
@@ -495,7 +402,7 @@ public final class Replica implements ReplicaPort {
         trace.onConnection(member, up);
         events.onConnection(member, up);
         levels.onConnection(member, up);
-        retention.disks().onConnection(member, up);
+        space.onConnection(member, up);
         if (!up) {
             membershipChanges.onAddresses(member, null);
         }
@@ -520,42 +427,21 @@ public final class Replica implements ReplicaPort {
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             tasks.get(i).onIteration(nowNs);
         }
-        if (nowNs >= markDeadlineNs) {
-            markDeadlineNs = Long.MAX_VALUE;
-            if (log.isMarkDue()) {
-                log.mark();
-            }
-        }
-        if (nowNs >= commitMarkDeadlineNs) {
-            commitMarkDeadlineNs = Long.MAX_VALUE;
-            if (log.isCommitUnmarked()) {
-                log.markIfRoom();
-            }
-        }
+        marks.fire(nowNs);
     }
 
     @Override
     public void sendPending() {
         proposer.endBatch();
         followMembership();
-        forwarding.origin.sendPending();
+        forwarding.sendRequests();
         freshReads.sendReplies();
         freshReads.sendRequest(nowNs);
         raft.sendPending();
         freshReads.sendReplies();
         events.noteVote();
         measures.onIteration(log.lastIndex(), nowNs);
-        if (log.lastRecordSeq() != seenSeq) {
-            seenSeq = log.lastRecordSeq();
-            markDeadlineNs = nowNs + MARK_AFTER_NS;
-        } else if (markDeadlineNs == Long.MAX_VALUE && log.isMarkDue()) {
-            markDeadlineNs = nowNs + MARK_AFTER_NS;
-        }
-        if (!log.isCommitUnmarked()) {
-            commitMarkDeadlineNs = Long.MAX_VALUE;
-        } else if (commitMarkDeadlineNs == Long.MAX_VALUE) {
-            commitMarkDeadlineNs = nowNs + MARK_AFTER_NS;
-        }
+        marks.schedule(nowNs);
         trace.flush();
     }
 
@@ -566,16 +452,14 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void answerClients() {
-        forwarding.leader.sendReplies();
-        forwarding.origin.answerClients();
+        forwarding.answerClients();
         sessions.onProgress();
     }
 
     @Override
     public long deadlineNs() {
         long deadlineNs = Math.min(
-                Math.min(raft.deadlineNs(), sessions.deadlineNs()),
-                Math.min(shutdownDeadlineNs, Math.min(markDeadlineNs, commitMarkDeadlineNs)));
+                Math.min(raft.deadlineNs(), sessions.deadlineNs()), Math.min(shutdownDeadlineNs, marks.deadlineNs()));
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
@@ -591,7 +475,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public ReplicaFigures figures() {
-        return measures.stats(admin.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions);
+        return measures.stats(admin.status(), catchUp.isCaughtUp(raft, nowNs), space.trimTotals(), sessions);
     }
 
     @Override
@@ -601,7 +485,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public boolean isQuiescent() {
-        return raft.isQuiescent() && !forwarding.leader.hasChannelOfOtherThan(config.memberId());
+        return raft.isQuiescent() && !forwarding.servesOtherMembers();
     }
 
     @Override
@@ -711,8 +595,7 @@ public final class Replica implements ReplicaPort {
 
     /** Hands leadership to the most up-to-date follower, if this member leads and has one. */
     public void beginShutdown() {
-        new DiskWait(log.reader().reads()).run(() -> trims.onIteration(raft.leaderId(), nowNs));
-        trims.flush();
+        space.onShutdown(nowNs);
         final int successor = raft.mostUpToDateFollower();
         shutdownDeadlineNs = nowNs;
         if (successor != Raft.NONE && raft.transferLeadership(successor) == null) {

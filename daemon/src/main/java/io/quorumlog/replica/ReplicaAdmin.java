@@ -5,11 +5,8 @@ import io.quorumlog.connection.Admin;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.membership.MembershipChanges;
-import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
-import io.quorumlog.space.BackupHold;
-import io.quorumlog.space.DiskAdmission;
-import io.quorumlog.space.Retention;
+import io.quorumlog.space.SpaceManager;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
@@ -22,25 +19,23 @@ import org.jspecify.annotations.Nullable;
 /** Carries out the administrative commands. */
 @NullMarked
 record ReplicaAdmin(
-        int memberId,
         Raft raft,
         ReplicaConsensus consensus,
         ReplicaEnvironment surroundings,
         RecentEvents events,
         Levels levels,
-        Retention retention,
+        SpaceManager space,
         ReplicaStatus report,
         Proposer proposer,
         Streams streams,
-        DiskAdmission disks,
-        BackupHold backupHold,
+
         MembershipChanges changes)
         implements Admin {
     @Override
     public long trim(final long firstIndex) {
         onSpaceReleased();
         proposer.endBatch();
-        return consensus.answerOf(retention.trim(raft, firstIndex, TrimCause.COMMAND, memberId));
+        return consensus.answerOf(space.trim(firstIndex));
     }
 
     @Override
@@ -59,7 +54,7 @@ record ReplicaAdmin(
     @Override
     public boolean recordBackup(final long index, final boolean isDone) {
         onSpaceReleased();
-        return backupHold.record(index, isDone);
+        return space.recordBackup(index, isDone);
     }
 
     @Override
@@ -87,7 +82,7 @@ record ReplicaAdmin(
 
     @Override
     public NodeStatus status() {
-        return report.of(consensus, streams, disks.space(backupHold.lastBackupAgeMs()));
+        return report.of(consensus, streams);
     }
 
     @Override
@@ -107,6 +102,6 @@ record ReplicaAdmin(
 
     @Override
     public void onSpaceReleased() {
-        disks.onRelease(consensus.nowNs());
+        space.onRelease(consensus.nowNs());
     }
 }

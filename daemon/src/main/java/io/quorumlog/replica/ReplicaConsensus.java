@@ -1,15 +1,14 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.space.DiskAdmission;
-import io.quorumlog.space.MemberCapacity;
+import io.quorumlog.space.SpaceManager;
 import io.quorumlog.table.Proposer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
@@ -26,8 +25,7 @@ final class ReplicaConsensus implements Consensus {
     private final Raft raft;
     private final CoreTrace trace;
     private final ReplicaEnvironment surroundings;
-    private final DiskAdmission disks;
-    private final MemberCapacity capacity;
+    private final SpaceManager space;
     private final Proposer proposer;
     private final FreshReads freshReads;
     private final PeerDirectory directory;
@@ -39,8 +37,7 @@ final class ReplicaConsensus implements Consensus {
             final Raft raft,
             final CoreTrace trace,
             final ReplicaEnvironment surroundings,
-            final DiskAdmission disks,
-            final MemberCapacity capacity,
+            final SpaceManager space,
             final Proposer proposer,
             final FreshReads freshReads,
             final PeerDirectory directory) {
@@ -49,8 +46,7 @@ final class ReplicaConsensus implements Consensus {
         this.raft = raft;
         this.trace = trace;
         this.surroundings = surroundings;
-        this.disks = disks;
-        this.capacity = capacity;
+        this.space = space;
         this.proposer = proposer;
         this.freshReads = freshReads;
         this.directory = directory;
@@ -67,17 +63,17 @@ final class ReplicaConsensus implements Consensus {
 
     @Override
     public boolean awaitsDisk(final DiskUse use, final long arrivedNs) {
-        return capacity.isTight() && disks.mustWait(use, arrivedNs, nowNs);
+        return space.mustWait(use, arrivedNs, nowNs);
     }
 
     @Override
     public @Nullable String diskError(final DiskUse use, final int bytes) {
-        return capacity.isTight() || bytes > 0 ? disks.refusal(use, bytes) : null;
+        return space.refusal(use, bytes);
     }
 
     @Override
     public @Nullable String largeBatchObstacle() {
-        return capacity.largeBatchObstacle();
+        return space.largeBatchObstacle();
     }
 
     long answerOf(final long proposed) {

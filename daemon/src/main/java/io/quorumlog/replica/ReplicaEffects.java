@@ -11,8 +11,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.space.DiskPressure;
-import io.quorumlog.space.MemberCapacity;
+import io.quorumlog.space.SpaceManager;
 import org.agrona.MutableDirectBuffer;
 
 /** Carries out the core's effects: frames go to the transport, entries from the log straight into them. */
@@ -22,13 +21,13 @@ final class ReplicaEffects implements RaftEffects {
     private final ReplicaEnvironment surroundings;
     private final MemberEvents events;
     private final Levels levels;
-    private final DiskPressure disks;
+    private SpaceManager space;
     /** The most bytes of entries in one message: no member takes more. */
     private final int maxEntriesBytes;
 
     private final EntrySender entries;
     private final DiskWait snapshotRead;
-    private final MemberCapacity capacity;
+
     private final StartLog begin = new StartLog();
 
     ReplicaEffects(
@@ -37,8 +36,6 @@ final class ReplicaEffects implements RaftEffects {
             final ReplicaEnvironment surroundings,
             final MemberEvents events,
             final Levels levels,
-            final DiskPressure disks,
-            final MemberCapacity capacity,
             final EntrySender entries,
             final PeerLimits limits) {
         this.log = log;
@@ -47,17 +44,20 @@ final class ReplicaEffects implements RaftEffects {
         this.surroundings = surroundings;
         this.events = events;
         this.levels = levels;
-        this.disks = disks;
+
         maxEntriesBytes = limits.maxFrameBytes() - AppendEntries.LENGTH;
-        this.capacity = capacity;
         this.entries = entries;
+    }
+
+    /** To be called before the core sends anything. The manager needs the core, and the core needs these effects. */
+    void use(final SpaceManager manager) {
+        space = manager;
     }
 
     @Override
     public void send(final int to, final PeerMessage message) {
         if (message instanceof AppendReply reply) {
-            disks.report(reply);
-            capacity.report(reply);
+            space.report(reply);
         }
         final int length = message.frameLength();
         final MutableDirectBuffer target = transport.claim(to, length);
@@ -73,7 +73,7 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public long sendEntries(final int to, final AppendEntries message, final long firstIndex, final int maxBytes) {
         final long last = lastIndexFor(to);
-        return firstIndex > last || !capacity.maySendTo(to)
+        return firstIndex > last || !space.maySendTo(to)
                 ? firstIndex - 1
                 : entries.send(to, message, firstIndex, last, maxBytes);
     }

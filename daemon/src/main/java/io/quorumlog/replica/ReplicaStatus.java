@@ -8,14 +8,14 @@ import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
-import io.quorumlog.space.Retention;
-import io.quorumlog.space.TrimmedFiles;
+import io.quorumlog.space.SpaceManager;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.Streams;
@@ -31,8 +31,7 @@ final class ReplicaStatus {
     private final PeerDirectory directory;
     private final ReplicaEnvironment surroundings;
     private final Levels levels;
-    private final Retention retention;
-    private final TrimmedFiles trimmedFiles;
+    private final SpaceManager space;
     private final MembershipChanges changes;
     private final long startedNs;
     private final EntryCursor firstEntry = new EntryCursor(0);
@@ -48,8 +47,7 @@ final class ReplicaStatus {
             final PeerDirectory directory,
             final ReplicaEnvironment surroundings,
             final Levels levels,
-            final Retention retention,
-            final TrimmedFiles trimmedFiles,
+            final SpaceManager space,
             final MembershipChanges changes,
             final long nowNs) {
         this.changes = changes;
@@ -59,8 +57,7 @@ final class ReplicaStatus {
         this.directory = directory;
         this.surroundings = surroundings;
         this.levels = levels;
-        this.retention = retention;
-        this.trimmedFiles = trimmedFiles;
+        this.space = space;
         startedNs = nowNs;
     }
 
@@ -73,7 +70,7 @@ final class ReplicaStatus {
     }
 
     /** @param node the same member, as its clients see it */
-    NodeStatus of(final Consensus node, final Streams streams, final NodeStatus.Space space) {
+    NodeStatus of(final Consensus node, final Streams streams) {
         final int leader = directory.members().contains(raft.leaderId()) ? raft.leaderId() : Raft.NONE;
         final long nowNs = node.nowNs();
         return new NodeStatus(
@@ -98,7 +95,7 @@ final class ReplicaStatus {
                 log.bytes(),
                 retained(nowNs),
                 table(streams),
-                space,
+                space.status(),
                 surroundings.clientConnections(),
                 sessions.appendsTotal(),
                 sessions.readsTotal(),
@@ -150,18 +147,14 @@ final class ReplicaStatus {
     }
 
     private NodeStatus.Retained retained(final long nowNs) {
-        final ReplicaConfig.Retained own = config.retention();
-        final ReplicaConfig.Retained agreed =
-                log.level() < Level.RETENTION ? ReplicaConfig.Retained.ALL : retention.limits();
+        final Retained own = config.retention();
+
         final DiskSpace disk = surroundings.diskSpace();
         return new NodeStatus.Retained(
                 own.bytes(),
                 own.ms(),
                 own.freeBytes(),
-                new NodeStatus.Limits(
-                        agreed.bytes(),
-                        agreed.ms(),
-                        retention.disks().isUnreachable(agreed.freeBytes()) ? 0 : agreed.freeBytes()),
+                space.limits(),
                 mayHaveTrimmedEntries() || disk.isDeleting(),
                 disk.freeBytes(),
                 keptFor(nowNs));
@@ -182,11 +175,7 @@ final class ReplicaStatus {
             return "level, until member " + member
                     + (levels.supports(member) >= Level.RETENTION ? " raises its max-level" : " is upgraded");
         }
-        if (retention.awaitedMember() != 0) {
-            return "settings of member " + retention.awaitedMember();
-        }
-        final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
-        return trimmedFiles.keptFor().isEmpty() && isHeldByClock ? "clock" : trimmedFiles.keptFor();
+        return space.keptFor(nowNs);
     }
 
     /** @param connected a bit for each member */
@@ -233,7 +222,7 @@ final class ReplicaStatus {
     /** True while the answer waits for the disk. */
     private boolean mayHaveTrimmedEntries() {
         final boolean[] has = {true};
-        new DiskWait(log.reader().reads()).run(() -> has[0] = log.hasTrimmedEntries());
+        new DiskWait(log.reader().reads()).run(() -> has[0] = log.trimming().hasTrimmedEntries());
         return has[0];
     }
 }

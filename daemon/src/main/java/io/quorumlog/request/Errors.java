@@ -30,9 +30,10 @@ public final class Errors {
             "UNCERTAIN leadership was lost before this was committed: it may or may not take effect; it is safe to retry";
     public static final String UNCONFIRMED_LEADER = "NOLEADER this node could not confirm that it leads; try again";
 
-    // Applications compare these with the texts of Redis.
     public static final String READ_ONLY =
             "READONLY this node was started with read-only=true, so it accepts no changes";
+
+    // Applications compare these with the texts of Redis.
     public static final String SYNTAX = "ERR syntax error";
     public static final String INVALID_INTEGER = "ERR value is not an integer or out of range";
     public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
@@ -42,11 +43,6 @@ public final class Errors {
     public static final String REDIS_OOM = "OOM command not allowed when used memory > 'maxmemory'. Cause: ";
 
     private Errors() {}
-
-    /** Adapts an OOM error that commands of the plain log share. */
-    public static String asRedisOom(final String error) {
-        return REDIS_OOM + error.substring("OOM ".length());
-    }
 
     /** Client libraries look for the start of this text. */
     public static String unknownCommand(final Request request) {

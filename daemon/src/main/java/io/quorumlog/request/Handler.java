@@ -1,8 +1,6 @@
 package io.quorumlog.request;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.RequestState;
 import io.quorumlog.log.format.DiskReads;
 import org.jspecify.annotations.Nullable;
 
@@ -25,30 +23,27 @@ public interface Handler {
      *
      * @return false to continue in the next iteration
      */
-    default boolean prefetch(final Request request, final CommandContext context) {
+    default boolean prefetch(final Request request, final Call call) {
         return true;
     }
 
     /** Runs the command, and returns {@code result}, filled in. */
-    Result apply(Request request, CommandContext context, Result result);
+    Result apply(Request request, Call call, Result result);
 
     /** Returns the error if the request has a condition that does not hold now; otherwise null. */
-    default @Nullable String conflict(final Request request, final CommandContext context) {
+    default @Nullable String conflict(final Request request, final Call call) {
         return null;
     }
 
     /** The caller has checked the condition, so {@link #apply} must not. */
     default void dropCondition() {}
 
-    /** The request was answered without reaching {@link #apply}: with a redirect, or because of the feature level. */
-    default void onNotAdmitted(final boolean isRedirect, final CommandContext context) {}
-
     /** Whether the parsed request is a read with {@code BLOCK 0}. */
     default boolean blocksForever() {
         return false;
     }
 
-    /** Whether the parsed request needs {@link RequestState#readIndex}. */
+    /** Whether the parsed request needs {@link Call#readIndex}. */
     default boolean needsReadIndex() {
         return false;
     }

@@ -2,9 +2,10 @@ package io.quorumlog.request;
 
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,16 +28,26 @@ public final class ReplyPlan implements ReplyOutput {
 
     private static final int BYTES_PER_STEP = 4;
 
+    /** The connection to which a plan is written. */
+    public interface Target {
+        Streams streams();
+
+        ReplyOutput output();
+
+        /** They write to that output. */
+        Replies replies();
+    }
+
     /** A part of a reply that is read from the log. */
     public interface Part {
         /** Writes at least a piece. The output has room. Returns whether the part is complete. */
-        boolean write(CommandContext context);
+        boolean write(Target connection);
 
         /** Writes one segment for another member, which is no longer than the part's estimated heap. */
         void encode(SegmentWriter out);
 
         /** Starts the reads for what it writes next, and returns how many lookups that took. */
-        default int lookAhead(final CommandContext context, final int most) {
+        default int lookAhead(final Target connection, final int most) {
             return 0;
         }
     }
@@ -50,8 +61,8 @@ public final class ReplyPlan implements ReplyOutput {
         }
 
         @Override
-        public boolean write(final CommandContext context) {
-            final ReplyOutput output = context.output();
+        public boolean write(final Target connection) {
+            final ReplyOutput output = connection.output();
             final int piece = Math.min(bytes.length - written, output.room());
             output.claim(piece).putBytes(output.claimedOffset(), bytes, written, piece);
             output.commit(piece);
@@ -80,12 +91,17 @@ public final class ReplyPlan implements ReplyOutput {
     private boolean readsLog;
     private int writtenParts;
 
-    public ReplyPlan(final CommandContext context) {
-        work = context.streams().work();
-        neededFrom = Math.max(1, context.streams().neededFrom());
-        maxBytes = context.node().limits().readBytes();
-        replies = new Replies(this, context.node().traffic().errors());
-        replies.speakResp3(context.replies().isResp3());
+    /** @param maxBytes of the heap that all replies in progress may take */
+    public ReplyPlan(final Streams streams, final int maxBytes, final ErrorCounts errors, final boolean isResp3) {
+        work = streams.work();
+        neededFrom = Math.max(1, streams.neededFrom());
+        this.maxBytes = maxBytes;
+        replies = new Replies(this, errors);
+        replies.speakResp3(isResp3);
+    }
+
+    public int maxBytes() {
+        return maxBytes;
     }
 
     public ReplyPlan add(final Part part, final int heapBytes) {
@@ -195,14 +211,14 @@ public final class ReplyPlan implements ReplyOutput {
      * Writes until the output is full or the iteration's disk reads are used up. If there is room, it always makes progress,
      * so that other readers can't starve it. Returns whether the reply is complete.
      */
-    public boolean write(final CommandContext context) {
+    public boolean write(final Target connection, final DiskReads reads) {
         endText();
-        while (writtenParts < parts.size() && context.output().room() > 0) {
+        while (writtenParts < parts.size() && connection.output().room() > 0) {
             final Part part = parts.get(writtenParts);
             try {
-                writtenParts += part.write(context) ? 1 : 0;
+                writtenParts += part.write(connection) ? 1 : 0;
             } catch (ReadPending e) {
-                lookAhead(context);
+                lookAhead(connection, reads);
                 throw e;
             }
             if (!work.mayRead() && !(part instanceof Text)) {
@@ -212,13 +228,11 @@ public final class ReplyPlan implements ReplyOutput {
         return writtenParts == parts.size();
     }
 
-    private void lookAhead(final CommandContext context) {
+    private void lookAhead(final Target connection, final DiskReads reads) {
         int left = DiskReads.LOOK_AHEAD;
-        for (int i = writtenParts;
-                i < parts.size() && left > 0 && context.node().reads().mayLookAhead();
-                i++) {
+        for (int i = writtenParts; i < parts.size() && left > 0 && reads.mayLookAhead(); i++) {
             try {
-                left -= Math.max(1, parts.get(i).lookAhead(context, left));
+                left -= Math.max(1, parts.get(i).lookAhead(connection, left));
             } catch (ReadPending e) {
                 left--;
             }

@@ -1,7 +1,5 @@
 package io.quorumlog.request;
 
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.Completion;
 import io.quorumlog.raft.Invariant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class Result {
     private Outcome outcome = Outcome.TAKEN;
 
-    /** A {@link Completion}, {@link Reply}, {@link ReplyPlan}, {@link CommandError} or {@link Blocking}; null if there is none. */
+    /** A {@link Pending}, {@link Reply}, {@link ReplyPlan}, {@link CommandError} or {@link Blocking}; null if there is none. */
     private @Nullable Object value;
 
     private long first;
@@ -33,10 +31,10 @@ public final class Result {
     public interface Blocking {
         /** Answers from the current state, without waiting. */
         Result poll(Result result);
-
-        /** Lets it wait on its connection. */
-        Outcome block(CommandContext context);
     }
+
+    /** A reply that takes only a slot while it waits for its commit. */
+    public interface Pending {}
 
     public Result clear() {
         outcome = Outcome.TAKEN;
@@ -62,10 +60,10 @@ public final class Result {
     }
 
     /** A reply that takes only a slot, with these two details. */
-    public Result of(final Completion completion, final long firstDetail, final long secondDetail) {
+    public Result of(final Pending reply, final long firstDetail, final long secondDetail) {
         first = firstDetail;
         second = secondDetail;
-        return with(completion);
+        return with(reply);
     }
 
     public Result reply(final Reply reply) {
@@ -194,11 +192,11 @@ public final class Result {
         }
     }
 
-    public ReplyPlan toPlan(final CommandContext context) {
+    public ReplyPlan toPlan(final Call call) {
         if (value instanceof ReplyPlan planned) {
             return planned;
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         writeTo(plan.replies);
         return plan;
     }

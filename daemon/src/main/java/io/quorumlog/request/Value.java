@@ -1,11 +1,7 @@
 package io.quorumlog.request;
 
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.Completion;
-import io.quorumlog.connection.PendingReplies;
-
-/** A reply that fits in a slot of {@link PendingReplies}, so that it needs no allocation. */
-public enum Value implements Completion {
+/** A reply that fits in two numbers, so that it needs no allocation. */
+public enum Value implements Result.Pending {
     OK,
     QUEUED,
     EMPTY_ARRAY,
@@ -20,14 +16,6 @@ public enum Value implements Completion {
             case EMPTY_ARRAY -> replies.arrayHeader(0);
             case INTEGER -> replies.integer(first);
             case ADDED_ID -> replies.id(first, second);
-        }
-    }
-
-    @Override
-    public void succeed(final PendingReplies slot, final CommandContext context) {
-        write(context.replies(), slot.firstDetail(), slot.secondDetail());
-        if (this == ADDED_ID) {
-            context.node().traffic().countMessages(1);
         }
     }
 }

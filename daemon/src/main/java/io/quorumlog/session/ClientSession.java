@@ -116,38 +116,38 @@ public final class ClientSession {
                         parser.retain();
                     }
                     position += taken ? parser.consumed() : 0;
-                    context.onAttempt(taken);
+                    context.request().onAttempt(taken);
                 }
                 case TEXT -> {
                     taken = interruptActive() && isTaken(context.replyTurn());
-                    context.onAttempt(taken);
+                    context.request().onAttempt(taken);
                     if (taken) {
                         position += parser.consumed();
-                        CommandDispatcher.beginLongText(parser.request(), context, text);
+                        sessions.dispatcher().beginLongText(parser.request(), context, text);
                         parser.takeText();
                         position += takeText(buffer, position, limit);
                     }
                 }
                 case OVERSIZE -> {
                     // Its bytes are gone, so the request can't be offered again. Its reply waits instead.
-                    context.onAttempt(true); // It may have waited, while its user still had more permissions.
+                    context.request().onAttempt(true); // It may have waited, while its user still had more permissions.
                     position += parser.consumed();
-                    CommandDispatcher.onRefused(parser.request().command(), context);
+                    sessions.dispatcher().onRefused(parser.request().command(), context);
                     failLate(
                             Errors.oversize(parser.request(), context.auth(), maxEntryBytes, parser.maxRequestBytes()));
                 }
                 case PROTOCOL_ERROR -> {
-                    context.quit();
+                    context.closing().quit();
                     failLate("ERR Protocol error: " + parser.error());
                 }
                 case HTTP -> {
                     isHttp = true;
-                    context.quit();
+                    context.closing().quit();
                     interruptActive();
                 }
             }
         }
-        if (context.hasQuit()) {
+        if (context.closing().hasQuit()) {
             position = limit;
         }
         consumedTotal += position - offset;
@@ -162,10 +162,10 @@ public final class ClientSession {
         return !isClosed
                 && !isEchoing
                 && (active == null || active.isInterruptible())
-                && !context.hasQuit()
+                && !context.closing().hasQuit()
                 && !isStopped()
                 && lateError == null
-                && outcome.allowsNext(context);
+                && context.request().allowsNext(outcome);
     }
 
     /** Ends a command that runs until the next request. Returns whether it has nothing left to write. */
@@ -192,12 +192,12 @@ public final class ClientSession {
 
     private boolean dispatch(final Request request) {
         final Command command = request.command();
-        context.onRequest(command);
+        context.profile().onRequest(command);
         if (!isTaken(sessions.dispatcher().dispatch(command, request, context))) {
             return false;
         }
-        if (context.takeRedirected() && leavesWhenRedirected) {
-            context.leave();
+        if (context.profile().takeRedirected() && leavesWhenRedirected) {
+            context.closing().leave();
         }
         if (command != null && !command.is(CommandFlag.PIPELINED)) {
             onPermission();
@@ -211,7 +211,7 @@ public final class ClientSession {
 
     /** Registers a session that is told about leader changes, or is disconnected after one. */
     private void register(final Command command) {
-        if (context.isSubscriber() != isSubscriber) {
+        if (context.profile().isSubscriber() != isSubscriber) {
             isSubscriber = !isSubscriber;
             if (isSubscriber) {
                 sessions.subscribers().add(this);
@@ -219,7 +219,9 @@ public final class ClientSession {
                 sessions.subscribers().remove(this);
             }
         }
-        if (!isLibrary && command.is(CommandFlag.IDENTIFIES_LIBRARY) && context.hasSent(command)) {
+        if (!isLibrary
+                && command.is(CommandFlag.IDENTIFIES_LIBRARY)
+                && context.profile().hasSent(command)) {
             isLibrary = true;
             leavesWhenRedirected = sessions.libraries().add(this);
         }
@@ -310,12 +312,12 @@ public final class ClientSession {
         if (isClosed) {
             return;
         }
-        if (context.isKilled()) {
+        if (context.closing().isKilled()) {
             close();
             output.disconnect();
             return;
         }
-        context.noteReadIndex();
+        context.request().noteReadIndex();
         pending.answer(context);
         if (pending.longReplies() != null && pending.longReplies().first().isBroken()) {
             close();
@@ -356,7 +358,7 @@ public final class ClientSession {
         final ActiveCommand active = context.active();
         return Math.min(
                 Math.min(pending.deadlineNs(), active == null ? Long.MAX_VALUE : active.deadlineNs()),
-                outcome.deadlineNs(context));
+                context.request().deadlineNs(outcome));
     }
 
     /** Whether it must be called on progress, because something is unanswered or a request waits. */
@@ -429,7 +431,9 @@ public final class ClientSession {
         return context.active() == null
                 && pending.isEmpty()
                 && lateError == null
-                && (context.hasQuit() || (inputEnded || context.isLeaving()) && inputExhausted || isDrained());
+                && (context.closing().hasQuit()
+                        || (inputEnded || context.closing().isLeaving()) && inputExhausted
+                        || isDrained());
     }
 
     private boolean isDrained() {
@@ -440,15 +444,15 @@ public final class ClientSession {
     /** A request that runs in parts must still finish. */
     private boolean isStopped() {
         return drain == DrainStage.GIVEN_UP
-                || drain == DrainStage.NO_REQUESTS && context.request().changedParts() == 0;
+                || drain == DrainStage.NO_REQUESTS && context.request().parts().changedParts() == 0;
     }
 
     void drain(final DrainStage stage) {
         drain = stage;
-        context.onDrain();
+        context.closing().onDrain();
         final ActiveCommand active = context.active();
         // Readers of the plain log expect a disconnect, and continue on another node.
-        if (active != null && active.outlivesLeadership() && !(context.isLibrary() && active.isParked())) {
+        if (active != null && active.outlivesLeadership() && !(context.profile().isLibrary() && active.isParked())) {
             if (active.isBlocked() || active.isInterruptible()) {
                 close();
             }
@@ -476,7 +480,7 @@ public final class ClientSession {
             leavesWhenRedirected = true;
             return;
         }
-        context.leave();
+        context.closing().leave();
         if (isReady()) {
             output.onSessionReady();
         }
@@ -485,7 +489,7 @@ public final class ClientSession {
     /** Tells the client why it is not served, and ends. */
     void deny() {
         context.replies().error(AccessPolicy.DENIAL);
-        context.quit();
+        context.closing().quit();
     }
 
     /**
@@ -501,7 +505,7 @@ public final class ClientSession {
         if (!context.auth().isRemoved()) {
             return;
         }
-        context.leave();
+        context.closing().leave();
         if (context.active() != null && context.active().isInterruptible()) {
             interruptActive();
         }

@@ -8,11 +8,11 @@ import io.quorumlog.command.compat.ConnectionCommands;
 import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.NodeContext;
 import io.quorumlog.connection.Prefetch;
 import io.quorumlog.connection.reply.RepeatedRead;
 import io.quorumlog.connection.reply.ReplyStage;
-import io.quorumlog.forward.Forwarder;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
@@ -20,19 +20,25 @@ import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.Subcommands;
-import io.quorumlog.transaction.TransactionCommands;
+import io.quorumlog.transaction.Transactions;
 
 /** Takes every request through the same stages: parse, forward, admit, prefetch, apply, and then {@link ReplyStage}. One per node. */
 final class CommandDispatcher {
     private final Handlers handlers;
-    private Forwarder forwarder;
+    private final Transactions transactions;
+    private Router router;
 
     CommandDispatcher(final NodeContext node) {
         handlers = new Handlers(node);
+        transactions = handlers.transactions;
     }
 
-    void forwardWith(final Forwarder newForwarder) {
-        forwarder = newForwarder;
+    void routeWith(final Router newRouter) {
+        router = newRouter;
+    }
+
+    Transactions transactions() {
+        return transactions;
     }
 
     /** @param command null if the request names none */
@@ -42,7 +48,7 @@ final class CommandDispatcher {
         if (command != null
                 && (isQueued || command.is(CommandFlag.PIPELINED))
                 && refusal(command, request, context) == null) {
-            return isQueued ? TransactionCommands.queue(command, request, context) : run(command, request, context);
+            return isQueued ? transactions.queue(command, request, context) : run(command, request, context);
         }
         // All other commands wait for earlier replies, so that a read after an append sees the entry.
         final Outcome turn = context.replyTurn();
@@ -56,27 +62,28 @@ final class CommandDispatcher {
         }
         final Outcome outcome = run(command, request, context);
         if (outcome == Outcome.TAKEN) {
-            context.onSent(command);
+            context.profile().onSent(command);
         }
         return outcome;
     }
 
     /** A request gets an error without reaching its handler. The command is null if it names none. */
-    static void onRefused(final Command command, final CommandContext context) {
+    void onRefused(final Command command, final CommandContext context) {
         if (command == Command.WATCH) {
-            context.transaction().watched().onRefused();
+            transactions.onWatchRefused(context);
         }
     }
 
     /** The error for a request that may not run, whatever its arguments say; null if it may. */
-    static String refusal(final Command command, final Request request, final CommandContext context) {
+    private String refusal(final Command command, final Request request, final CommandContext context) {
         if (context.isInTransaction() && (command == null || !command.is(CommandFlag.ALLOWED_IN_MULTI))) {
-            final String refusal = TransactionCommands.refusal(command, context);
+            final String refusal = transactions.refusal(command, context);
             if (refusal != null) {
                 return refusal;
             }
         }
-        if (context.isResp2Subscriber() && (command == null || !command.is(CommandFlag.ALLOWED_WHEN_SUBSCRIBED))) {
+        if (context.profile().isResp2Subscriber()
+                && (command == null || !command.is(CommandFlag.ALLOWED_WHEN_SUBSCRIBED))) {
             return Subscriptions.RESTRICTED;
         }
         if (command == null) {
@@ -94,24 +101,25 @@ final class CommandDispatcher {
 
     private static boolean changes(final Command command, final Request request) {
         final Permission needed = command.permission(request.argumentCount());
-        return needed == Permission.APPEND || (needed == Permission.ADMIN && command != Command.RECORDS);
+        return needed == Permission.APPEND
+                || (needed == Permission.ADMIN && !command.is(CommandFlag.ALLOWED_WHEN_READ_ONLY));
     }
 
     /** Starts the reply to a request whose text is too long to buffer. */
-    static void beginLongText(final Request request, final CommandContext context, final LongText text) {
+    void beginLongText(final Request request, final CommandContext context, final LongText text) {
         final String refusal = refusal(request.command(), request, context);
         if (refusal == null && !context.isInTransaction()) {
             ConnectionCommands.beginEcho(context);
             text.answer(request.argumentLength(1));
         } else {
-            context.fail(refusal != null ? refusal : TransactionCommands.LONG_TEXT);
+            context.fail(refusal != null ? refusal : Transactions.LONG_TEXT);
             text.skip(request.argumentLength(1));
         }
     }
 
     /** Whether a library uses the connection to discover the leader, and not because this node is the leader. */
     static boolean isForDiscovery(final CommandContext context) {
-        return context.hasSent(Command.SENTINEL) || context.isSubscriber();
+        return context.profile().hasSent(Command.SENTINEL) || context.profile().isSubscriber();
     }
 
     private Outcome run(final Command command, final Request request, final CommandContext context) {
@@ -123,8 +131,8 @@ final class CommandDispatcher {
             return context.fail(error);
         }
         final Route route = handler.route(request);
-        if (context.mayForward() && forwarder != null && (route == Route.LEADER || command == Command.EXEC)) {
-            final Outcome forwarded = forwarder.admit(command, request, handler, context);
+        if (context.mayForward() && router != null && (route == Route.LEADER || command == Command.EXEC)) {
+            final Outcome forwarded = router.admit(command, request, handler, context);
             if (forwarded != null) {
                 return forwarded;
             }
@@ -132,11 +140,12 @@ final class CommandDispatcher {
         if (route == Route.FRESH_READ && handler.needsReadIndex()) {
             context.request().requireOwnFreshRead();
         }
-        context.request().quitsWithoutLeader = handler.blocksForever() && context.isLibrary();
+        context.request().quitsWithoutLeader =
+                handler.blocksForever() && context.profile().isLibrary();
         final Outcome refusal = Admission.check(command, route, context);
         if (refusal != null) {
-            if (refusal == Outcome.TAKEN) {
-                handler.onNotAdmitted(!context.consensus().isLeader(), context);
+            if (refusal == Outcome.TAKEN && handler instanceof ConnectionHandler own) {
+                own.onNotAdmitted(!context.consensus().isLeader(), context);
             }
             return refusal;
         }
@@ -147,7 +156,8 @@ final class CommandDispatcher {
         if (command.is(CommandFlag.STARTS_BATCH)) {
             context.proposer().endBatch();
         }
-        final Result result = handler.apply(request, context, context.node().newResult());
+        final Result result =
+                handler.apply(request, context.call(), context.node().newResult());
         return route == Route.FRESH_READ && RepeatedRead.isNeeded(command, result, context)
                 ? RepeatedRead.send(request, handler, result, context)
                 : ReplyStage.send(command, route, result, context);

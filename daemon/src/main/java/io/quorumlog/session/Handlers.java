@@ -1,7 +1,6 @@
 package io.quorumlog.session;
 
 import io.quorumlog.codec.command.Command;
-import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.admin.ControlCommands;
 import io.quorumlog.command.admin.EventsCommand;
 import io.quorumlog.command.admin.MembershipCommand;
@@ -40,35 +39,16 @@ import io.quorumlog.command.stream.XReadGroup;
 import io.quorumlog.command.writer.AppendOnceCommands;
 import io.quorumlog.command.writer.WriterCommands;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.NodeContext;
 import io.quorumlog.request.Handler;
-import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReadOptions;
-import io.quorumlog.request.Result;
-import io.quorumlog.request.Route;
-import io.quorumlog.transaction.TransactionCommands;
-import java.util.function.BiFunction;
+import io.quorumlog.transaction.Transactions;
 import org.jspecify.annotations.NullMarked;
 
 /** The handler of each command. Those that must not allocate are shared by all connections of a node. */
 @NullMarked
 final class Handlers {
-    /** MULTI, EXEC and DISCARD, which take other commands through the stages. */
-    private interface TransactionControl extends Handler {
-        Outcome run(Request request, CommandContext context);
-
-        @Override
-        default Route route(final Request request) {
-            return Route.LOCAL;
-        }
-
-        @Override
-        default Result apply(final Request request, final CommandContext context, final Result result) {
-            final Outcome outcome = run(request, context);
-            // EXEC has used the result for its own commands.
-            return context.node().newResult().outcome(outcome);
-        }
-    }
 
     private final Handler appendIf = new AppendCommands.AppendIf();
     private final Handler last = new AppendCommands.Last();
@@ -81,18 +61,17 @@ final class Handlers {
     private final Handler deleteKeys = new KeyCommands.Delete();
     private final Handler expire;
     private final Handler read;
-    private final Handler exec;
+    final Transactions transactions;
 
     Handlers(final NodeContext node) {
         expire = new ExpiryCommands(node.ports().streams());
         read = new ReadCommand.Start(new ReadOptions());
-        final BiFunction<Command, CommandContext, Handler> all = this::of;
-        exec = (TransactionControl) (request, context) -> TransactionCommands.exec(context, all);
+        transactions = new Transactions(node.limits(), this::of);
     }
 
     Handler of(final Command command, final CommandContext connection) {
         return switch (command) {
-            case APPEND -> AppendCommands::append;
+            case APPEND -> (ConnectionHandler) AppendCommands::append;
             case APPENDIF -> appendIf;
             case LAST -> last;
             case APPENDONCE, APPENDIFONCE -> appendOnce;
@@ -104,17 +83,17 @@ final class Handlers {
             case XACK -> acknowledge;
             case XTRIM -> trim;
             case XDEL -> deleteMessages;
-            case XDELEX, XACKDEL -> new DeleteExCommand(command, connection);
+            case XDELEX, XACKDEL -> new DeleteExCommand(command, connection.call());
             case XNACK -> new NackCommand();
             case XSETID -> new SetIdCommand();
             case XCFGSET -> new ConfigCommand();
             case XRANGE, XREVRANGE -> new RangeCommand();
-            case XREAD -> new XRead(connection);
-            case XREADGROUP -> new XReadGroup(connection);
+            case XREAD -> new XRead(connection.call());
+            case XREADGROUP -> new XReadGroup(connection.call());
             case XINFO -> new InfoCommand();
             case XGROUP -> new GroupCommand();
             case XPENDING -> new PendingCommand();
-            case XCLAIM, XAUTOCLAIM -> new ClaimCommand(command == Command.XAUTOCLAIM, connection);
+            case XCLAIM, XAUTOCLAIM -> new ClaimCommand(command == Command.XAUTOCLAIM, connection.call());
             case XLEN -> KeyCommands::xlen;
             case DEL, UNLINK -> deleteKeys;
             case EXISTS -> KeyCommands::exists;
@@ -122,39 +101,36 @@ final class Handlers {
             case DBSIZE -> KeyCommands::dbsize;
             case FLUSHDB, FLUSHALL -> new KeyCommands.Flush();
             case SCAN -> new ScanCommand();
-            case KEYS -> new KeysCommand(connection);
+            case KEYS -> new KeysCommand(connection.call());
             case EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT -> expire;
             case TTL, PTTL -> ExpiryCommands::ttl;
             case PERSIST -> ExpiryCommands::persist;
-            case WATCH -> new KeyCommands.Watch(connection);
-            case UNWATCH -> KeyCommands::unwatch;
+            case MULTI, EXEC, DISCARD, WATCH, UNWATCH -> transactions.handler(command, connection);
             case WAIT, WAITAOF -> new WaitCommand(connection.consensus().flushedIndex() >= 0);
             case TRIM, LEVEL, COMPACTION -> new ControlCommands();
             case TRANSFER -> new TransferCommand.Start();
             case ADD, REMOVE, REPLACE -> new MembershipCommand();
-            case PING, ECHO -> ConnectionCommands::ping;
-            case SELECT -> ConnectionCommands::select;
-            case EXEC -> exec;
-            case MULTI -> (TransactionControl) (request, context) -> TransactionCommands.multi(context);
-            case DISCARD -> (TransactionControl) (request, context) -> TransactionCommands.discard(context);
-            case WRITERS -> WriterCommands::list;
+            case PING, ECHO -> (ConnectionHandler) ConnectionCommands::ping;
+            case SELECT -> (ConnectionHandler) ConnectionCommands::select;
+
+            case WRITERS -> (ConnectionHandler) WriterCommands::list;
             case STATUS -> StatusCommands.withLog(StatusCommands::status);
             case INFO -> StatusCommands.withLog(StatusCommands::info);
-            case LEADER -> StatusCommands::leader;
-            case MEMBERS -> StatusCommands::members;
-            case HELP -> StatusCommands::help;
-            case METRICS -> MetricsCommand::metrics;
+            case LEADER -> (ConnectionHandler) StatusCommands::leader;
+            case MEMBERS -> (ConnectionHandler) StatusCommands::members;
+            case HELP -> (ConnectionHandler) StatusCommands::help;
+            case METRICS -> (ConnectionHandler) MetricsCommand::metrics;
             case EVENTS -> new EventsCommand.Start(new ReadOptions());
-            case AUTH -> ConnectionCommands::auth;
-            case CLIENT -> ClientCommand::client;
-            case TIME -> ConnectionCommands::time;
-            case RESET -> ConnectionCommands::reset;
-            case COMMAND -> ConnectionCommands::command;
-            case QUIT -> ConnectionCommands::quit;
-            case HELLO -> HelloCommand::hello;
-            case SENTINEL -> SentinelCommands::sentinel;
-            case ROLE -> SentinelCommands::role;
-            case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE -> Subscriptions::change;
+            case AUTH -> (ConnectionHandler) ConnectionCommands::auth;
+            case CLIENT -> (ConnectionHandler) ClientCommand::client;
+            case TIME -> (ConnectionHandler) ConnectionCommands::time;
+            case RESET -> (ConnectionHandler) ConnectionCommands::reset;
+            case COMMAND -> (ConnectionHandler) ConnectionCommands::command;
+            case QUIT -> (ConnectionHandler) ConnectionCommands::quit;
+            case HELLO -> (ConnectionHandler) HelloCommand::hello;
+            case SENTINEL -> (ConnectionHandler) SentinelCommands::sentinel;
+            case ROLE -> (ConnectionHandler) SentinelCommands::role;
+            case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE -> (ConnectionHandler) Subscriptions::change;
         };
     }
 }

@@ -53,7 +53,7 @@ final class HungReadGuard {
             final boolean isStuck = Stream.of(context.diskWait(), context.replyDiskWait())
                     .anyMatch(wait -> areAllStuck ? wait.isWaiting() : wait.awaitsReadUpTo(lastOverdue));
             if ((isStuck && session.isWaiting()) || (isTableLoading && areAllStuck && session.polls())) {
-                context.kill();
+                context.closing().kill();
                 ended++;
             }
         }

@@ -9,10 +9,10 @@ import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.connection.NodeContext;
 import io.quorumlog.connection.Ports;
 import io.quorumlog.connection.ReplySlots;
-import io.quorumlog.forward.Forwarder;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.transaction.Transactions;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,9 +105,13 @@ public final class Sessions {
         return node;
     }
 
-    public void forwardWith(final Forwarder forwarder, final ForwardMode mode) {
+    public void forwardWith(final Router router, final ForwardMode mode) {
         node.setForwardMode(mode);
-        dispatcher.forwardWith(forwarder);
+        dispatcher.routeWith(router);
+    }
+
+    public Transactions transactions() {
+        return dispatcher.transactions();
     }
 
     /** Tells this node's own clients that its shutdown has reached a stage. */

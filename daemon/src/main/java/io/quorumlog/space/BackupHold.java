@@ -11,14 +11,12 @@ import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The entries that compaction keeps for the next backup. They are named by one row, so the hold survives restarts and failovers:
  * {@code 'b' → cluster ID (8) | index and time of the last backup (16) | the same for a running one (16)}.
  */
-@NullMarked
-public final class BackupHold {
+final class BackupHold {
     static final long NONE = Long.MAX_VALUE;
 
     private static final long DONE_LIFE_MS = TimeUnit.HOURS.toMillis(48);
@@ -40,7 +38,7 @@ public final class BackupHold {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1 + VALUE_BYTES]);
     private final Row row = new Row();
 
-    public BackupHold(final ReplicaLog log, final RowMap rows, final Proposer proposer, final Streams streams) {
+    BackupHold(final ReplicaLog log, final RowMap rows, final Proposer proposer, final Streams streams) {
         this.log = log;
         this.rows = rows;
         this.proposer = proposer;
@@ -49,7 +47,7 @@ public final class BackupHold {
     }
 
     /** The first entry that must stay, or {@link #NONE}. */
-    public long firstIndex() {
+    long firstIndex() {
         if (!find()) {
             return streams.isLoading() ? log.firstIndex() : NONE;
         }
@@ -64,7 +62,7 @@ public final class BackupHold {
                 : field(hold);
     }
 
-    public long lastBackupAgeMs() {
+    long lastBackupAgeMs() {
         return find() && field(DONE + TIME) != 0
                 ? Math.max(0, streams.nowMs() - field(DONE + TIME))
                 : NodeStatus.UNKNOWN;
@@ -75,7 +73,7 @@ public final class BackupHold {
      *
      * @param index from which a running backup reads, or with which a finished one ends; the next one compares that entry
      */
-    public boolean record(final long index, final boolean isDone) {
+    boolean record(final long index, final boolean isDone) {
         if (!proposer.reserveDeletion(TableEntry.EFFECT_HEADER_LENGTH + buffer.capacity())) {
             return false;
         }

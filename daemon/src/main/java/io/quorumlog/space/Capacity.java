@@ -1,11 +1,9 @@
 package io.quorumlog.space;
 
-import io.quorumlog.command.DiskUse;
-import org.jspecify.annotations.NullMarked;
+import io.quorumlog.codec.command.DiskUse;
 
 /** One member's disk and memory, and the free space at which each kind of write stops there. */
-@NullMarked
-public final class Capacity {
+final class Capacity {
     private static final long MIB = 1 << 20;
     /** Space comes back a file at a time, so a file takes at most this share of a small disk. */
     private static final int FILES_PER_DISK = 32;
@@ -24,12 +22,12 @@ public final class Capacity {
     long tableBytes;
     long logBytes;
     /** What is left once it has stored all of the leader's log. */
-    public long freeBytes;
+    long freeBytes;
     // When it was last sent entries while it was full, and its match index then.
     long offeredNs;
     long offeredAtIndex = -1;
 
-    public Capacity(final int member) {
+    Capacity(final int member) {
         this.member = member;
     }
 
@@ -47,7 +45,7 @@ public final class Capacity {
             case DELIVERIES -> floor + copies + 2 * margin;
             case UPDATES -> floor + copies + margin;
             case COPIES -> floor;
-            case DELETIONS -> 0;
+            case DELETIONS, CONTROL, NONE -> 0;
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlog.space;
 
-import io.quorumlog.command.DiskUse;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
@@ -11,15 +11,13 @@ import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.LogSamples;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides what a leader cleans. It takes the start of the log as far as that frees more than it copies, or a third as much once
  * messages are about to be refused. Only trimmed entries count, unless compaction may trim up to the first plain entry. It goes in
  * steps whose copies fit the free space. What was trimmed in order to erase it is cleaned whatever that costs.
  */
-@NullMarked
-public final class CleaningPolicy {
+final class CleaningPolicy {
     private static final int URGENT_PRICE = 3;
     /** What a step may write even without free space: enough to release files that a few small messages keep. */
     private static final long FULL_DISK_BYTES = 1 << 20;
@@ -54,7 +52,7 @@ public final class CleaningPolicy {
     private long nextErasureNs;
     private long nextWarningNs;
 
-    public CleaningPolicy(
+    CleaningPolicy(
             final Raft raft,
             final ReplicaLog log,
             final Streams streams,
@@ -82,7 +80,7 @@ public final class CleaningPolicy {
     }
 
     /** Continues the current step. */
-    public void onIteration(final long nowNs) {
+    void onIteration(final long nowNs) {
         if (!cleaner.isRunning()) {
             return;
         }
@@ -102,7 +100,7 @@ public final class CleaningPolicy {
     }
 
     /** Whether the estimate has work left, and space is needed soon. */
-    public boolean isBehind() {
+    boolean isBehind() {
         return (isBehind && !samplesRead.isWaiting()) || samplesRead.isDue();
     }
 
@@ -112,7 +110,7 @@ public final class CleaningPolicy {
     }
 
     /** Updates the estimate, and starts the next step if one is due. */
-    public void plan(final long nowNs) {
+    void plan(final long nowNs) {
         isBehind = false;
         if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
             samplesRead.cancel();
@@ -150,11 +148,11 @@ public final class CleaningPolicy {
         if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
             erasedBefore = trimmed;
         }
-        long goal = Math.max(worthwhile, Math.min(erasedBefore, log.endOfClosedFile(erasedBefore)));
+        long goal = Math.max(worthwhile, Math.min(erasedBefore, log.trimming().endOfClosedFile(erasedBefore)));
         final long stuck = stuckIndex();
         if (stuck > 0) {
-            log.closeFileOf(stuck);
-            goal = stuck < limit ? Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck))) : goal;
+            log.trimming().closeFileOf(stuck);
+            goal = stuck < limit ? Math.max(goal, Math.min(limit, log.trimming().endOfClosedFile(stuck))) : goal;
         }
         if (goal <= log.releasedBefore()) {
             return;
@@ -171,7 +169,7 @@ public final class CleaningPolicy {
                 goal, isFull ? samples.endAfterLive(fullDiskBytes * 3 / 4) - 1 : samples.endAfterLive(stepBytes()));
         // On a full disk, a step must release a file with the space that is left.
         if (end <= log.releasedBefore()
-                || (isFull && end < Math.min(goal, log.endOfClosedFile(log.releasedBefore())))
+                || (isFull && end < Math.min(goal, log.trimming().endOfClosedFile(log.releasedBefore())))
                 || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
             return;
         }
@@ -210,7 +208,7 @@ public final class CleaningPolicy {
     /** A full follower can't store a trim. It gets a snapshot once the log is trimmed to here; 0 if none waits for that. */
     long endForFullFollower() {
         final long stuck = stuckIndex();
-        final long end = stuck == 0 ? 0 : log.endOfClosedFile(stuck);
+        final long end = stuck == 0 ? 0 : log.trimming().endOfClosedFile(stuck);
         return end > Math.max(stuck, log.nextFirstIndex()) ? end : 0;
     }
 

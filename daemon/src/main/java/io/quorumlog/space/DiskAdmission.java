@@ -1,7 +1,7 @@
 package io.quorumlog.space;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.state.Compaction;
@@ -9,12 +9,10 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.cleaner.LogSamples;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Makes writes wait or fail while the disks are full, and tells users how to get the space back. */
-@NullMarked
-public final class DiskAdmission {
+final class DiskAdmission {
     /** Long enough to notice a deletion and to release files. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
     /** The same while the cleaner is at work. */
@@ -40,7 +38,7 @@ public final class DiskAdmission {
     private long firstReleasedNs;
     private long nextFullWarningNs = Long.MIN_VALUE;
 
-    public DiskAdmission(
+    DiskAdmission(
             final ReplicaLog log,
             final LogSamples samples,
             final CleaningPolicy cleaning,
@@ -59,7 +57,7 @@ public final class DiskAdmission {
         nextWarningNs = nowNs;
     }
 
-    public void onCheck(final long nowNs) {
+    void onCheck(final long nowNs) {
         allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
         majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
         if (capacity.hasStreams() && !log.hasSpaceForClientEntry(true) && nowNs >= nextFullWarningNs) {
@@ -79,7 +77,7 @@ public final class DiskAdmission {
     }
 
     /** Lets writes wait again instead of failing, because a command may be about to free space. */
-    public void onRelease(final long nowNs) {
+    void onRelease(final long nowNs) {
         // An application that deletes all the time must not make each write of a pipeline wait in turn.
         firstReleasedNs = releasedNs < majorityHadRoomNs || nowNs - firstReleasedNs > 2 * LONGEST_WAIT_NS
                 ? nowNs
@@ -88,7 +86,7 @@ public final class DiskAdmission {
     }
 
     /** A minority's disks only give the cleaner a head start. */
-    public boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
+    boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
         final boolean isCleaning = nowNs - cleaning.activeNs() < WAIT_NS;
         return isFull(use, 0)
                 ? nowNs - Math.min(arrivedNs, Math.max(majorityHadRoomNs, releasedNs))
@@ -104,7 +102,7 @@ public final class DiskAdmission {
     }
 
     @Nullable
-    public String refusal(final DiskUse use, final int bytes) {
+    String refusal(final DiskUse use, final int bytes) {
         if (!isFull(use, bytes)) {
             return null;
         }
@@ -118,7 +116,7 @@ public final class DiskAdmission {
                                 + (advice.isEmpty() ? "" : ", and then " + advice));
     }
 
-    public NodeStatus.Space space(final long backupAgeMs) {
+    NodeStatus.Space space(final long backupAgeMs) {
         final long garbage = Math.min(log.bytes(), samples.garbageBytes());
         return new NodeStatus.Space(
                 log.compaction().toString(),

@@ -3,10 +3,9 @@ package io.quorumlog.space;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.membership.PerMember;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -18,7 +17,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>Only members that vote can ask. A learner without enough space is not promoted, because it would then ask.
  */
-public final class DiskPressure {
+final class DiskPressure {
     /** A disk is nearly full with less than this share free, and less than {@link #NEARLY_FULL_BYTES}. */
     private static final int NEARLY_FULL_SHARE = 10;
 
@@ -40,7 +39,7 @@ public final class DiskPressure {
         boolean lacksSpace;
     }
 
-    private final ReplicaConfig config;
+    private final int self;
     private final ReplicaLog log;
     private final DiskSpace disk;
     private final PeerDirectory directory;
@@ -51,14 +50,14 @@ public final class DiskPressure {
     private long stepNs;
     private int newestFileAtStep;
 
-    public DiskPressure(
-            final ReplicaConfig config,
+    DiskPressure(
+            final int self,
             final ReplicaLog log,
             final DiskSpace disk,
             final PeerDirectory directory,
             final long nowNs) {
         this.directory = directory;
-        this.config = config;
+        this.self = self;
         this.log = log;
         this.disk = disk;
         stepNs = nowNs - ONE_LOAD_NS;
@@ -82,9 +81,10 @@ public final class DiskPressure {
     }
 
     /** Whether not even the deletion of the whole log would leave this much free. */
-    public boolean isUnreachable(final long freeBytes) {
+    boolean isUnreachable(final long freeBytes) {
         return freeBytes > 0
-                && (freeBytes >= disk.totalBytes() || !disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes);
+                && (freeBytes >= disk.totalBytes()
+                        || (!disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes));
     }
 
     /** Whether the disk has less free than {@code retain-free-bytes}, and deleting entries is the remedy. */
@@ -97,7 +97,7 @@ public final class DiskPressure {
             return false;
         }
         // If other files make the value unreachable, entries are deleted only to keep the disk from filling.
-        return disk.isUsingReserve() || disk.freeBytes() < wanted && (!isUnreachable(wanted) || isNearlyFull());
+        return disk.isUsingReserve() || (disk.freeBytes() < wanted && (!isUnreachable(wanted) || isNearlyFull()));
     }
 
     /** A log stays above its limit if its oldest files can only be deleted together with newer ones. */
@@ -114,17 +114,17 @@ public final class DiskPressure {
     }
 
     /** Tells the leader about this member's disk. */
-    public void report(final AppendReply reply) {
+    void report(final AppendReply reply) {
         // A leader of version 0.3 acts on the first three flags whoever sends them.
-        final boolean votes = votes(config.memberId(), reply);
+        final boolean votes = votes(self, reply);
         // A deletion hides a lack of space, so the last result stands until the deletion is over.
         isTooSmall = !votes
                 && ((isTooSmall && disk.isDeleting())
                         || isBelow(knownLimits.freeBytes())
                         || isOver(knownLimits.bytes())
                         || disk.isAboutToFill());
-        reply.diskShort(votes && isBelowFreeBytes() && !log.isTrimPending())
-                .overSizeLimit(votes && isOverSizeLimit() && !log.isTrimPending())
+        reply.diskShort(votes && isBelowFreeBytes() && !log.trimming().isTrimPending())
+                .overSizeLimit(votes && isOverSizeLimit() && !log.trimming().isTrimPending())
                 .diskNearlyFull(votes && isNearlyFull())
                 .lacksSpace(isTooSmall);
     }
@@ -135,7 +135,7 @@ public final class DiskPressure {
 
     // All disks, as a leader knows them.
 
-    public void onReply(final int member, final AppendReply reply) {
+    void onReply(final int member, final AppendReply reply) {
         final Report report = reports.of(member);
         final boolean votes = votes(member, reply);
         report.belowFreeBytesAt = votes && reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
@@ -145,18 +145,18 @@ public final class DiskPressure {
     }
 
     /** A lack of space is remembered until the member is back, because a full disk stops its node. */
-    public void onConnection(final int member, final boolean up) {
+    void onConnection(final int member, final boolean up) {
         if (up || !lacksSpace(member)) {
             reports.remove(member);
         }
     }
 
-    public void onMembership() {
+    void onMembership() {
         reports.removeIf((id, report) -> !directory.members().contains(id));
     }
 
     /** Whether a member without a vote has reported that its disk is too small for the log. */
-    public boolean lacksSpace(final int member) {
+    boolean lacksSpace(final int member) {
         return reports.of(member).lacksSpace;
     }
 
@@ -165,7 +165,7 @@ public final class DiskPressure {
         reports.clear();
     }
 
-    public boolean isAnyNearlyFull() {
+    boolean isAnyNearlyFull() {
         for (int i = 0; i < reports.size(); i++) {
             if (reports.at(i).isNearlyFull) {
                 return true;
@@ -189,11 +189,11 @@ public final class DiskPressure {
             return 0;
         }
         for (int i = 0; i < reports.size(); i++) {
-            if (askedAt.applyAsLong(reports.at(i)) >= log.trimIndex()) {
+            if (askedAt.applyAsLong(reports.at(i)) >= log.trimming().trimIndex()) {
                 return reports.id(i);
             }
         }
-        return isOwnNeed && !log.isTrimPending() ? config.memberId() : 0;
+        return isOwnNeed && !log.trimming().isTrimPending() ? self : 0;
     }
 
     /**
@@ -207,6 +207,6 @@ public final class DiskPressure {
         final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
         stepNs = nowNs;
         newestFileAtStep = log.newestFile();
-        return log.trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
+        return log.trimming().trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
     }
 }

@@ -99,7 +99,7 @@ final class Expiry {
         if (searchedRetainMs != retainMs) {
             cancelSearch();
         }
-        if (retainMs == 0 || !isSearching() && !beginSearch(retainMs, commitIndex, nowNs)) {
+        if (retainMs == 0 || (!isSearching() && !beginSearch(retainMs, commitIndex, nowNs))) {
             return 0;
         }
         low = Math.max(low, log.firstIndex() - 1);

@@ -1,8 +1,8 @@
 package io.quorumlog.space;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
@@ -10,23 +10,21 @@ import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.request.RequestLimits;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** What the members have room for. A write needs room on the leader and on a majority of the voters. */
-@NullMarked
-public final class MemberCapacity {
+final class MemberCapacity {
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
     private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplicaLog log;
-    private final ReplicaEnvironment surroundings;
+    private final SpaceHost host;
     private final DiskSpace disk;
     private final PeerDirectory directory;
     private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
@@ -43,28 +41,24 @@ public final class MemberCapacity {
     private long checkpointBytes;
     private long retainFreeBytes;
 
-    public MemberCapacity(
-            final int memberId,
-            final ReplicaLog log,
-            final ReplicaEnvironment surroundings,
-            final PeerDirectory directory) {
+    MemberCapacity(final SpaceHost host, final ReplicaLog log, final TableLimits limits) {
         this.log = log;
-        this.surroundings = surroundings;
-        this.directory = directory;
-        disk = surroundings.diskSpace();
-        own = new Capacity(memberId);
-        own.isLowOnMemory = !surroundings.tableLimits().allowsLargeRequests();
-        own.tableBytes = surroundings.tableLimits().tableBytes();
+        this.host = host;
+        directory = host.directory();
+        disk = host.diskSpace();
+        own = new Capacity(host.memberId());
+        own.isLowOnMemory = !limits.allowsLargeRequests();
+        own.tableBytes = limits.tableBytes();
     }
 
-    public void report(final AppendReply reply) {
+    void report(final AppendReply reply) {
         reply.lowOnMemory(own.isLowOnMemory);
         if (log.checkpointStart() > 0 && log.level() >= Level.STREAMS && own.diskBytes > 0) {
             reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
         }
     }
 
-    public void onReply(final int member, final AppendReply reply) {
+    void onReply(final int member, final AppendReply reply) {
         final Capacity report = reports.of(member);
         report.isLowOnMemory = reply.isLowOnMemory();
         report.term = reply.hasCapacity() ? reply.term() : 0;
@@ -75,7 +69,7 @@ public final class MemberCapacity {
             report.largestFileBytes = reply.fileBytes();
             report.tableBytes = reply.tableBytes();
             report.logBytes = reply.logBytes();
-        } else if (reply.isDiskNearlyFull() && log.isKeptForStreams()) {
+        } else if (reply.isDiskNearlyFull() && log.trimming().isKeptForStreams()) {
             // Version 0.3 says no more than this, and stops new messages then.
             report.term = reply.term();
             report.matchIndex = reply.matchIndex();
@@ -86,7 +80,7 @@ public final class MemberCapacity {
     }
 
     /** A full follower refuses entries as fast as they come, so it is offered them slowly until it makes progress. */
-    public boolean maySendTo(final int member) {
+    boolean maySendTo(final int member) {
         final Capacity report = reports.of(member);
         if (report.term == 0 || report.reportedFreeBytes > 0) {
             return true;
@@ -99,12 +93,12 @@ public final class MemberCapacity {
         return true;
     }
 
-    public void onMembership() {
+    void onMembership() {
         reports.removeIf((id, report) -> !directory.members().contains(id));
     }
 
     /** To be called before an iteration's requests. */
-    public void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes, final long now) {
+    void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes, final long now) {
         nowNs = now;
         own.diskBytes = disk.totalBytes();
         own.freeBytes = disk.isUsingReserve() ? 0 : disk.freeBytes();
@@ -149,7 +143,7 @@ public final class MemberCapacity {
                 continue;
             }
             voters++;
-            if (surroundings.isConnected(id)) {
+            if (host.isConnected(id)) {
                 connected++;
                 final Capacity report = reports.of(id);
                 report.freeBytes = report.reportedFreeBytes
@@ -163,12 +157,12 @@ public final class MemberCapacity {
     }
 
     /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
-    public boolean hasStreams() {
+    boolean hasStreams() {
         return hasStreams;
     }
 
     /** Whether any voter lacks the room for new messages. */
-    public boolean isTight() {
+    boolean isTight() {
         return isTight;
     }
 
@@ -182,7 +176,7 @@ public final class MemberCapacity {
     private long room(final Capacity member, final @Nullable DiskUse use) {
         return use == null
                 ? member.tableBytes
-                : use == DiskUse.DELETIONS ? UNLIMITED : member.freeBytes - neededBytes(member, use);
+                : !use.isLimited() ? UNLIMITED : member.freeBytes - neededBytes(member, use);
     }
 
     /** The bytes that such writes may still take. It is negative if they must stop. */
@@ -228,7 +222,7 @@ public final class MemberCapacity {
 
     /** A voter whose disk runs low; null if there is none. */
     @Nullable
-    public Capacity lowMember() {
+    Capacity lowMember() {
         for (int i = 0; i < known.size(); i++) {
             final Capacity member = known.get(i);
             final long wanted =
@@ -250,7 +244,7 @@ public final class MemberCapacity {
     }
 
     /** Whether the cluster could take new messages without this leader. */
-    public boolean haveOthersRoom() {
+    boolean haveOthersRoom() {
         int lacking = 1;
         for (int i = 1; i < known.size(); i++) {
             lacking += room(known.get(i), DiskUse.MESSAGES) < 0 ? 1 : 0;
@@ -258,9 +252,9 @@ public final class MemberCapacity {
         return lacking <= spare;
     }
 
-    /** See {@link io.quorumlog.connection.Consensus#largeBatchObstacle}. */
+    /** See {@code Consensus.largeBatchObstacle}. */
     @Nullable
-    public String largeBatchObstacle() {
+    String largeBatchObstacle() {
         if (log.level() < Level.VERSION_0_4) {
             return "larger ones need LEVEL " + Level.VERSION_0_4;
         }

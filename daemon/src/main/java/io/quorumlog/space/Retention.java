@@ -7,13 +7,10 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.replica.PeerSettings;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
-import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.stream.PolicySweeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Deletion can't be undone, so it needs the consent of every member, connected or not: the most generous value of
  * each setting applies.
  */
-public final class Retention {
+final class Retention {
     /** Time between two checks. A disk that is low on space keeps filling meanwhile. */
     static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** How long after its start a member waits for settings that it has never learned. */
@@ -40,11 +37,10 @@ public final class Retention {
 
     private static final long LONGEST_FILE_LIFE_MS = TimeUnit.DAYS.toMillis(1);
 
-    private final ReplicaConfig config;
+    private final SpaceHost host;
     private final ReplicaLog log;
     private final DiskWait disk;
-    private final ReplicaEnvironment surroundings;
-    private final PeerSettings peers;
+
     private final DiskPressure disks;
     private final TrimHistory history;
     private final Expiry expiry;
@@ -64,20 +60,13 @@ public final class Retention {
     private long fullDiskDeadlineNs;
     private long watchedFirstIndex;
 
-    public Retention(
-            final ReplicaConfig config,
-            final ReplicaLog log,
-            final ReplicaEnvironment surroundings,
-            final PeerSettings peers,
-            final TrimHistory history,
-            final long nowNs) {
-        this.config = config;
+    Retention(final SpaceHost host, final ReplicaLog log, final TrimHistory history, final long nowNs) {
+        this.host = host;
         this.log = log;
         disk = new DiskWait(log.reader().reads());
-        this.surroundings = surroundings;
-        this.peers = peers;
+
         this.history = history;
-        disks = new DiskPressure(config, log, surroundings.diskSpace(), peers.directory(), nowNs);
+        disks = new DiskPressure(host.memberId(), log, host.diskSpace(), host.directory(), nowNs);
         expiry = new Expiry(log, nowNs);
         startedNs = nowNs;
         nextCheckNs = nowNs + EVERY_NS;
@@ -85,22 +74,22 @@ public final class Retention {
         updateLimits(nowNs);
     }
 
-    public DiskPressure disks() {
+    DiskPressure disks() {
         return disks;
     }
 
     /** The limits to which all members have consented. */
-    public Retained limits() {
+    Retained limits() {
         return limits;
     }
 
     /** The member for whose settings retention waits; 0 if there is none. */
-    public int awaitedMember() {
-        return isWaiting ? peers.unknownMember() : 0;
+    int awaitedMember() {
+        return isWaiting ? host.unknownMember() : 0;
     }
 
     /** Whether {@code retain-ms} ignores the wall clock, because that has jumped. */
-    public boolean isHeldByClock(final long nowNs) {
+    boolean isHeldByClock(final long nowNs) {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
     }
 
@@ -109,7 +98,7 @@ public final class Retention {
      * @param staysWhenFull whether a command can free this member's full disk, and no other member could do its job
      * @param held see {@link BackupHold#firstIndex}
      */
-    public void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull, final LongSupplier held) {
+    void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull, final LongSupplier held) {
         heldForBackup = held;
         copiedBytes = copied;
         mayStayFull = staysWhenFull;
@@ -123,13 +112,13 @@ public final class Retention {
     /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
     boolean mustErase() {
         // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
-        return !peers.mostGenerous().isLimited() || hasTrimmedContent();
+        return !host.mostGenerous().isLimited() || hasTrimmedContent();
     }
 
     private boolean hasTrimmedContent() {
         return commandedBefore > log.releasedBefore()
                 || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
-                || log.hasTrimmedEntries();
+                || log.trimming().hasTrimmedEntries();
     }
 
     /** Trims up to an index that no plain entry precedes. Returns false if Raft accepts nothing now. */
@@ -138,18 +127,18 @@ public final class Retention {
     }
 
     /** Whether streams may expire by this time. */
-    public boolean trustsClock(final long nowNs, final long wallMs) {
+    boolean trustsClock(final long nowNs, final long wallMs) {
         return expiry.trusts(nowNs, wallMs);
     }
 
     /** Whether a disk is about to fill, and a size limit would delete entries. */
-    public boolean isSpaceUrgent() {
+    boolean isSpaceUrgent() {
         return disks.isAnyNearlyFull()
-                && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
+                && ((limits.bytes() > 0 && log.bytes() > limits.bytes()) || disks.memberBelowFreeBytes() != 0);
     }
 
     /** When {@link #onIteration} is due at the latest, however long the heartbeat interval is. */
-    public long deadlineNs() {
+    long deadlineNs() {
         return expiry.isSearching() ? nextCheckNs : nextCheckNs + IDLE_NS;
     }
 
@@ -158,8 +147,8 @@ public final class Retention {
      *
      * @return whether a check was due
      */
-    public boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
-        disks.knownLimits(peers.mostGenerous());
+    boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
+        disks.knownLimits(host.mostGenerous());
         if (nowNs < nextCheckNs && !disk.isDue()) {
             return false;
         }
@@ -189,17 +178,17 @@ public final class Retention {
     }
 
     private void updateLimits(final long nowNs) {
-        isWaiting = peers.unknownMember() != 0
-                && peers.mostGenerous().isLimited()
+        isWaiting = host.unknownMember() != 0
+                && host.mostGenerous().isLimited()
                 && nowNs - startedNs < UNKNOWN_MEMBER_WAIT_NS
                 && !disks.isAnyNearlyFull();
-        limits = isWaiting ? Retained.ALL : peers.mostGenerous();
+        limits = isWaiting ? Retained.ALL : host.mostGenerous();
         disks.limits(limits);
     }
 
     /** A member on a full disk accepts no appends. If nothing can be deleted, it must give way to those with space. */
     private void watchFullDisk(final Raft raft, final long nowNs) {
-        final DiskSpace disk = surroundings.diskSpace();
+        final DiskSpace disk = host.diskSpace();
         // A leader holds up all appends, so routine trims that free no file do not keep it running.
         final boolean isTrimming =
                 log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || expiry.hasBacklog());
@@ -213,20 +202,19 @@ public final class Retention {
         } else if (nowNs >= fullDiskDeadlineNs) {
             fullDiskDeadlineNs = Long.MAX_VALUE;
             if (raft.role() != RoleKind.LEADER && !log.hasSpaceForClientEntry(true)) {
-                surroundings.onRetentionWarning(
-                        "this member has no space for the entries that precede the next trim. Free"
-                                + " some space; or, if all other members are running and up to date, wipe this member");
+                host.onWarning("this member has no space for the entries that precede the next trim. Free"
+                        + " some space; or, if all other members are running and up to date, wipe this member");
             }
-            surroundings.onDiskFull();
+            host.onDiskFull();
         }
     }
 
     /** Every member cuts its log into files that the limits can delete in time. */
     private void prepareFiles(final long wallMs) {
         final long ms = limits.ms();
-        log.limitFileSpan(ms == 0 ? Long.MAX_VALUE : Math.min(ms, LONGEST_FILE_LIFE_MS) / 2, wallMs - ms);
+        log.trimming().limitFileSpan(ms == 0 ? Long.MAX_VALUE : Math.min(ms, LONGEST_FILE_LIFE_MS) / 2, wallMs - ms);
         if (limits.isLimited()) {
-            log.rollIfUnusable();
+            log.trimming().rollIfUnusable();
         }
     }
 
@@ -234,17 +222,18 @@ public final class Retention {
         if (limits.bytes() > 0) {
             final long first = firstIndexWithinLimit(raft);
             if (isNew(raft, first)) {
-                trim(raft, first, TrimCause.RETAIN_BYTES, peers.memberThatSets(Retained::bytes));
+                trim(raft, first, TrimCause.RETAIN_BYTES, host.memberThatSets(Retained::bytes));
             }
         }
         final long unexpired = expiry.poll(limits.ms(), raft.commitIndex(), nowNs);
         if (isNew(raft, unexpired)) {
-            trim(raft, unexpired, TrimCause.RETAIN_MS, peers.memberThatSets(Retained::ms));
+            trim(raft, unexpired, TrimCause.RETAIN_MS, host.memberThatSets(Retained::ms));
         }
         final int lowOnSpace = disks.memberBelowFreeBytes();
         final int overLimit = disks.memberOverSizeLimit();
         if (lowOnSpace != 0 || overLimit != 0) {
-            final long first = lowOnSpace != 0 ? disks.step(nowNs) : log.trimIndexToFree(1, true);
+            final long first =
+                    lowOnSpace != 0 ? disks.step(nowNs) : log.trimming().trimIndexToFree(1, true);
             if (isNew(raft, first)) {
                 trim(
                         raft,
@@ -257,9 +246,9 @@ public final class Retention {
 
     /** Copies must not push plain entries out of the log. */
     private long firstIndexWithinLimit(final Raft raft) {
-        final long first = log.firstIndexWithin(limits.bytes());
+        final long first = log.trimming().firstIndexWithin(limits.bytes());
         final boolean mayDeletePlain = isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex();
-        return mayDeletePlain ? log.firstIndexWithin(limits.bytes() + copiedBytes.getAsLong()) : first;
+        return mayDeletePlain ? log.trimming().firstIndexWithin(limits.bytes() + copiedBytes.getAsLong()) : first;
     }
 
     private boolean isNew(final Raft raft, final long first) {
@@ -290,7 +279,9 @@ public final class Retention {
         }
         cleanupNs = nowNs + CLEANUP_DELAY_NS;
         // A TRIM entry can't trim itself. If it is the first entry, another one would change nothing.
-        if (next > first && next <= raft.commitIndex() + 1 && (log.trimIndex() > first || log.needsNewFile(next))) {
+        if (next > first
+                && next <= raft.commitIndex() + 1
+                && (log.trimming().trimIndex() > first || log.trimming().needsNewFile(next))) {
             propose(raft, next);
         }
     }
@@ -301,7 +292,7 @@ public final class Retention {
      * @param member whose setting or disk is the cause
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
-    public long trim(final Raft raft, final long firstIndex, final TrimCause cause, final int member) {
+    long trim(final Raft raft, final long firstIndex, final TrimCause cause, final int member) {
         final long first = Math.min(firstIndex, raft.commitIndex() + 1);
         final long index = propose(raft, first);
         if (index != Raft.NOT_ACCEPTED) {
@@ -316,7 +307,7 @@ public final class Retention {
         return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
     }
 
-    public PolicySweeper.AgeLimit ageLimit() {
+    PolicySweeper.AgeLimit ageLimit() {
         return expiry::cutoffMs;
     }
 }

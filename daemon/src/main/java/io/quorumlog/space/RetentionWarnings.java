@@ -2,28 +2,22 @@ package io.quorumlog.space;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.replica.Levels;
-import io.quorumlog.replica.PeerSettings;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
-import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.log.Retained;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /** Tells the operator whenever a retention setting does not do what it says. Allocates only when something changes. */
-public final class RetentionWarnings {
+final class RetentionWarnings {
     /** At a start, members connect and levels rise within moments. Such states need no warning. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long REPEAT_NS = TimeUnit.HOURS.toNanos(1);
 
-    private final ReplicaConfig config;
+    private final SpaceHost host;
     private final ReplicaLog log;
-    private final ReplicaEnvironment surroundings;
-    private final PeerSettings peers;
-    private final Levels levels;
+
     private final Retention retention;
     private final TrimmedFiles trimmedFiles;
     private long state = -1;
@@ -31,27 +25,22 @@ public final class RetentionWarnings {
     private long repeatNs;
     private List<String> logged = List.of();
 
-    public RetentionWarnings(
-            final ReplicaConfig config,
+    RetentionWarnings(
+            final SpaceHost host,
             final ReplicaLog log,
-            final ReplicaEnvironment surroundings,
-            final PeerSettings peers,
-            final Levels levels,
             final Retention retention,
             final TrimmedFiles trimmedFiles,
             final long nowNs) {
-        this.config = config;
+        this.host = host;
         this.log = log;
-        this.surroundings = surroundings;
-        this.peers = peers;
-        this.levels = levels;
+
         this.retention = retention;
         this.trimmedFiles = trimmedFiles;
         repeatNs = nowNs + REPEAT_NS;
     }
 
-    public void onIteration(final long nowNs) {
-        long newState = peers.version();
+    void onIteration(final long nowNs) {
+        long newState = host.settingsVersion();
         newState = 2 * newState + (isBlockedByLevel() ? 1 : 0);
         newState = 2 * newState + (retention.awaitedMember() != 0 ? 1 : 0);
         newState = 2 * newState + (isUnreachable() ? 1 : 0);
@@ -74,27 +63,27 @@ public final class RetentionWarnings {
     }
 
     private boolean isBlockedByLevel() {
-        return config.retention().isLimited() && log.lastIndex() > 0 && log.level() < Level.RETENTION;
+        return host.ownRetention().isLimited() && log.lastIndex() > 0 && log.level() < Level.RETENTION;
     }
 
     private boolean isUnreachable() {
-        return retention.disks().isUnreachable(config.retention().freeBytes());
+        return retention.disks().isUnreachable(host.ownRetention().freeBytes());
     }
 
     private void warn(final long nowNs) {
         final List<String> warnings = differences();
         if (isBlockedByLevel()) {
             warnings.add("the cluster is at feature level " + log.level() + ": retention deletes nothing before level "
-                    + Level.RETENTION + ". " + levels.howToRaise());
+                    + Level.RETENTION + ". " + host.howToRaiseLevel());
         }
         // Version 0.1 has no such settings. The warning about the level covers a member that runs it.
-        final boolean isUnknown = peers.unknownMember() != 0 && levels.speaks(peers.unknownMember()) != Level.FIRST;
+        final boolean isUnknown = host.unknownMember() != 0 && host.speaks(host.unknownMember()) != Level.FIRST;
         if (isUnknown && retention.awaitedMember() != 0) {
-            warnings.add("retention waits for the settings of member " + peers.unknownMember()
+            warnings.add("retention waits for the settings of member " + host.unknownMember()
                     + ", which this member has never received: start that member. It is ignored one hour after this"
                     + " member started, or when a disk is nearly full");
-        } else if (isUnknown && peers.mostGenerous().isLimited()) {
-            warnings.add("retention ignores member " + peers.unknownMember()
+        } else if (isUnknown && host.mostGenerous().isLimited()) {
+            warnings.add("retention ignores member " + host.unknownMember()
                     + ", whose settings this member has never received: an hour has passed, or a disk is nearly full");
         }
         if (retention.isHeldByClock(nowNs)) {
@@ -108,15 +97,15 @@ public final class RetentionWarnings {
             warnings.add("trimmed files have stayed on disk for a minute, because they hold live messages of streams."
                     + " Remove old messages with XTRIM, DEL or EXPIRE, or raise the retention limit");
         }
-        warnings.stream().filter(text -> !logged.contains(text)).forEach(surroundings::onRetentionWarning);
+        warnings.stream().filter(text -> !logged.contains(text)).forEach(host::onWarning);
         if (isUnreachable()) {
-            final long value = config.retention().freeBytes();
-            final long totalBytes = surroundings.diskSpace().totalBytes();
+            final long value = host.ownRetention().freeBytes();
+            final long totalBytes = host.diskSpace().totalBytes();
             final String error = "retain-free-bytes=" + value + " can't be met, even without the log, on this disk of "
                     + totalBytes + " bytes: it deletes nothing"
                     + (value < totalBytes ? " until the disk is nearly full" : "") + ". Set a lower value";
             if (!logged.contains(error)) {
-                surroundings.onRetentionError(error);
+                host.onError(error);
             }
             warnings.add(error);
         }
@@ -133,8 +122,8 @@ public final class RetentionWarnings {
 
     private void addDifferences(
             final List<String> warnings, final String name, final ToLongFunction<Retained> setting) {
-        final long own = setting.applyAsLong(config.retention());
-        peers.all().forEach((id, settings) -> {
+        final long own = setting.applyAsLong(host.ownRetention());
+        host.allRetention().forEach((id, settings) -> {
             final long theirs = setting.applyAsLong(settings);
             if (theirs >= 0 && theirs != own) {
                 warnings.add("member " + id + " has " + name + "=" + theirs + ", but this member has " + own + ": "

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
  * Counts and reports the committed trims that delete client entries. Above the rate limit, trims of one cause are merged
  * into one report, so every deleted range is on record.
  */
-public final class TrimHistory {
+@SuppressWarnings("EnumOrdinal") // The ordinals index only this class's arrays.
+final class TrimHistory {
     private static final int BURST = 10;
     private static final long SPACING_NS = TimeUnit.MINUTES.toNanos(1);
     private static final TrimCause[] CAUSES = TrimCause.values();
@@ -35,7 +36,7 @@ public final class TrimHistory {
     private final int[] proposedFor = new int[CAUSES.length];
     private long proposedInTerm;
 
-    public TrimHistory(final ReplicaLog log, final Consumer<String> reports) {
+    TrimHistory(final ReplicaLog log, final Consumer<String> reports) {
         this.log = log;
         this.reports = reports;
         firstIndex = Math.max(1, log.firstIndex());
@@ -54,7 +55,7 @@ public final class TrimHistory {
         proposedFor[cause.ordinal()] = member;
     }
 
-    public void onIteration(final int leaderId, final long nowNs) {
+    void onIteration(final int leaderId, final long nowNs) {
         final long first = log.firstIndex();
         if (first > firstIndex) {
             if (log.lastClientIndexAtMost(first - 1) >= firstIndex) {
@@ -90,7 +91,7 @@ public final class TrimHistory {
     }
 
     /** Reports what the rate limit has held back; for a node that stops. */
-    public void flush() {
+    void flush() {
         for (int i = 0; i < trims.length; i++) {
             if (trims[i].unreported > 0) {
                 report(i);
@@ -106,7 +107,7 @@ public final class TrimHistory {
     }
 
     /** Trims since the start, in the order of {@link TrimCause}. */
-    public long[] totals() {
+    long[] totals() {
         return Arrays.stream(trims).mapToLong(same -> same.total).toArray();
     }
 }

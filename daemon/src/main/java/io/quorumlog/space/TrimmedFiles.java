@@ -1,12 +1,9 @@
 package io.quorumlog.space;
 
-import io.quorumlog.command.DiskUse;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaEnvironment;
-import io.quorumlog.session.Sessions;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * the client is disconnected, and the follower restarts its log at the leader's first entry. While the disk is low on
  * space, no file waits for a follower, and for a client only a moment.
  */
-public final class TrimmedFiles {
+final class TrimmedFiles {
     /** Longest wait for followers and clients together. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(45);
     /** On a short disk, a client has so long to take its reply. */
@@ -30,23 +27,19 @@ public final class TrimmedFiles {
     private static final String LATER_FILES = "later files";
     private static final String STREAMS = "streams";
 
-    private final ReplicaConfig config;
+    private final SpaceHost host;
     private final ReplicaLog log;
-    private final ReplicaEnvironment surroundings;
+
     private final DiskPressure disks;
     private long waitsSinceNs = NOT_WAITING;
     private long readSinceNs;
     private long streamsSinceNs = NOT_WAITING;
     private String keptFor = "";
 
-    public TrimmedFiles(
-            final ReplicaConfig config,
-            final ReplicaLog log,
-            final ReplicaEnvironment surroundings,
-            final DiskPressure disks) {
-        this.config = config;
+    TrimmedFiles(final SpaceHost host, final ReplicaLog log, final DiskPressure disks) {
+        this.host = host;
         this.log = log;
-        this.surroundings = surroundings;
+
         this.disks = disks;
     }
 
@@ -60,18 +53,19 @@ public final class TrimmedFiles {
     }
 
     /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
-    public String keptFor() {
+    String keptFor() {
         return keptFor;
     }
 
-    public void onIteration(final Raft raft, final Sessions sessions, final MemberCapacity capacity, final long nowNs) {
-        if (!log.isKeptForStreams() && !log.hasFileToDelete()) {
+    void onIteration(final Raft raft, final MemberCapacity capacity, final long nowNs) {
+        if (!log.trimming().isKeptForStreams() && !log.trimming().hasFileToDelete()) {
             streamsSinceNs = NOT_WAITING;
-        } else if (streamsSinceNs == NOT_WAITING && log.isKeptForStreams()) {
+        } else if (streamsSinceNs == NOT_WAITING && log.trimming().isKeptForStreams()) {
             streamsSinceNs = nowNs;
         }
-        if (!log.hasFileToDelete()) {
-            keptFor = log.isKeptForStreams() ? STREAMS : log.hasTrimmedFile() ? LATER_FILES : "";
+        if (!log.trimming().hasFileToDelete()) {
+            keptFor =
+                    log.trimming().isKeptForStreams() ? STREAMS : log.trimming().hasTrimmedFile() ? LATER_FILES : "";
             waitsSinceNs = NOT_WAITING;
             return;
         }
@@ -81,24 +75,24 @@ public final class TrimmedFiles {
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
         final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
         final long read = Math.min(
-                sessions.lowestIndexBeingWritten(),
-                isPatient && !isLowOnSpace ? sessions.node().backupPin.index(nowNs) : Long.MAX_VALUE);
+                host.lowestIndexBeingWritten(), isPatient && !isLowOnSpace ? host.backupIndex(nowNs) : Long.MAX_VALUE);
         final int near =
                 raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex(0) == Long.MAX_VALUE
                         ? nearMember(raft, nowNs)
                         : 0;
         final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
-        log.dropTrimmed(needed);
+        log.trimming().dropTrimmed(needed);
         final long deletableBefore = log.releasedBefore();
         // If not, they are there only for a moment, until a start would know what is trimmed.
-        final boolean isKept = log.hasFileToDelete() && needed < deletableBefore;
+        final boolean isKept = log.trimming().hasFileToDelete() && needed < deletableBefore;
         if (!keptFor.equals(READER)) {
             readSinceNs = nowNs;
         }
-        final String otherwise = log.hasFileToDelete() && log.awaitsCheckpoint() ? CHECKPOINT : "";
+        final String otherwise =
+                log.trimming().hasFileToDelete() && log.trimming().awaitsCheckpoint() ? CHECKPOINT : "";
         keptFor = !isKept ? otherwise : read == needed ? READER : "member " + near;
         if (isKept) {
-            sessions.cutOffReaders(deletableBefore, (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
+            host.cutOffReaders(deletableBefore, (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
         }
     }
 
@@ -107,10 +101,10 @@ public final class TrimmedFiles {
         int nearest = 0;
         for (int slot = 0; slot < raft.membership().size(); slot++) {
             final int id = raft.membership().id(slot);
-            if (id != config.memberId()
-                    && surroundings.isConnected(id)
-                    && nowNs - raft.lastHeardNs(id) < config.electionTimeoutNs()
-                    && log.isNearStart(raft.matchIndex(id) + 1)
+            if (id != host.memberId()
+                    && host.isConnected(id)
+                    && nowNs - raft.lastHeardNs(id) < host.electionTimeoutNs()
+                    && log.trimming().isNearStart(raft.matchIndex(id) + 1)
                     && (nearest == 0 || raft.matchIndex(id) < raft.matchIndex(nearest))) {
                 nearest = id;
             }

@@ -104,7 +104,8 @@ public final class Checkpointer implements BackgroundTask {
         final long last = log.checkpointStart();
         // A checkpoint releases nothing while a live message is older than the last one.
         return (log.nextFirstIndex() > last && oldestReference.getAsLong() > last)
-                || log.closedBytesFrom(last) > GROWTH_FACTOR * table.rows().bytes();
+                || log.trimming().closedBytesFrom(last)
+                        > GROWTH_FACTOR * table.rows().bytes();
     }
 
     /** Returns false if no rows are left. */

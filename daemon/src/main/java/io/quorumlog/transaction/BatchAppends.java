@@ -1,8 +1,8 @@
 package io.quorumlog.transaction;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.connection.WriterChecks;
@@ -16,11 +16,11 @@ import io.quorumlog.writer.Writers;
 import org.jspecify.annotations.Nullable;
 
 /** The appends of a transaction: their conditions, their writer, and their consecutive entries. */
-public final class BatchAppends {
+final class BatchAppends {
     private BatchAppends() {}
 
     /** The error for an append command with invalid arguments; null if it can be queued. */
-    public static @Nullable String syntax(final Command command, final ArgumentCursor arguments) {
+    static @Nullable String syntax(final Command command, final ArgumentCursor arguments) {
         if (hasWriter(command)) {
             WriterChecks.id(arguments);
             WriterChecks.seq(arguments);
@@ -32,9 +32,9 @@ public final class BatchAppends {
     }
 
     /** Returns false if the append must wait for memory. */
-    public static boolean queue(final Command command, final Request request, final CommandContext context) {
+    static boolean queue(final Command command, final Request request, final CommandContext context) {
         final int payload = command.payloadArgument();
-        return context.transaction()
+        return Transaction.of(context)
                 .add(
                         hasWriter(command) ? request.argumentAsLong(1) : 0,
                         hasWriter(command) ? request.argumentAsLong(2) : 0,
@@ -54,8 +54,8 @@ public final class BatchAppends {
     }
 
     /** Handles an EXEC whose appends are a repeat, or can't be made now. Returns null if they can. */
-    public static @Nullable Result refusal(final CommandContext context, final Result result) {
-        final Transaction transaction = context.transaction();
+    static @Nullable Result refusal(final CommandContext context, final Result result) {
+        final Transaction transaction = Transaction.of(context);
         final LogView log = context.log();
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
@@ -83,13 +83,13 @@ public final class BatchAppends {
     }
 
     /** An upper bound on the changes of the writer's row. */
-    public static int effectBytes(final Transaction transaction) {
+    static int effectBytes(final Transaction transaction) {
         return transaction.writer() == 0 ? 0 : transaction.appends() * Writers.EFFECT_BYTES;
     }
 
     /** Appends and answers a transaction that has only appends. */
-    public static Result append(final CommandContext context, final Result result) {
-        final Transaction transaction = context.transaction();
+    static Result append(final CommandContext context, final Result result) {
+        final Transaction transaction = Transaction.of(context);
         final int count = transaction.appends();
         if (!context.proposer().reserve(count, transaction.payloadBytes(), effectBytes(transaction))) {
             return result.changed(false);
@@ -101,8 +101,8 @@ public final class BatchAppends {
     }
 
     /** Appends the entries. {@code endsReservation} is false if other entries or changes follow. */
-    public static void appendReserved(final boolean endsReservation, final CommandContext context) {
-        final Transaction transaction = context.transaction();
+    static void appendReserved(final boolean endsReservation, final CommandContext context) {
+        final Transaction transaction = Transaction.of(context);
         if (transaction.writer() != 0) {
             context.writers().select(transaction.writer()); // Changes to streams may have moved its row.
         }

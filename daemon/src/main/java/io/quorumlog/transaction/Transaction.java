@@ -2,8 +2,9 @@ package io.quorumlog.transaction;
 
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.NodeContext;
-import io.quorumlog.request.Outcome;
+import io.quorumlog.connection.QueuedCommands;
 import io.quorumlog.request.RequestLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * What a connection has queued since MULTI. An append is stored as {@code seq (8) | length (4) | payload}. Any other command
  * has {@link #COMMAND} as its number, and the request in RESP as its payload.
  */
-public final class Transaction {
+final class Transaction implements QueuedCommands, Transactions.Outgoing {
 
     /** As a condition: there is none. */
-    public static final long UNCONDITIONAL = -1;
+    static final long UNCONDITIONAL = -1;
 
     /** As a condition: there are two that can't both hold. */
     private static final long CONTRADICTORY = -2;
@@ -28,18 +29,12 @@ public final class Transaction {
     private static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES;
 
     /** Receives the queued appends in order. */
-    public interface Visitor {
+    interface Visitor {
         /** {@code seq} is 0 for an append without a writer. */
         void onAppend(long seq, DirectBuffer payload, int offset, int length, boolean isLast);
     }
 
-    /** An EXEC that continues in a later iteration. */
-    public interface Run {
-        Outcome resume();
-
-        void cancel();
-    }
-
+    final TransactionBudget budget;
     private final NodeContext node;
     private final WatchedKeys watched;
     private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
@@ -50,7 +45,7 @@ public final class Transaction {
     private boolean isSupported;
     private @Nullable String failure;
     private RequestLimits limits = RequestLimits.SMALL;
-    private @Nullable Run run;
+    private @Nullable TransactionRun run;
 
     private long activeNs;
     private int spills;
@@ -70,15 +65,21 @@ public final class Transaction {
     private int firstSeqPosition;
     private int lastSeqPosition;
 
-    public Transaction(final NodeContext node) {
+    Transaction(final NodeContext node, final TransactionBudget budget) {
+        this.budget = budget;
         this.node = node;
-        memory = node.transactionMemory(false);
-        watched = new WatchedKeys(node.watchMemory());
+        memory = budget.memory(false);
+        watched = new WatchedKeys(budget.watchMemory);
+    }
+
+    /** The connection must have one already. */
+    static Transaction of(final CommandContext context) {
+        return (Transaction) context.transaction();
     }
 
     /** If MULTI is not supported, all commands until EXEC must be refused too. */
-    public void begin(final boolean supported, final boolean mayAppend, final long nowNs) {
-        memory = node.transactionMemory(mayAppend);
+    void begin(final boolean supported, final boolean mayAppend, final long nowNs) {
+        memory = budget.memory(mayAppend);
         isOpen = true;
         isSupported = supported;
         spills = 0;
@@ -105,7 +106,7 @@ public final class Transaction {
      * @param last the condition, or {@link #UNCONDITIONAL}
      * @return false if the append must wait for memory
      */
-    public boolean add(
+    boolean add(
             final long newWriter,
             final long seq,
             final long last,
@@ -145,7 +146,7 @@ public final class Transaction {
     }
 
     /** Like {@link #add}, for any other command. */
-    public boolean addCommand(final Request request, final long nowNs) {
+    boolean addCommand(final Request request, final long nowNs) {
         final int length = request.encodedLength();
         if (isAborted(violation(0, 0, length))) {
             return true;
@@ -210,7 +211,7 @@ public final class Transaction {
         return true;
     }
 
-    public void forEachAppend(final Visitor visitor) {
+    void forEachAppend(final Visitor visitor) {
         for (int left = appends, at = 0; left > 0; at += HEADER_LENGTH + lengthAt(at)) {
             if (buffer.getLong(at) != COMMAND) {
                 visitor.onAppend(buffer.getLong(at), buffer, at + HEADER_LENGTH, lengthAt(at), --left == 0);
@@ -219,7 +220,7 @@ public final class Transaction {
     }
 
     /** The queued requests in order, with null for each append. */
-    public List<@Nullable DirectBuffer> requests() {
+    List<@Nullable DirectBuffer> requests() {
         final List<@Nullable DirectBuffer> requests = new ArrayList<>(appends + commands);
         for (int at = 0; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
             requests.add(
@@ -228,7 +229,7 @@ public final class Transaction {
         return requests;
     }
 
-    /** Writes the {@link #commandBytes} of a transaction without appends, in RESP. */
+    @Override
     public void copyCommands(final MutableDirectBuffer target, final int offset) {
         for (int at = 0, to = offset; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
             target.putBytes(to, buffer, at + HEADER_LENGTH, lengthAt(at));
@@ -236,22 +237,35 @@ public final class Transaction {
         }
     }
 
+    @Override
     public int commandBytes() {
         return commandBytes;
     }
 
     /** Null until an attempt has needed the disk. */
-    public @Nullable TransactionReads reads() {
+    @Nullable
+    TransactionReads reads() {
         return reads;
     }
 
-    public TransactionReads startReads() {
+    TransactionReads startReads() {
         if (reads == null) {
             reads = new TransactionReads(node.newRequestCache());
         }
         return reads;
     }
 
+    @Override
+    public boolean hasWatches() {
+        return !watched.isEmpty();
+    }
+
+    @Override
+    public byte @Nullable [] encodeWatches(final long commitIndex) {
+        return hasWatches() ? watched.encode(commitIndex) : TransactionMemory.NOTHING;
+    }
+
+    @Override
     public boolean hasLongReply() {
         return hasLongReply;
     }
@@ -260,12 +274,13 @@ public final class Transaction {
         return buffer.getInt(at + Long.BYTES);
     }
 
-    /** Makes EXEC fail, with the first reason given. */
+    @Override
     public void abort(final String reason) {
         failure = failure == null ? reason : failure;
         release();
     }
 
+    @Override
     public void end() {
         isOpen = false;
         watched.clear();
@@ -285,16 +300,18 @@ public final class Transaction {
         buffer.wrap(bytes);
     }
 
+    @Override
     public boolean isOpen() {
         return isOpen;
     }
 
-    public boolean isSupported() {
+    boolean isSupported() {
         return isSupported;
     }
 
     /** Why EXEC must fail; null if it may run. */
-    public @Nullable String failure() {
+    @Nullable
+    String failure() {
         return failure;
     }
 
@@ -307,87 +324,89 @@ public final class Transaction {
         return limits.transactionBytes() + limits.transactionCommands() * HEADER_LENGTH;
     }
 
-    public WatchedKeys watched() {
+    WatchedKeys watched() {
         return watched;
     }
 
-    public int appends() {
+    int appends() {
         return appends;
     }
 
     /** Whether it has other commands than appends. */
-    public boolean hasCommands() {
+    boolean hasCommands() {
         return commands > 0;
     }
 
-    public @Nullable Run run() {
+    @Nullable
+    TransactionRun run() {
         return run;
     }
 
-    public void suspend(final Run unfinished, final long nowNs) {
+    void suspend(final TransactionRun unfinished, final long nowNs) {
         run = unfinished;
         activeNs = nowNs;
     }
 
     /** How many index nodes the next attempt may write ahead of its batch. */
-    public int spills() {
+    int spills() {
         return spills;
     }
 
-    public void allowSpills(final int count) {
+    void allowSpills(final int count) {
         spills = count;
     }
 
-    public void onRunEnded() {
+    void onRunEnded() {
 
         run = null;
     }
 
     /** The limit of a node with little memory that it exceeds; null if there is none. */
-    public @Nullable String smallLimit() {
+    @Nullable
+    String smallLimit() {
         return exceeded(RequestLimits.SMALL, appends + commands, payloadBytes + commandBytes);
     }
 
     /** Of the appends. */
-    public int payloadBytes() {
+    int payloadBytes() {
         return payloadBytes;
     }
 
     /** The required index of the last client entry, or {@link #UNCONDITIONAL}. */
-    public long condition() {
+    long condition() {
         return condition;
     }
 
     /** 0 if no append has a writer. */
-    public long writer() {
+    long writer() {
         return writer;
     }
 
-    public long firstSeq() {
+    long firstSeq() {
         return firstSeq;
     }
 
-    public long lastSeq() {
+    long lastSeq() {
         return lastSeq;
     }
 
     /** Position of the append with {@link #firstSeq}, from 0. */
-    public int firstSeqPosition() {
+    int firstSeqPosition() {
         return firstSeqPosition;
     }
 
-    public int lastSeqPosition() {
+    int lastSeqPosition() {
         return lastSeqPosition;
     }
 
     /** Has no effect before the end of an open transaction, which may have to run again. */
-    public void unwatch() {
+    void unwatch() {
         if (!isOpen()) {
             watched().clear();
         }
     }
 
-    /** The number of its appends and other commands. */
+    @Override
     public int queued() {
         return appends + commands;
     }

@@ -5,7 +5,6 @@ import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.codec.server.RespLimits;
 import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Consensus;
@@ -25,32 +24,22 @@ import org.jspecify.annotations.Nullable;
  * MULTI, EXEC and DISCARD. Below its feature level, MULTI is refused, and so is every command until EXEC or DISCARD.
  * Otherwise a library's transaction would fail with its entries in the log.
  */
-public final class TransactionCommands {
-    public static final String LONG_TEXT =
-            "ERR in a transaction, the text may have at most " + RespLimits.LONG_TEXT_BYTES + " bytes";
+final class TransactionCommands {
 
     private TransactionCommands() {}
 
     /** The error for a command that may not follow MULTI; null if it is to be queued. */
-    public static @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
-        if (!context.transaction().isSupported()) {
+    static @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
+        if (!Transaction.of(context).isSupported()) {
             return "ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI";
         }
-        return command == null || isQueued(command)
+        return command == null || command.is(CommandFlag.QUEUED_IN_MULTI)
                 ? null
                 : "ERR '" + command.lowerCaseName()
                         + "' is not allowed in a transaction, which is for appends and for stream and key commands";
     }
 
-    private static boolean isQueued(final Command command) {
-        return switch (command) {
-            case WATCH -> false;
-            case PING, ECHO, SELECT, TIME -> true;
-            default -> command.payloadArgument() > 0 || command.is(CommandFlag.AS_IN_REDIS);
-        };
-    }
-
-    public static Outcome multi(final CommandContext context) {
+    static Outcome multi(final Transaction transaction, final CommandContext context) {
         final Consensus consensus = context.consensus();
         // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
         final boolean isSupported =
@@ -61,12 +50,12 @@ public final class TransactionCommands {
                         + " DISCARD. " + LevelMessages.needed(context.admin().status(), "MULTI", Level.WRITERS));
         if (outcome == Outcome.TAKEN) {
             final boolean mayAppend = context.auth().permission().implies(Permission.APPEND);
-            context.transaction().begin(isSupported, mayAppend, consensus.nowNs());
+            transaction.begin(isSupported, mayAppend, consensus.nowNs());
         }
         return outcome;
     }
 
-    public static Outcome queue(final Command command, final Request request, final CommandContext context) {
+    static Outcome queue(final Command command, final Request request, final CommandContext context) {
         final boolean isAppend = command.payloadArgument() > 0;
         final String error =
                 isAppend ? BatchAppends.syntax(command, context.node().arguments(request, 1)) : null;
@@ -78,12 +67,12 @@ public final class TransactionCommands {
         }
         final boolean isQueued = isAppend
                 ? BatchAppends.queue(command, request, context)
-                : context.transaction().addCommand(request, context.consensus().nowNs());
+                : Transaction.of(context)
+                        .addCommand(request, context.consensus().nowNs());
         return isQueued ? send(Value.QUEUED, context) : Outcome.POLL;
     }
 
-    public static Outcome exec(
-            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+    static Outcome exec(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         if (!context.isInTransaction()) {
             return context.fail("ERR EXEC without MULTI");
         }
@@ -92,9 +81,9 @@ public final class TransactionCommands {
 
     private static Outcome run(
             final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
-        final Transaction transaction = context.transaction();
+        final Transaction transaction = Transaction.of(context);
         context.proposer().staged().discardIfStale();
-        final Transaction.Run unfinished = transaction.run();
+        final TransactionRun unfinished = transaction.run();
         if (unfinished != null) {
             return unfinished.resume();
         }
@@ -132,7 +121,7 @@ public final class TransactionCommands {
 
     private static Outcome startRun(
             final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
-        final Transaction transaction = context.transaction();
+        final Transaction transaction = Transaction.of(context);
         final TransactionReads reads = transaction.reads();
         final Outcome loading = reads == null ? null : reads.load(context);
         if (loading != null) {
@@ -140,7 +129,7 @@ public final class TransactionCommands {
         }
         final boolean mustWait = !context.streams().work().mayRead()
                 || (transaction.smallLimit() != null
-                        && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
+                        && context.consensus().nowNs() < transaction.budget.nextSlowStartNs);
         return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
     }
 
@@ -154,7 +143,7 @@ public final class TransactionCommands {
         final Outcome refusal = Admission.leader(Command.MULTI, Level.WRITERS, context);
         if (refusal == Outcome.TAKEN && !context.consensus().isLeader()) {
             context.onRefused(
-                    context.transaction().writer(), context.transaction().firstSeq());
+                    Transaction.of(context).writer(), Transaction.of(context).firstSeq());
         }
         final Result result = refusal != null
                 ? null
@@ -164,7 +153,7 @@ public final class TransactionCommands {
 
     /** Answers an EXEC that runs nothing because of the table's state. */
     static Outcome refuse(final Result.Reply reply, final CommandContext context) {
-        final Transaction transaction = context.transaction();
+        final Transaction transaction = Transaction.of(context);
         return reply(
                 context.node().newResult().reply(reply).forWriter(transaction.writer(), transaction.firstSeq()),
                 context);
@@ -174,7 +163,7 @@ public final class TransactionCommands {
         return ReplyStage.send(Command.EXEC, Route.LEADER, result, context);
     }
 
-    public static Outcome discard(final CommandContext context) {
+    static Outcome discard(final CommandContext context) {
         return context.isInTransaction()
                 ? endIfTaken(send(Value.OK, context), context)
                 : context.fail("ERR DISCARD without MULTI");
@@ -182,7 +171,7 @@ public final class TransactionCommands {
 
     private static Outcome endIfTaken(final Outcome outcome, final CommandContext context) {
         if (outcome == Outcome.TAKEN) {
-            context.transaction().end();
+            Transaction.of(context).end();
         }
         return outcome;
     }

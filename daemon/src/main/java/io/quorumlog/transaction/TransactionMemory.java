@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Bounds the heap that open transactions hold. One that needs more than a kilobyte may have to wait. The oldest always gets it, so they can't
  * all wait for each other, and is aborted if it keeps others waiting for long.
  */
-public final class TransactionMemory {
+final class TransactionMemory {
     /** The budget of the users that may not append. */
-    public static final int READERS_BYTES = 1024 * 1024;
+    static final int READERS_BYTES = 1024 * 1024;
 
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -30,7 +30,7 @@ public final class TransactionMemory {
     /** A released buffer, so that one client's transactions reuse it. */
     private byte[] spare = NOTHING;
 
-    public TransactionMemory(final int sharedBytes) {
+    TransactionMemory(final int sharedBytes) {
         this.sharedBytes = sharedBytes;
     }
 

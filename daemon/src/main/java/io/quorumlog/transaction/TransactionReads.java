@@ -8,7 +8,7 @@ import io.quorumlog.stream.index.RequestCache;
 import org.jspecify.annotations.Nullable;
 
 /** Loads what a transaction needs from the disk between its attempts, while other clients use the table. */
-public final class TransactionReads {
+final class TransactionReads {
     /** Attempts that may miss after its cache is full. They rely on the page cache, which can drop any page. */
     private static final int MAX_UNCACHED_ATTEMPTS = 2;
 
@@ -25,12 +25,12 @@ public final class TransactionReads {
         this.cache = cache;
     }
 
-    public RequestCache cache() {
+    RequestCache cache() {
         return cache;
     }
 
     /** Records a dry run. If it has spilled nodes to the log, the next attempt cannot load those in advance. */
-    public void onDryRun(final CacheMisses misses, final boolean hasSpilled) {
+    void onDryRun(final CacheMisses misses, final boolean hasSpilled) {
         uncachedAttempts += cache.hasOverflowed() || hasSpilled ? 1 : 0;
 
         if (exceedsMemory()) {
@@ -41,18 +41,19 @@ public final class TransactionReads {
     }
 
     /** Whether the transaction needs more than stays in memory, so that it can end only by waiting while it holds the table. */
-    public boolean exceedsMemory() {
+    boolean exceedsMemory() {
         return uncachedAttempts >= MAX_UNCACHED_ATTEMPTS;
     }
 
     /** Records such a wait. Returns false if the disk is too slow to hold up other clients for it. */
-    public boolean onWait(final long ns) {
+    boolean onWait(final long ns) {
         waitLeftNs = Math.min(10 * FIRST_WAIT_NS, waitLeftNs + MEAN_WAIT_NS) - ns;
         return waitLeftNs > 0;
     }
 
     /** Returns null when the next attempt can start. */
-    public @Nullable Outcome load(final CommandContext context) {
+    @Nullable
+    Outcome load(final CommandContext context) {
         final Streams streams = context.streams();
         if (!context.diskWait().run(() -> cache.load(streams.reader(), streams.work()))) {
             return Outcome.AFTER_DISK_READ;

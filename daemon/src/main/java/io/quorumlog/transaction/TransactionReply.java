@@ -43,9 +43,9 @@ final class TransactionReply implements Completion {
     TransactionReply(final ReplyPlan replies, final int commands, final int messages, final CommandContext context) {
         this.context = context;
         this.messages = messages;
-        appends = context.transaction().appends();
-        writer = context.transaction().writer();
-        firstSeq = context.transaction().firstSeq();
+        appends = Transaction.of(context).appends();
+        writer = Transaction.of(context).writer();
+        firstSeq = Transaction.of(context).firstSeq();
         final boolean isShort = !replies.readsLog()
                 && replies.bytes() <= Math.min(ReplyOutput.MAX_CLAIM_BYTES, commands * SHORT_BYTES_PER_COMMAND);
         text = isShort ? replies.compact() : NO_TEXT;
@@ -59,7 +59,7 @@ final class TransactionReply implements Completion {
     boolean hasMemory(final boolean onlyWrites) {
         final ReadMemory memory = context.node().readMemory();
         return longReply == null
-                || context.hasRoomForReply(replyBytes)
+                || context.call().hasRoomForReply(replyBytes)
                 || (onlyWrites && replyBytes <= memory.freeBytes() + RESERVED_BYTES);
     }
 

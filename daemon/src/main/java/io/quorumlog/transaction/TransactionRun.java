@@ -2,13 +2,11 @@ package io.quorumlog.transaction;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
-import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.LogView;
@@ -19,7 +17,6 @@ import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
-import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
@@ -28,11 +25,8 @@ import io.quorumlog.request.Value;
 import io.quorumlog.stream.index.CacheMisses;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -45,24 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <p>After a cache miss it continues as a dry run, which lists what {@link TransactionReads} must load
  * for the next attempt, and is then discarded. Only one that {@linkplain TransactionReads#exceedsMemory exceeds the memory} waits.
  */
-final class TransactionRun implements Transaction.Run {
-    /** The commands whose work follows from their request, so that they need no time limit. */
-    private static final Set<Command> BOUNDED = EnumSet.of(
-            Command.XADD,
-            Command.XACK,
-            Command.XDEL,
-            Command.EXPIRE,
-            Command.PEXPIRE,
-            Command.EXPIREAT,
-            Command.PEXPIREAT);
-
-    private static final Set<Command> DELETING = EnumSet.of(Command.XDEL, Command.XDELEX, Command.XACKDEL);
+final class TransactionRun {
 
     private static final String DISCARDED = "Transaction discarded because of: ";
-    private static final int MAX_SECONDS = 10;
+
     private static final long NOT_WAITING = Long.MIN_VALUE;
-    /** A user who may only read must not hold up the writers for long. */
-    private static final int MAX_READER_SECONDS = 1;
+
     /** All other clients wait for it, so it may read more than they could. */
     private static final int EXTRA_READS = 256;
 
@@ -82,9 +64,9 @@ final class TransactionRun implements Transaction.Run {
     private final ReplyPlan replies;
     private final WorkBudget work;
     private final CacheMisses misses;
-    private final @Nullable String obstacle;
+    private final TransactionLimits limits;
     private final long startNs;
-    private int maxSeconds = Integer.MAX_VALUE;
+
     private long appendIndex;
     private int deletedIds;
     private boolean isWritingNodes;
@@ -100,21 +82,21 @@ final class TransactionRun implements Transaction.Run {
         this.context = context;
         this.handlers = handlers;
         log = context.log();
-        transaction = context.transaction();
+        transaction = Transaction.of(context);
         batch = context.proposer().staged();
 
         work = context.streams().work();
-        obstacle = context.consensus().largeBatchObstacle();
+
         startNs = context.consensus().nowNs();
         requests = transaction.requests();
         parser.holdLarge(true);
         misses = new CacheMisses(context.node().limits().requestCacheBytes());
-        replies = new ReplyPlan(context);
+        replies = context.call().newPlan();
+        limits = new TransactionLimits(context, replies, requests.size());
     }
 
     Outcome start() {
 
-        final boolean isWriter = context.auth().permission().implies(Permission.APPEND);
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
             if (queued != null) {
@@ -124,11 +106,9 @@ final class TransactionRun implements Transaction.Run {
                     return refusal;
                 }
                 mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
-                deletedIds += DELETING.contains(request.command()) ? request.argumentCount() - 2 : 0;
-                if (!BOUNDED.contains(request.command()) || mayTrimByGroups(request)) {
-                    maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
-                }
-                if (maxSeconds != Integer.MAX_VALUE && startNs < context.node().nextSlowTransactionNs) {
+                deletedIds += request.command().is(CommandFlag.DELETES_LISTED_IDS) ? request.argumentCount() - 2 : 0;
+                limits.onCommand(request);
+                if (limits.isSlow() && startNs < transaction.budget.nextSlowStartNs) {
                     return Outcome.POLL;
                 }
             }
@@ -137,10 +117,10 @@ final class TransactionRun implements Transaction.Run {
         if (!batch.open(
                 mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes, this::onBatchEnded)) {
             // Only a deletion outside a transaction may use the disk's reserve.
-            final String noRoom = context.consensus().diskError(DiskUse.COPIES, 0);
+            final String noRoom = context.call().diskError(DiskUse.COPIES);
             return noRoom == null
                     ? Outcome.AFTER_APPENDS_RESUME
-                    : abort(DISCARDED + Errors.asRedisOom(noRoom) + "; send deletions without MULTI");
+                    : abort(DISCARDED + noRoom + "; send deletions without MULTI");
         }
         appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
@@ -150,15 +130,14 @@ final class TransactionRun implements Transaction.Run {
     private void onBatchEnded() {
         final long nowNs = context.consensus().nowNs();
         if (transaction.run() != null) {
-            context.node().nextSlowTransactionNs = nowNs + (nowNs - startNs) / 2;
+            transaction.budget.nextSlowStartNs = nowNs + (nowNs - startNs) / 2;
         }
         transaction.onRunEnded();
-        context.request().restart();
+        context.request().parts().restart();
         context.streams().index().dirtyNodes().clear();
     }
 
-    @Override
-    public void cancel() {
+    void cancel() {
         batch.discard();
     }
 
@@ -170,7 +149,8 @@ final class TransactionRun implements Transaction.Run {
         }
         final Handler handler = handlers.apply(request.command(), context);
         // An invalid request fails when it runs.
-        final String conflict = syntaxError(handler, request) == null ? handler.conflict(request, context) : null;
+        final String conflict =
+                syntaxError(handler, request) == null ? handler.conflict(request, context.call()) : null;
         if (conflict != null) {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }
@@ -188,8 +168,7 @@ final class TransactionRun implements Transaction.Run {
         return arguments.error();
     }
 
-    @Override
-    public Outcome resume() {
+    Outcome resume() {
         final TransactionReads reads = transaction.reads();
         if (reads != null
                 && waitStartNs != NOT_WAITING
@@ -230,9 +209,9 @@ final class TransactionRun implements Transaction.Run {
 
     /** Returns null if the log can take further spilled nodes. */
     private @Nullable Outcome awaitLog() {
-        final String noRoom = context.consensus().diskError(DiskUse.UPDATES, 0);
+        final String noRoom = context.call().diskError(DiskUse.UPDATES);
         if (noRoom != null) {
-            return abort(DISCARDED + Errors.asRedisOom(noRoom));
+            return abort(DISCARDED + noRoom);
         }
         return context.consensus().acceptsAppends() && log.lastIndex() - log.commitIndex() < 4 * NODES_PER_SLICE
                 ? null
@@ -266,20 +245,15 @@ final class TransactionRun implements Transaction.Run {
             return endDryRun();
         }
         if (!isDryRun()
-                && isOversized()
+                && limits.isOversized()
                 && batch.hasNoSpillsLeft()
                 && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
             transaction.allowSpills(2 * Math.max(deletedIds, transaction.spills()));
             batch.discard();
             return Outcome.YIELD;
         }
-        final String limit = brokenLimit();
+        final String limit = limits.violation(messages);
         return limit == null ? null : abort(limit);
-    }
-
-    private boolean isOversized() {
-        return obstacle == null
-                && batch.size() + context.streams().index().dirtyNodes().bytes() > batch.maxSize();
     }
 
     private Outcome append() {
@@ -288,13 +262,13 @@ final class TransactionRun implements Transaction.Run {
             return retry(Outcome.AFTER_APPENDS_RESUME);
         }
         final String noRoom = batch.batchBytes() > PeerLimits.MAX_ATOMIC_BATCH_BYTES
-                ? context.consensus().diskError(DiskUse.UPDATES, batch.batchBytes())
+                ? context.call().diskError(DiskUse.UPDATES, batch.batchBytes())
                 : null;
         if (noRoom != null) {
-            return abort(DISCARDED + Errors.asRedisOom(noRoom));
+            return abort(DISCARDED + noRoom);
         }
         final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
-        if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
+        if (!reply.hasMemory(!limits.isSlow())) {
             return abort(DISCARDED + Errors.REDIS_OOM + "too many long replies are in progress; try again");
         }
         final RemoteClient remote = context.remote();
@@ -307,17 +281,12 @@ final class TransactionRun implements Transaction.Run {
 
     private Outcome appendForwarded(final RemoteClient remote, final boolean hasChanges) {
         final Result result = context.node().newResult().plan(replies);
-        batch.propose(() -> {}, loggedReplyBytes(), () -> remote.reply(result.changes(1)));
+        batch.propose(() -> {}, limits.loggedReplyBytes(), () -> remote.reply(result.changes(1)));
         if (!hasChanges) {
             remote.reply(result);
         }
         context.node().traffic().countMessages(messages);
         return Outcome.TAKEN;
-    }
-
-    /** With the headers of its segments and entries. */
-    private int loggedReplyBytes() {
-        return RemoteClient.SHORT_REPLY_BYTES + replies.bytes() + replies.bytes() / 64;
     }
 
     /** Runs a command, or a part of it. Returns null unless that ends the batch. */
@@ -359,7 +328,7 @@ final class TransactionRun implements Transaction.Run {
         position++;
         current = null;
         blocking = null;
-        context.request().restart();
+        context.request().parts().restart();
     }
 
     /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
@@ -374,7 +343,7 @@ final class TransactionRun implements Transaction.Run {
         if (prefetched != Outcome.TAKEN) {
             return result.outcome(prefetched);
         }
-        handler.apply(request, context, result);
+        handler.apply(request, context.call(), result);
         if (handler.route(request) == Route.FRESH_READ || request.command() == Command.XREADGROUP) {
             batch.unlessDiscarded(context.node().traffic()::countRead);
         }
@@ -403,37 +372,6 @@ final class TransactionRun implements Transaction.Run {
         return wait;
     }
 
-    private @Nullable String brokenLimit() {
-        final long dirtyBytes = context.streams().index().dirtyNodes().bytes();
-        if (obstacle != null && !batch.hasOneTableEntry()) {
-            return limit("a transaction's changes to streams and groups are", TableEntry.MAX_LENGTH) + "; " + obstacle;
-        }
-        // A single message fits a frame, even if it is larger than a batch of several.
-        if (obstacle != null
-                && batch.batchBytes() + dirtyBytes > PeerLimits.MAX_ATOMIC_BATCH_BYTES
-                && requests.size() > Math.min(1, messages)) {
-            return limit("the log entries of a transaction are", PeerLimits.MAX_ATOMIC_BATCH_BYTES) + "; " + obstacle;
-        }
-        if (isOversized()) {
-            return limit("the log entries of a transaction are", batch.maxSize());
-        }
-        // The same limit on every node, although only a forwarded reply is logged.
-        if (batch.batchBytes() + loggedReplyBytes() > PeerLimits.MAX_LARGE_BATCH_BYTES) {
-            return limit("the log entries and replies of a transaction are", PeerLimits.MAX_LARGE_BATCH_BYTES);
-        }
-        final int maxReplyBytes = context.node().limits().readBytes() / 2;
-        if (replies.bytes() > maxReplyBytes) {
-            return limit("apart from messages, the replies of a transaction are", maxReplyBytes);
-        }
-        return context.consensus().nowNs() - startNs > TimeUnit.SECONDS.toNanos(maxSeconds)
-                ? "this transaction may run for at most " + maxSeconds + " s; nothing was executed, so split it"
-                : null;
-    }
-
-    private static String limit(final String subject, final int bytes) {
-        return subject + " limited to " + bytes / 1024 + " KiB; nothing was executed";
-    }
-
     /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
     private Outcome abort(final String reason) {
         if (isDryRun()) {
@@ -449,17 +387,5 @@ final class TransactionRun implements Transaction.Run {
             throw Invariant.impossible("a queued request is malformed");
         }
         return parser.request();
-    }
-
-    /** The options end before the usual ID, which is an asterisk. */
-    private boolean mayTrimByGroups(final Request queued) {
-        final ArgumentCursor options = context.node().arguments(queued, 2);
-        while (queued.command() == Command.XADD && options.remaining() > 3 && !options.accept('*')) {
-            if (options.accept(Keyword.ACKED) || options.accept(Keyword.DELREF)) {
-                return true;
-            }
-            options.at(options.position() + 1);
-        }
-        return false;
     }
 }

@@ -15,8 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The streams that a connection has watched since its last EXEC, DISCARD or UNWATCH. */
-public final class WatchedKeys {
-    public static final int MAX_KEYS = 1024;
+final class WatchedKeys {
+    static final int MAX_KEYS = 1024;
 
     /** An estimate of a watch's heap, without the two copies of its name. */
     private static final int WATCH_BYTES = 320;
@@ -39,7 +39,8 @@ public final class WatchedKeys {
     }
 
     /** Watches the selected stream. Returns the error if that breaks a limit. */
-    public @Nullable String add(final byte[] name, final boolean forwards, final Ports ports) {
+    @Nullable
+    String add(final byte[] name, final boolean forwards, final Ports ports) {
         final ByteBuffer key = ByteBuffer.wrap(name);
         if (watches.containsKey(key)) {
             return null;
@@ -61,17 +62,17 @@ public final class WatchedKeys {
     }
 
     /** A WATCH has failed. An EXEC that was pipelined after it must not run without its protection. */
-    public void onRefused() {
+    void onRefused() {
         clear();
         wasRefused = true;
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return watches.isEmpty() && !wasRefused && forwarded == null;
     }
 
     /** Only for a leader whose table is ready. */
-    public boolean hasChanged(final Ports ports) {
+    boolean hasChanged(final Ports ports) {
         final Streams streams = ports.streams();
         if (forwarded != null) {
             return streams.watches()
@@ -89,7 +90,7 @@ public final class WatchedKeys {
     }
 
     /** Returns what a leader must check, or null if EXEC must fail anyway. There must be watches, and the table must be ready. */
-    public byte @Nullable [] encode(final long commitIndex) {
+    byte @Nullable [] encode(final long commitIndex) {
         if (wasRefused || !areComplete() || watches.values().stream().anyMatch(Watches.Watch::isMarked)) {
             return null;
         }
@@ -99,11 +100,11 @@ public final class WatchedKeys {
     }
 
     /** Takes what another member has encoded. */
-    public void decode(final byte[] encoded) {
+    void decode(final byte[] encoded) {
         forwarded = encoded;
     }
 
-    public void clear() {
+    void clear() {
         if (!isEmpty()) {
             watches.values().forEach(Watches.Watch::end);
             watches.clear();

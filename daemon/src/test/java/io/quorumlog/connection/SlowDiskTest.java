@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that need the disk hold up nobody, always end, and act as on a member that has everything in memory. */
+@SuppressWarnings("NullAway.Init") // Each test builds its own members.
 class SlowDiskTest {
     private static final TableLimits LARGE = TableLimits.DEFAULT.withLargeRequests(true);
 

@@ -123,7 +123,7 @@ final class TrimmedLogTest {
         trim(fixture, last - 1);
         assertEquals(last - 1, log().firstIndex(), "refused at once, whatever files are there");
         assertEquals(0, log().baseIndex());
-        assertTrue(log().dropTrimmed(Long.MAX_VALUE));
+        assertTrue(log().trimming().dropTrimmed(Long.MAX_VALUE));
 
         for (int start = 0; start < 3; start++) {
             assertTrue(fixture.stream.firstFile() >= 5, "files " + Arrays.toString(fixture.stream.fileNumbers()));
@@ -150,13 +150,14 @@ final class TrimmedLogTest {
         fixture.append(RecordKind.TRIM, payload.byteArray(), 0);
         commitAll(fixture);
 
-        assertFalse(log().dropTrimmed(Long.MAX_VALUE), "no hard state on the disk says that it is committed");
+        assertFalse(
+                log().trimming().dropTrimmed(Long.MAX_VALUE), "no hard state on the disk says that it is committed");
         fixture.settle();
-        assertFalse(log().dropTrimmed(3));
-        assertTrue(log().hasTrimmedFile());
+        assertFalse(log().trimming().dropTrimmed(3));
+        assertTrue(log().trimming().hasTrimmedFile());
         assertEquals(1, fixture.stream.firstFile());
-        assertTrue(log().dropTrimmed(Long.MAX_VALUE));
-        assertFalse(log().hasTrimmedFile());
+        assertTrue(log().trimming().dropTrimmed(Long.MAX_VALUE));
+        assertFalse(log().trimming().hasTrimmedFile());
     }
 
     /** Files are deleted in an order of the disk's own, and a crash may come between any two. */
@@ -167,7 +168,7 @@ final class TrimmedLogTest {
         final long last = log().lastIndex();
         trim(fixture, last);
         final MemoryRecordStream before = fixture.stream.copy();
-        log().dropTrimmed(Long.MAX_VALUE);
+        log().trimming().dropTrimmed(Long.MAX_VALUE);
         final int first = fixture.stream.firstFile();
 
         for (int gone = 0; gone < 1 << first - 1; gone++) {
@@ -195,7 +196,7 @@ final class TrimmedLogTest {
         fillTo(fixture, 7);
         final long last = log().lastIndex();
         trim(fixture, last);
-        assertTrue(log().dropTrimmed(Long.MAX_VALUE));
+        assertTrue(log().trimming().dropTrimmed(Long.MAX_VALUE));
         assertTrue(fixture.stream.firstFile() > 4);
 
         fixture.stream.restoreDeleted(file -> file >= 3);
@@ -212,7 +213,7 @@ final class TrimmedLogTest {
         final long first = log().lastIndex();
         fillTo(fixture, 9);
         trim(fixture, first);
-        log().dropTrimmed(Long.MAX_VALUE);
+        log().trimming().dropTrimmed(Long.MAX_VALUE);
         final long base = log().baseIndex();
         assertTrue(base > 0);
         fixture.stream.flipBit(6, 8L * (fixture.stream.usedBytes(6) / 2));
@@ -296,7 +297,7 @@ final class TrimmedLogTest {
         found(fixture);
         fillTo(fixture, 6);
         trim(fixture, log().lastIndex());
-        log().dropTrimmed(Long.MAX_VALUE);
+        log().trimming().dropTrimmed(Long.MAX_VALUE);
         return fixture;
     }
 
@@ -317,9 +318,11 @@ final class TrimmedLogTest {
             assertEquals(base, member.log.commitWatermark());
             assertEquals(base, member.log.lastClientIndex());
             assertEquals(5, member.log.clusterIdHigh());
-            assertFalse(member.log.dropTrimmed(Long.MAX_VALUE), "nothing is deleted before the new log is on the disk");
+            assertFalse(
+                    member.log.trimming().dropTrimmed(Long.MAX_VALUE),
+                    "nothing is deleted before the new log is on the disk");
             member.flush();
-            assertTrue(member.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(member.log.trimming().dropTrimmed(Long.MAX_VALUE));
             assertEquals(2, member.stream.firstFile());
 
             member.replicate(base + 1, 1, "next");

@@ -13,6 +13,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerTransport;
@@ -122,7 +123,7 @@ class ForeignClusterTest {
                         1024,
                         Level.FIRST,
                         ReplicaConfig.LEVEL_PROBATION_NS,
-                        ReplicaConfig.Retained.ALL,
+                        Retained.ALL,
                         1,
                         1,
                         "test",

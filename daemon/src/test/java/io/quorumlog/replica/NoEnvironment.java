@@ -25,7 +25,7 @@ public record NoEnvironment(
         Compaction initialCompaction,
         boolean isReadOnly)
         implements ReplicaEnvironment {
-    NoEnvironment(
+    public NoEnvironment(
             final boolean connected,
             final DiskSpace diskSpace,
             final List<String> notices,
@@ -47,16 +47,16 @@ public record NoEnvironment(
         return new NoEnvironment(connected, diskSpace, notices, tableLimits, audits, policy, initialCompaction, value);
     }
 
-    NoEnvironment(
+    public NoEnvironment(
             final boolean connected, final DiskSpace diskSpace, final List<String> notices, final TableLimits limits) {
         this(connected, diskSpace, notices, limits, new ArrayList<>(), Compaction.OFF);
     }
 
-    NoEnvironment(final boolean connected, final DiskSpace diskSpace, final List<String> notices) {
+    public NoEnvironment(final boolean connected, final DiskSpace diskSpace, final List<String> notices) {
         this(connected, diskSpace, notices, TableLimits.DEFAULT);
     }
 
-    NoEnvironment(final boolean connected) {
+    public NoEnvironment(final boolean connected) {
         this(connected, new FakeDisk(), new ArrayList<>());
     }
 

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.log.Retained;
 import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ final class ReadOnlyTest {
                 "XREADGROUP GROUP g c STREAMS jobs >");
         final String before = member.ask(READS);
         member.isReadOnly = true;
-        member.retained = new ReplicaConfig.Retained(0, 60_000, 0);
+        member.retained = new Retained(0, 60_000, 0);
         member.restart();
         final long last = member.log.lastIndex();
         member.idle(200);

@@ -14,6 +14,7 @@ import io.quorumlog.fuzz.FuzzRun;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerTransport;
@@ -116,7 +117,7 @@ final class ReplicaFuzzTest {
                         MAX_ENTRY_BYTES,
                         Level.NEWEST,
                         ReplicaConfig.LEVEL_PROBATION_NS,
-                        ReplicaConfig.Retained.ALL,
+                        Retained.ALL,
                         7,
                         7,
                         "t",

@@ -13,6 +13,7 @@ import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.Recovery;
@@ -271,7 +272,7 @@ public final class ScriptedCluster {
         public int maxEntryBytes = MAX_ENTRY_BYTES;
 
         /** Applies from the next start. */
-        public ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
+        public Retained retention = Retained.ALL;
         /** Applies from the next start. */
         public MemberAddresses addresses = new FakeAddresses();
         /** Applies from the next start. */

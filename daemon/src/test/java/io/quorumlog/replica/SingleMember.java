@@ -9,6 +9,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.Recovery;
@@ -44,7 +45,7 @@ public final class SingleMember {
 
     public long clockJumpMs;
     /** Takes effect at the next restart. */
-    public ReplicaConfig.Retained retained = ReplicaConfig.Retained.ALL;
+    public Retained retained = Retained.ALL;
 
     /** Takes effect at the next restart. */
     public boolean isReadOnly;

@@ -1,10 +1,10 @@
 package io.quorumlog.session;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LogView;

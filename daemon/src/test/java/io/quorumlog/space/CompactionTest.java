@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
+import io.quorumlog.log.Retained;
 import io.quorumlog.replica.FakeDisk;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
 import java.util.function.IntFunction;

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which writes stop as the members' disks and tables fill, and how they resume. */
+@SuppressWarnings("NullAway.Init") // Each test builds its own members.
 class DiskAdmissionTest {
     private static final String MESSAGE = " * f " + "v".repeat(1000);
     private static final String CAPPED = "XADD capped MAXLEN 5" + MESSAGE;

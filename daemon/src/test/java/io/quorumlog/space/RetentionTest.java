@@ -6,43 +6,36 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.Handshake;
-import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerDirectory;
-import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.replica.EntrySender;
 import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.replica.FakeDisk;
-import io.quorumlog.replica.Levels;
-import io.quorumlog.replica.MemberEvents;
-import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.NoEnvironment;
-import io.quorumlog.replica.PeerSettings;
 import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
-import io.quorumlog.replica.ReplicaEffects;
 import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.replica.ScriptedSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** What a leader decides to let go. It leads a cluster of one, and is told of two others' settings. */
+@SuppressWarnings("NullAway.Init") // Each test builds its own members.
 class RetentionTest {
     private static final int FILE_BYTES = 4 * 1024;
     private static final long HEARTBEAT_NS = 50_000_000;
@@ -55,7 +48,7 @@ class RetentionTest {
     private final FakeDisk disk = new FakeDisk();
     private final List<String> notices = new ArrayList<>();
     private PeerDirectory directory;
-    private PeerSettings peers;
+    private ScriptedSettings peers;
     private final long[] firstIndexes = new long[20];
     private Raft raft;
     private Retention retention;
@@ -97,30 +90,20 @@ class RetentionTest {
     }
 
     private void greet(final int member, final Map<Integer, Retained> settings) {
-        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, settings, false));
+        peers.greet(member, settings);
     }
 
     private void leadWithoutKnowingTheOthers(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices);
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
-        directory = config.newDirectory();
-        peers = new PeerSettings(config, log, directory, nobody);
-        retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
-        final Levels levels = new Levels(config(0, 0, 1), log, config(0, 0, 1).newDirectory(), peers, identity, nowNs);
+        peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity, nowNs);
+        directory = peers.directory;
+        retention = new Retention(peers.host, log, new TrimHistory(log, notices::add), nowNs);
         raft = new Raft(
                 new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
-                new ReplicaEffects(
-                        log,
-                        new Nowhere(),
-                        nobody,
-                        new MemberEvents(1, log, nobody),
-                        levels,
-                        retention.disks(),
-                        new MemberCapacity(1, log, nobody, peers.directory()),
-                        new EntrySender(log.reader(), new Nowhere(), nobody, new PeerLimits(1024)),
-                        new PeerLimits(1024)),
+                peers.effects,
                 bound -> 0,
                 0,
                 Raft.NONE,
@@ -223,13 +206,13 @@ class RetentionTest {
 
         directory.onCommitted(Membership.of(added, 10));
         peers.onMembership();
-        assertEquals(0, peers.unknownMember(), "a learner that never connects is not awaited");
+        assertEquals(0, peers.host.unknownMember(), "a learner that never connects is not awaited");
         greet(4, Retained.ALL);
-        assertEquals(1, peers.mostGenerous().bytes());
+        assertEquals(1, peers.host.mostGenerous().bytes());
 
         directory.onCommitted(Membership.of(added.with(learner.promoted()), 11));
         peers.onMembership();
-        assertEquals(Retained.ALL, peers.mostGenerous());
+        assertEquals(Retained.ALL, peers.host.mostGenerous());
     }
 
     @Test
@@ -317,7 +300,7 @@ class RetentionTest {
     private void deleteTrimmed() {
         log.mark();
         pass(0);
-        assertTrue(log.dropTrimmed(Long.MAX_VALUE));
+        assertTrue(log.trimming().dropTrimmed(Long.MAX_VALUE));
     }
 
     @Test
@@ -391,23 +374,5 @@ class RetentionTest {
         retention.onIteration(raft, nowNs, wallMs());
         pass(0);
         assertEquals(firstIndexes()[7], log.firstIndex(), "one more, because the last step was too small");
-    }
-
-    /** No connection takes anything. */
-    private static final class Nowhere implements PeerTransport {
-        @Override
-        public MutableDirectBuffer claim(final int member, final int maxLength) {
-            return null;
-        }
-
-        @Override
-        public int claimedOffset() {
-            return 0;
-        }
-
-        @Override
-        public void commit(final int length) {
-            throw new AssertionError("nothing was claimed");
-        }
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.log.Retained;
 import io.quorumlog.replica.FakeDisk;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import java.util.List;
@@ -65,8 +65,7 @@ class SmallDiskTest {
     @CsvSource({"2,false,2", "2,true,0", "4,false,0"})
     void requestOfABlankMemberOrALearnerIsIgnored(final int id, final boolean isBlank, final int requester) {
         leader.ask("ADD 4 peer:4 client:4");
-        final DiskPressure disks =
-                new DiskPressure(leader.config, leader.log, leader.disk, leader.replica.directory(), 0);
+        final DiskPressure disks = new DiskPressure(leader.id, leader.log, leader.disk, leader.replica.directory(), 0);
         disks.limits(leader.retention);
 
         disks.onReply(

@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import static io.quorumlog.replica.GroupReplies.adds;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import io.quorumlog.table.TableLimits;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,7 +29,7 @@ class LagSurveyTest {
 
     private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 16, SEEKS));
 
-    private GroupLags lags() {
+    private @Nullable GroupLags lags() {
         final GroupLags all = member.replica.figures().groups();
         return all == null
                 ? null
@@ -106,7 +108,7 @@ class LagSurveyTest {
     void manyGroupsTakeSeveralSlicesAndOnlyTheLargestAreListed(final String names) {
         beginPassAfter(() -> askEach(MANY, i -> "XGROUP CREATE " + names.formatted(i) + " 0 MKSTREAM"));
         awaitPass();
-        assertEquals(MANY, lags().groups());
+        assertEquals(MANY, requireNonNull(lags()).groups());
 
         member.ask(adds("z", 1, 60));
         for (int i = 0; i < 60; i++) {
@@ -128,9 +130,9 @@ class LagSurveyTest {
         assertNull(lags());
 
         awaitPass();
-        assertTrue(lags().groups() < MANY, "deleted groups were visited");
+        assertTrue(requireNonNull(lags()).groups() < MANY, "deleted groups were visited");
         member.idle(2);
-        assertEquals(member.number("DBSIZE"), lags().groups());
+        assertEquals(member.number("DBSIZE"), requireNonNull(lags()).groups());
     }
 
     @Test
@@ -162,7 +164,7 @@ class LagSurveyTest {
             }
         }
         assertTrue(busyIterations > 2, "the stream was not cold");
-        assertEquals(6 * 100 * 101 / 2, lags().lag());
+        assertEquals(6 * 100 * 101 / 2, requireNonNull(lags()).lag());
     }
 
     @Test

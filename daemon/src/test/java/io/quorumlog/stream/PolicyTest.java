@@ -206,7 +206,7 @@ class PolicyTest {
                 .largest()
                 .get(0);
         assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105, 4), group);
-        assertEquals(8500, group.oldestPendingMs(), 1000);
+        assertEquals(8500, (double) group.oldestPendingMs(), 1000);
     }
 
     @Test

@@ -146,6 +146,6 @@ class StreamReportsTest {
         }
         final String message =
                 assertThrows(StorageException.class, () -> verify(copy)).getMessage();
-        assertTrue(message.contains(finding), message);
+        assertTrue(message != null && message.contains(finding), message);
     }
 }

@@ -33,7 +33,17 @@ public enum CommandFlag {
     ALLOWED_WHEN_SUBSCRIBED,
     /** Redis libraries send it when they connect, and quorumlog's own clients do not. */
     IDENTIFIES_LIBRARY,
-    /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. MULTI queues it. */
+    /** MULTI queues it. */
+    QUEUED_IN_MULTI,
+    /** Its work follows from its request, so a transaction needs no time limit for it. */
+    BOUNDED_WORK,
+    /** It deletes the messages that it lists, which may change an index node for each. */
+    DELETES_LISTED_IDS,
+    /** It may repeat an earlier request, whose result it must get even on a full disk. So its handler checks the disk itself. */
+    MAY_REPEAT,
+    /** It needs {@link Permission#ADMIN}, but changes nothing, so a read-only node serves it. */
+    ALLOWED_WHEN_READ_ONLY,
+    /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
     AS_IN_REDIS,
     /** The CLI completes and suggests it. */
     IN_CLI

@@ -1,18 +1,32 @@
 package io.quorumlog.codec.command;
 
+import static io.quorumlog.codec.command.CommandFlag.AS_IN_REDIS;
+import static io.quorumlog.codec.command.CommandFlag.ENDS_BATCH;
+import static io.quorumlog.codec.command.CommandFlag.FRESH_READ;
+import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
+import static io.quorumlog.codec.command.CommandFlag.LONG_REPLY;
+import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
+import static io.quorumlog.codec.command.CommandFlag.QUEUED_IN_MULTI;
+import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
+
 import io.quorumlog.codec.record.Level;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Builds one row of {@link Command}. By default a command needs {@link Permission#READ} and has no line in HELP. */
+/**
+ * Builds one row of {@link Command}. A row starts with one of four factories, which demand what it writes and which streams it names. By
+ * default a command needs {@link Permission#READ} and has no line in HELP.
+ */
 final class CommandSpec {
     /** As the maximum number of arguments: only the protocol limits it. */
     static final int ANY = Integer.MAX_VALUE;
 
     final int minArguments;
     final int maxArguments;
+    final DiskUse diskUse;
+    final StreamNames streamNames;
     final EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
     Permission permission = Permission.READ;
     final Map<String, CommandSpec> subcommands = new HashMap<>();
@@ -22,14 +36,41 @@ final class CommandSpec {
     String syntax = "";
     String help = "";
 
-    private CommandSpec(final int minArguments, final int maxArguments) {
+    private CommandSpec(
+            final int minArguments, final int maxArguments, final DiskUse diskUse, final StreamNames streamNames) {
+        this.diskUse = diskUse;
+        this.streamNames = streamNames;
         this.minArguments = minArguments;
         this.maxArguments = maxArguments;
     }
 
-    /** How many arguments follow the command's name. */
-    static CommandSpec arguments(final int min, final int max) {
-        return new CommandSpec(min, max);
+    /** A command that neither writes to the log nor uses streams. The numbers say how many arguments follow its name. */
+    static CommandSpec writesNothing(final int min, final int max) {
+        return new CommandSpec(min, max, DiskUse.NONE, StreamNames.NONE);
+    }
+
+    /** A command that writes to the log, but not to streams. */
+    static CommandSpec writes(final int min, final int max, final DiskUse use) {
+        return new CommandSpec(min, max, use, StreamNames.NONE);
+    }
+
+    static CommandSpec readsStreams(final int min, final int max, final StreamNames names) {
+        return new CommandSpec(min, max, DiskUse.NONE, names)
+                .level(Level.STREAMS)
+                .flags(FRESH_READ, LONG_REPLY, SEARCHES, AS_IN_REDIS, QUEUED_IN_MULTI);
+    }
+
+    static CommandSpec changesStreams(final int min, final int max, final StreamNames names, final DiskUse use) {
+        return new CommandSpec(min, max, use, names)
+                .level(Level.STREAMS)
+                .needs(Permission.APPEND)
+                .flags(LEADER_ONLY, PIPELINED, ENDS_BATCH, AS_IN_REDIS, QUEUED_IN_MULTI);
+    }
+
+    /** Takes back flags that the factory has set. */
+    CommandSpec without(final CommandFlag... set) {
+        List.of(set).forEach(flags::remove);
+        return this;
     }
 
     CommandSpec needs(final Permission required) {
@@ -45,7 +86,7 @@ final class CommandSpec {
     /** The last argument is an entry's payload. */
     CommandSpec endsWithPayload() {
         payloadArgument = maxArguments;
-        return this;
+        return flags(QUEUED_IN_MULTI);
     }
 
     /** What error messages call the first argument. */
@@ -66,20 +107,9 @@ final class CommandSpec {
         return this;
     }
 
-    CommandSpec readsStreams() {
-        return level(Level.STREAMS)
-                .flags(CommandFlag.FRESH_READ, CommandFlag.LONG_REPLY, CommandFlag.SEARCHES, CommandFlag.AS_IN_REDIS);
-    }
-
-    CommandSpec changesStreams() {
-        return level(Level.STREAMS)
-                .needs(Permission.APPEND)
-                .flags(CommandFlag.LEADER_ONLY, CommandFlag.PIPELINED, CommandFlag.ENDS_BATCH, CommandFlag.AS_IN_REDIS);
-    }
-
     /** The numbers count the arguments after the subcommand's name. */
     CommandSpec subcommand(final String name, final int min, final int max) {
-        subcommands.put(name, arguments(min, max));
+        subcommands.put(name, writesNothing(min, max));
         return this;
     }
 }

@@ -15,7 +15,7 @@ final class CleanerLiveness {
         }
         client.call("TRIM " + end, reply -> {});
         simulation.await("a TRIM does not succeed", () -> client.successes() == 1);
-        final long closedBefore = Math.min(end, log.endOfClosedFile(end));
+        final long closedBefore = Math.min(end, log.trimming().endOfClosedFile(end));
         // Each pass takes bounded time, but their number depends on the log.
         while (log.checkpointStart() > 0 && released(simulation) < closedBefore) {
             final long before = released(simulation);

@@ -44,12 +44,12 @@ final class DiskRules {
     }
 
     /** A member has begun to use its reserve. */
-    void onOutOfSpace() {
+    void onOutOfSpace(final boolean isMessage) {
         simulation.reached(Outcome.RESERVE_USED);
         final List<Integer> full = simulation.members().stream()
                 .filter(id -> simulation.node(id).disk().room().isUsingReserve())
                 .toList();
-        if (2 * full.size() > simulation.members().size()) {
+        if (isMessage && 2 * full.size() > simulation.members().size()) {
             throw new BrokenInvariant("MajorityHasSpace", "the disks of members " + full + " are full");
         }
     }

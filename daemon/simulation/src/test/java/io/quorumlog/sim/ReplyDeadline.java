@@ -32,6 +32,12 @@ final class ReplyDeadline {
     private final SimNode node;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
     private long progressNs;
+    private long commitIndex;
+
+    /** An entry that the leader had at some time, to see how long it takes to commit. */
+    private long sampledIndex;
+
+    private long sampledNs;
 
     ReplyDeadline(final Simulation simulation, final SimNode node) {
         this.simulation = simulation;
@@ -63,6 +69,7 @@ final class ReplyDeadline {
         if (oldest == null || oldest.blockMs() == 0 || !node.isUp()) {
             return;
         }
+        followBacklog();
         final long sinceNs = Math.max(Math.max(oldest.sentNs(), progressNs), node.waitsSinceNs());
         final long waitedNs = simulation.queue().nowNs() - sinceNs;
         if (waitedNs > WAIT_TIMEOUTS * simulation.plan().electionTimeoutNs && waitedNs > limitNs(oldest, sinceNs)) {
@@ -70,6 +77,23 @@ final class ReplyDeadline {
                     "RepliesInTime",
                     "member " + node.id() + " has not answered " + oldest.what() + " for " + waitedNs / 1_000_000
                             + " ms");
+        }
+    }
+
+    /** Entries that commit steadily but late are a queue on a slow disk, in which a request waits for its turn. */
+    private void followBacklog() {
+        final long nowNs = simulation.queue().nowNs();
+        final long committed = simulation.invariants().committed().lastIndex();
+        if (committed == commitIndex) {
+            return;
+        }
+        commitIndex = committed;
+        final SimNode leader = simulation.leader();
+        if (committed < sampledIndex && nowNs - sampledNs > simulation.plan().electionTimeoutNs) {
+            progressNs = nowNs;
+        } else if (committed >= sampledIndex && leader != null) {
+            sampledIndex = leader.log().lastIndex();
+            sampledNs = nowNs;
         }
     }
 

@@ -1,8 +1,8 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.replica.MemberSettings;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.auth.ClientInfo;
-import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.replica.Replica;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;

@@ -1,6 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ForwardingRecordStream;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
@@ -403,7 +404,7 @@ final class SimDisk extends ForwardingRecordStream {
         record.wrap(whole, 0, whole.capacity());
         rot.evidence().written(record, stream.lastSeq());
         simulation.node(member).watch().onRecord(record);
-        room.measure(stream);
+        room.measure(stream, record.kind() == RecordKind.MESSAGE);
         return position;
     }
 

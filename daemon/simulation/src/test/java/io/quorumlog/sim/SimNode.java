@@ -12,6 +12,7 @@ import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
@@ -25,13 +26,13 @@ import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.transaction.RunningTransactions;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * then an {@code Error} that nobody knows is thrown from the port, and the objects are never touched again.
  */
 final class SimNode implements ReplicaEnvironment {
+
     /** Of the newest files, a start reads so many. */
     private static final int FILES_READ = 2;
 
@@ -1098,9 +1100,7 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     private static boolean holdsTableForDisk(final CommandContext client) {
-        return client.isInTransaction()
-                && client.transaction().run() != null
-                && client.diskWait().isWaiting();
+        return RunningTransactions.holdsTable(client) && client.diskWait().isWaiting();
     }
 
     private boolean hasStagedBatch() {

@@ -59,6 +59,11 @@ final class SimRoom implements DiskSpace {
 
     /** The log has grown or shrunk. */
     void measure(final RecordStream log) {
+        measure(log, false);
+    }
+
+    /** @param isMessage whether a producer's message has made it grow; other records may use the reserve */
+    void measure(final RecordStream log, final boolean isMessage) {
         if (!isFinite) {
             return;
         }
@@ -67,7 +72,7 @@ final class SimRoom implements DiskSpace {
         peakBytes = Math.max(peakBytes, storedBytes);
         if (hadSpace && isUsingReserve()) {
             simulation.trace(member, "uses its reserve", 0, 0, 0, null);
-            simulation.diskRules().onOutOfSpace();
+            simulation.diskRules().onOutOfSpace(isMessage);
         }
     }
 

@@ -196,10 +196,7 @@ final class Simulation {
                 reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
                 return;
             }
-            if (has(Feature.UPGRADES) && (plan.disks.isFinite() || laterClients.percent(30))) {
-                finishUpgrade();
-            }
-            producers.forEach(SimProducer::checkThatWritesResume);
+            freeSpace();
             comeToBeWhole();
             plan.ways.shorten(SOUND_SHARE);
             faults.breakMinority();
@@ -279,9 +276,19 @@ final class Simulation {
         }
     }
 
+    /** Compaction needs the newest level, so finite disks always finish their upgrade. */
+    private void freeSpace() {
+        if (has(Feature.UPGRADES) && (plan.disks.isFinite() || laterClients.percent(30))) {
+            finishUpgrade();
+        }
+        producers.forEach(SimProducer::checkThatWritesResume);
+    }
+
     /** The operator upgrades the remaining members, and raises the level. */
     private void finishUpgrade() {
-        comeToBeWhole();
+        if (!plan.disks.isFinite()) { // Otherwise a blank member may lack space until the log is compacted.
+            comeToBeWhole();
+        }
         for (final SimNode node : nodes) {
             if (node.isUp() && node.settings().speaks() < Level.NEWEST) {
                 node.upgrade();
@@ -308,6 +315,7 @@ final class Simulation {
         runUntil(queue.nowNs() + plan.electionTimeoutNs); // Requests may still be in flight.
         long progressNs = queue.nowNs();
         long index = 0;
+        boolean mayLackSpace = plan.disks.isFinite();
         for (String why = membershipLiveness.unfinishedChange();
                 why != null;
                 why = membershipLiveness.unfinishedChange()) {
@@ -317,6 +325,11 @@ final class Simulation {
             }
             if (isOverdue(progressNs) && membershipLiveness.isMajorityLost()) {
                 return false;
+            }
+            if (isOverdue(progressNs) && mayLackSpace) { // A learner that lacks space is not promoted.
+                mayLackSpace = false;
+                freeSpace();
+                progressNs = queue.nowNs();
             }
             lookAgain(progressNs, why);
         }
@@ -356,8 +369,12 @@ final class Simulation {
         if (faults.isAnyBroken()) {
             reached(Outcome.SERVED_WITHOUT_MINORITY);
         }
+        // A candidate that lost with a later term deposes the leader as soon as the two are connected.
+        final boolean othersAreAhead = isAnyMemberAhead(term);
         runUntil(queue.nowNs() + SETTLING_TIMEOUTS * plan.longestTimeoutNs());
-        if (leader.role() != RoleKind.LEADER || leader.term() != term || leader() != leader) {
+        if (othersAreAhead) {
+            await("no leader follows the one that was deposed", () -> soundLeader() != null);
+        } else if (leader.role() != RoleKind.LEADER || leader.term() != term || leader() != leader) {
             throw new BrokenInvariant(
                     "Liveness",
                     "member " + leader.id() + " led term " + term + " for a sound majority and was deposed");

@@ -1,10 +1,12 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.Feature.BACKUPS;
 import static io.quorumlog.sim.Feature.DEFERRED_READS;
 import static io.quorumlog.sim.Feature.FAST_FAILOVERS;
 import static io.quorumlog.sim.Feature.FINITE_DISKS;
 import static io.quorumlog.sim.Feature.FORWARDING;
 import static io.quorumlog.sim.Feature.GROUPS;
+import static io.quorumlog.sim.Feature.LONG_OUTAGES;
 import static io.quorumlog.sim.Feature.MEMBERSHIP_CHANGES;
 import static io.quorumlog.sim.Feature.OPERATOR_MISTAKES;
 import static io.quorumlog.sim.Feature.PIPELINES;
@@ -252,7 +254,7 @@ enum SourceDefect implements KnownMistake {
             1,
             300,
             Set.of("FlushedIsKept", "MonotoneState", Frames.OWN_CHECK),
-            "log/ReplicaLog.java",
+            "log/LogTrimming.java",
             "return offset > 0 && writer.isFlushed(RecordStream.position(file, offset));",
             "return true;"),
     RECOVERY_THAT_TAKES_ANY_GAP_FOR_A_TRIM(
@@ -303,8 +305,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("RetentionNeedsConsent"),
             "space/Retention.java",
-            "isWaiting ? Retained.ALL : peers.mostGenerous()",
-            "isWaiting ? Retained.ALL : config.retention()"),
+            "isWaiting ? Retained.ALL : host.mostGenerous()",
+            "isWaiting ? Retained.ALL : host.ownRetention()"),
     RETENTION_THAT_FORGETS_SETTINGS_AT_A_RESTART(
             "",
             "after a restart, a member assumes that the others have its own settings",
@@ -323,7 +325,7 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("RetentionNeedsConsent"),
             "space/Retention.java",
-            "isWaiting = peers.unknownMember() != 0",
+            "isWaiting = host.unknownMember() != 0",
             "isWaiting = false"),
     FREE_BYTES_WITHOUT_CONSENT(
             "",
@@ -332,7 +334,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("RetentionNeedsConsent"),
-            "replica/ReplicaConfig.java",
+            "log/Retained.java",
             "isReportedByBoth ? Math.min(",
             "false ? Math.min("),
     TRIM_FOR_A_LEARNER(
@@ -505,7 +507,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("OnceIsOnce", "ToldTruth"),
             "command/writer/AppendOnceCommands.java",
             "if (!WriterChecks.select(",
-            "if (context.writers().registry().holderOf(writer) == null && condition == Transaction.UNCONDITIONAL) {"
+            "if (context.writers().registry().holderOf(writer) == null && condition == UNCONDITIONAL) {"
                     + " return io.quorumlog.command.log.AppendCommands.append(request, context, result); }"
                     + " if (!WriterChecks.select("),
     REPLACED_WRITER_THAT_IS_ACCEPTED(
@@ -689,8 +691,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "connection/Admission.java",
-            "if (!context.isFresh()) {",
-            "if (command.level() < Level.STREAMS && !context.isFresh()) {"),
+            "if (!context.request().isFresh()) {",
+            "if (command.level() < Level.STREAMS && !context.request().isFresh()) {"),
     STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES(
             "51",
             "a stream read does not wait for the commit of the state that it shows",
@@ -718,7 +720,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
-            "connection/RequestState.java",
+            "request/Parts.java",
             "return result.integer(total);",
             "return result.integer(total).after(Await.EARLIER_ENTRY, 0);"),
     DELIVERY_THAT_IS_NOT_PENDING(
@@ -1352,7 +1354,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "request/reply/MessageRange.java",
             "final long index = tree.iterate(nextRank);",
-            "final long index = tree.iterate(nextRank++); context.streams().reader().message(index, true); nextRank--;"),
+            "final long index = tree.iterate(nextRank++); streams.reader().message(index, true); nextRank--;"),
     TRANSACTION_THAT_WAITS_FOR_THE_DISK(
             "62",
             "a transaction holds the table during a disk read",
@@ -1383,7 +1385,47 @@ enum SourceDefect implements KnownMistake {
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
             "room = 0; // The move ends",
-            "list.repoint(slot, list.index(slot), list.index(slot)); //");
+            "list.repoint(slot, list.index(slot), list.index(slot)); //"),
+    RESTORE_POINT_WITHOUT_ITS_MESSAGES(
+            "64",
+            "a backup offers a point whose streams need entries that it lacks",
+            Mix.of(STREAMS, BACKUPS),
+            1,
+            30,
+            Set.of("BackupsRestore"),
+            "node/offline/RestoreRange.java",
+            "(needed == 0 || needed > baseIndex)",
+            "true"),
+    RESTORE_POINT_WITHOUT_ITS_ENTRIES(
+            "64",
+            "a backup offers a point whose log starts before the backup does",
+            Mix.of(PLAIN_ENTRIES, BACKUPS),
+            1,
+            30,
+            Set.of("BackupsRestore"),
+            "node/offline/RestoreRange.java",
+            "state.trimPoint().value() > lastMissingClientIndex",
+            "true"),
+    HUNG_FOLLOWER_THAT_STAYS_A_MAJORITY(
+            "65",
+            "a follower whose disk hangs keeps a leader in office that can commit nothing",
+            Mix.of(PLAIN_ENTRIES, LONG_OUTAGES),
+            1,
+            30,
+            Set.of("RepliesInTime"),
+            "replica/HungDiskGuard.java",
+            "> patienceNs && raft.isDiskStalled()",
+            "> patienceNs && false"),
+    HUNG_READ_THAT_NEVER_ENDS(
+            "65",
+            "a request waits for a read of a hung disk without end",
+            Mix.of(STREAMS, DEFERRED_READS, LONG_OUTAGES),
+            1,
+            30,
+            Set.of("RepliesInTime"),
+            "session/HungReadGuard.java",
+            "reads.oldestRunning() <= started[slot]",
+            "false");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -4,10 +4,10 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.connection.PendingReplies;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.state.Compaction;
@@ -15,7 +15,7 @@ import io.quorumlog.status.LevelMessages;
 import io.quorumlog.status.NodeStatus;
 
 /** TRIM, LEVEL and COMPACTION. Each appends a control entry, so that it takes effect on all members. */
-public final class ControlCommands implements Handler {
+public final class ControlCommands implements ConnectionHandler {
     @Override
     public Route route(final Request request) {
         return request.argumentCount() == 1 ? Route.LOCAL : Route.LEADER;

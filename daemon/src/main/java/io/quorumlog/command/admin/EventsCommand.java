@@ -4,8 +4,8 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.request.ArgumentCursor;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
@@ -24,11 +24,12 @@ public final class EventsCommand implements ActiveCommand {
     private EventsCommand(final CommandContext context, final ReadOptions options) {
         this.context = context;
         this.from = Math.max(1, options.from());
-        this.blocksUntilNs = options.blocks() ? options.blocksUntilNs(context.arrivedNs()) : Long.MIN_VALUE;
+        this.blocksUntilNs =
+                options.blocks() ? options.blocksUntilNs(context.request().arrivedNs()) : Long.MIN_VALUE;
     }
 
     /** Starts it. */
-    public record Start(ReadOptions options) implements Handler {
+    public record Start(ReadOptions options) implements ConnectionHandler {
         @Override
         public void parse(final ArgumentCursor arguments) {
             options.parseEvents(arguments);

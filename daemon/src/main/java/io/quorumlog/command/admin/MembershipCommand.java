@@ -5,10 +5,10 @@ import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.text.Addresses;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.request.ArgumentCursor;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
  * ADD, REMOVE and REPLACE. Obstacles such as an earlier change usually pass quickly, so the command retries for a few
  * election timeouts before it reports one.
  */
-public final class MembershipCommand implements Handler {
+public final class MembershipCommand implements ConnectionHandler {
     private ChangeRequest change = new ChangeRequest(0, null);
 
     @Override
@@ -58,7 +58,7 @@ public final class MembershipCommand implements Handler {
             return result.error("ERR " + refused.reason()).atOnce();
         }
         if (outcome instanceof ChangeResult.Delayed delayed) {
-            return context.mayRetry()
+            return context.request().mayRetry()
                     ? result.outcome(Outcome.POLL)
                     : result.error("ERR " + delayed.reason()).atOnce();
         }

@@ -4,6 +4,7 @@ import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LogView;
+import io.quorumlog.connection.reply.ReplyStage;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
@@ -11,7 +12,7 @@ import io.quorumlog.request.Result;
 import java.util.concurrent.TimeUnit;
 
 /** Waits until enough followers have reported to store the connection's writes, for WAIT and WAITAOF. */
-public final class ReplicationWait implements Result.Blocking, ActiveCommand {
+public final class ReplicationWait implements ReplyStage.Waiting, ActiveCommand {
     // A follower's reply wakes no session unless it commits something, so this polls, less often the longer it waits.
     private static final long MIN_POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long MAX_POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,7 +42,8 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
         consensus = context.consensus();
         log = context.log();
         startNs = consensus.nowNs();
-        untilNs = ReadOptions.blocksUntilNs(context.remote() == null ? startNs : context.arrivedNs(), timeoutMs);
+        untilNs = ReadOptions.blocksUntilNs(
+                context.remote() == null ? startNs : context.request().arrivedNs(), timeoutMs);
     }
 
     /** Earlier writes may be unanswered, and nobody has the staged ones yet. */
@@ -53,7 +55,7 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
 
     /** All earlier requests are answered, so the commit index covers the connection's writes. */
     @Override
-    public Outcome block(final CommandContext unused) {
+    public Outcome start() {
         index = log.commitIndex();
         resume();
         return context.continueWith(this);

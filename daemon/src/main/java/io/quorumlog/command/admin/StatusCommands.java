@@ -4,7 +4,7 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.connection.CommandContext;
-import io.quorumlog.request.Handler;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
 import io.quorumlog.status.NodeStatus;
@@ -15,8 +15,8 @@ public final class StatusCommands {
     private StatusCommands() {}
 
     /** Adds the read of the first entry's timestamp, which is needed once after each trim. */
-    public static Handler withLog(final Handler report) {
-        return new Handler() {
+    public static ConnectionHandler withLog(final ConnectionHandler report) {
+        return new ConnectionHandler() {
             @Override
             public boolean prefetch(final Request request, final CommandContext context) {
                 if (StatusReport.wantsLog(request)) {

@@ -4,9 +4,9 @@ import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.request.ArgumentCursor;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Result;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
@@ -23,7 +23,7 @@ public final class TransferCommand implements ActiveCommand {
     }
 
     /** Starts it. */
-    public static final class Start implements Handler {
+    public static final class Start implements ConnectionHandler {
         private int member;
 
         @Override

@@ -3,13 +3,13 @@ package io.quorumlog.command.admin;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Result;
 
 /** WAIT and WAITAOF. */
-public final class WaitCommand implements Handler {
+public final class WaitCommand implements ConnectionHandler {
     private static final String NEGATIVE = "ERR value is out of range, must be positive";
 
     private final boolean reportsFlushes;

@@ -31,11 +31,14 @@ public final class ClientCommand {
         return switch (Subcommands.name(request)) {
             case "SETINFO" -> result.ok();
             case "SETNAME" -> {
-                context.setName(arguments.hasNext() ? request.echo(2) : "");
+                context.profile().setName(arguments.hasNext() ? request.echo(2) : "");
                 yield result.ok();
             }
             case "GETNAME" ->
-                result.reply(context.name().isEmpty() ? Replies::nullBulk : replies -> replies.bulk(context.name()));
+                result.reply(
+                        context.profile().name().isEmpty()
+                                ? Replies::nullBulk
+                                : replies -> replies.bulk(context.profile().name()));
             case "ID" -> result.integer(context.connectionId());
             case "INFO" -> result.reply(replies -> replies.bulk(describe(context)));
             case "LIST" -> list(arguments, context, result);
@@ -81,7 +84,7 @@ public final class ClientCommand {
     }
 
     static String typeOf(final CommandContext client) {
-        return client.isSubscriber() ? "pubsub" : "normal";
+        return client.profile().isSubscriber() ? "pubsub" : "normal";
     }
 
     static String userOf(final CommandContext client) {
@@ -89,7 +92,8 @@ public final class ClientCommand {
     }
 
     static long ageSeconds(final CommandContext client) {
-        return TimeUnit.NANOSECONDS.toSeconds(client.consensus().nowNs() - client.openedNs());
+        return TimeUnit.NANOSECONDS.toSeconds(
+                client.consensus().nowNs() - client.profile().openedNs());
     }
 
     static boolean isVisible(final CommandContext other, final CommandContext context) {
@@ -108,7 +112,7 @@ public final class ClientCommand {
         if (arguments.error() != null) {
             return result.error(arguments.error());
         }
-        final ReplyPlan lines = new ReplyPlan(context);
+        final ReplyPlan lines = context.call().newPlan();
         for (final CommandContext other : context.node().connections().values()) {
             if (isVisible(other, context)
                     && (ids.isEmpty() || ids.contains(other.connectionId()))
@@ -117,7 +121,7 @@ public final class ClientCommand {
                 lines.replies.bytes(new UnsafeBuffer(line), 0, line.length);
             }
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = context.call().newPlan();
         plan.replies.bulkHeader(lines.bytes());
         plan.addAll(lines).replies.crLf();
         return result.plan(plan);
@@ -125,21 +129,23 @@ public final class ClientCommand {
 
     private static String describe(final CommandContext client) {
         final long nowNs = client.consensus().nowNs();
-        final String flags = (client.isSubscriber() ? "P" : "")
+        final String flags = (client.profile().isSubscriber() ? "P" : "")
                 + (client.isInTransaction() ? "x" : "")
                 + (client.isBlocked() ? "b" : "");
-        final Command last = client.lastCommand();
+        final Command last = client.profile().lastCommand();
         return "id=" + client.connectionId() + " addr=" + client.auth().address() + " name="
-                + client.name().replace(' ', '_')
+                + client.profile().name().replace(' ', '_')
                 + " age=" + ageSeconds(client) + " idle="
-                + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.lastRequestNs())
+                + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.profile().lastRequestNs())
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 cmd="
                 + (last == null ? "NULL" : last.lowerCaseName())
                 + " user="
                 + userOf(client).replace(' ', '_') + " resp="
                 + (client.replies().isResp3() ? 3 : 2)
-                + " sub=" + (client.isSubscriber() ? Subscriptions.of(client).channelCount() : 0)
-                + " psub=" + (client.isSubscriber() ? Subscriptions.of(client).patternCount() : 0)
+                + " sub="
+                + (client.profile().isSubscriber() ? Subscriptions.of(client).channelCount() : 0)
+                + " psub="
+                + (client.profile().isSubscriber() ? Subscriptions.of(client).patternCount() : 0)
                 + " multi=" + (client.isInTransaction() ? client.transaction().queued() : -1)
                 // Libraries parse these figures of Redis' buffers.
                 + " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0\n";

@@ -39,9 +39,9 @@ final class ClientKill {
                 .toList();
         for (final CommandContext other : killed) {
             if (other.connectionId() == context.connectionId()) {
-                other.quit();
+                other.closing().quit();
             } else {
-                other.kill();
+                other.closing().kill();
             }
         }
         final Result result = context.node().newResult();

@@ -16,7 +16,7 @@ public final class ConnectionCommands {
 
     /** PING and ECHO. */
     public static Result ping(final Request request, final CommandContext context, final Result result) {
-        if (request.argumentCount() == 1 && !context.isResp2Subscriber()) {
+        if (request.argumentCount() == 1 && !context.profile().isResp2Subscriber()) {
             return result.reply(Replies::pong);
         }
         final byte[] text = request.argumentCount() > 1 ? request.argumentBytes(1) : new byte[0];
@@ -28,7 +28,7 @@ public final class ConnectionCommands {
 
     /** Writes what precedes an echoed text. A RESP2 subscriber gets an array, whose first word tells it from a message. */
     public static void beginEcho(final CommandContext context) {
-        if (context.isResp2Subscriber()) {
+        if (context.profile().isResp2Subscriber()) {
             context.replies().arrayHeader(2);
             context.replies().bulk("pong");
         }
@@ -60,11 +60,11 @@ public final class ConnectionCommands {
 
     public static Result reset(final Request request, final CommandContext context, final Result result) {
         context.transaction().end();
-        if (context.isSubscriber()) {
+        if (context.profile().isSubscriber()) {
             Subscriptions.of(context).clear();
         }
         context.replies().speakResp3(false);
-        context.setName("");
+        context.profile().setName("");
         context.auth().logOut();
         return result.reply(replies -> replies.simpleString("RESET".getBytes(StandardCharsets.US_ASCII)));
     }
@@ -96,7 +96,7 @@ public final class ConnectionCommands {
     }
 
     public static Result quit(final Request request, final CommandContext context, final Result result) {
-        context.quit();
+        context.closing().quit();
         return result.ok();
     }
 }

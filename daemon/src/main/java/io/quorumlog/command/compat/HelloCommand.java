@@ -30,7 +30,9 @@ public final class HelloCommand {
      * believes INFO; it sends CLIENT only on those for data.
      */
     public static String redisMode(final CommandContext context) {
-        return context.hasSent(Command.SENTINEL) && !context.hasSent(Command.CLIENT) ? "sentinel" : "standalone";
+        return context.profile().hasSent(Command.SENTINEL) && !context.profile().hasSent(Command.CLIENT)
+                ? "sentinel"
+                : "standalone";
     }
 
     /** An error changes nothing. */
@@ -88,7 +90,7 @@ public final class HelloCommand {
             return NOT_AUTHENTICATED;
         }
         if (refusal == null && name > 0) {
-            context.setName(request.echo(name));
+            context.profile().setName(request.echo(name));
         }
         return refusal;
     }

@@ -33,7 +33,8 @@ public final class SentinelCommands {
     public static Result sentinel(final Request request, final CommandContext context, final Result result) {
         final Ports ports = context.node().ports();
         if (asksForLeader(request)) {
-            if (leaderId(ports) == 0 && ports.consensus().nowNs() < context.leaderDeadlineNs()) {
+            if (leaderId(ports) == 0
+                    && ports.consensus().nowNs() < context.request().leaderDeadlineNs()) {
                 return result.outcome(Outcome.AFTER_ELECTION);
             }
             Subscriptions.of(context).onLeaderNamed(leaderId(ports));

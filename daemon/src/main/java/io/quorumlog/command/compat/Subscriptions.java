@@ -121,7 +121,7 @@ public final class Subscriptions {
             }
             answer(word, name, replies);
         }
-        context.setSubscriber(!isEmpty());
+        context.profile().setSubscriber(!isEmpty());
     }
 
     private @Nullable String refusal(final Request request, final boolean adds) {
@@ -161,7 +161,7 @@ public final class Subscriptions {
     void clear() {
         channels.clear();
         patterns.clear();
-        context.setSubscriber(false);
+        context.profile().setSubscriber(false);
     }
 
     // Messages.

@@ -4,11 +4,11 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.reply.IndexReply;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Await;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
@@ -30,7 +30,7 @@ public final class AppendCommands {
     }
 
     /** APPENDIF. */
-    public static final class AppendIf implements Handler {
+    public static final class AppendIf implements ConnectionHandler {
         private long expected;
 
         @Override
@@ -46,7 +46,7 @@ public final class AppendCommands {
     }
 
     /** LAST. */
-    public static final class Last implements Handler {
+    public static final class Last implements ConnectionHandler {
         @Override
         public void parse(final ArgumentCursor arguments) {
             if (arguments.hasNext() && !Keyword.FRESH.isAt(arguments.request(), 1)) {

@@ -2,14 +2,14 @@ package io.quorumlog.command.log;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 
 /** BACKUP START and BACKUP DONE, by which a backup makes compaction wait for it. */
-public final class BackupCommand implements Handler {
+public final class BackupCommand implements ConnectionHandler {
     private boolean isDone;
     private long index;
 

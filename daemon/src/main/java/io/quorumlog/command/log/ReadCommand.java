@@ -4,12 +4,12 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
@@ -72,7 +72,7 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     /** Starts either command. */
-    public record Start(ReadOptions options) implements Handler {
+    public record Start(ReadOptions options) implements ConnectionHandler {
         @Override
         public void parse(final ArgumentCursor arguments) {
             final Request request = arguments.request();
@@ -100,7 +100,7 @@ public final class ReadCommand implements ActiveCommand {
             if (request.command() == Command.TAIL) {
                 command.startTail(options);
             } else {
-                command.startRead(options, context.arrivedNs());
+                command.startRead(options, context.request().arrivedNs());
             }
             return result.outcome(context.continueWith(command));
         }

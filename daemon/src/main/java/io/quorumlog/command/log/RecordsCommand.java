@@ -2,12 +2,12 @@ package io.quorumlog.command.log;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** RECORDS: the committed log as it is stored. A page may end within a record, and the client verifies the checksums. */
-public final class RecordsCommand implements Handler {
+public final class RecordsCommand implements ConnectionHandler {
     private static final int PAGE_BYTES = 256 * 1024;
 
     private final ExpandableArrayBuffer page = new ExpandableArrayBuffer();
@@ -98,7 +98,7 @@ public final class RecordsCommand implements Handler {
                         context.connectionId(),
                         nextIndex > log.commitIndex() ? Long.MAX_VALUE : nextIndex,
                         context.consensus().nowNs());
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = context.call().newPlan();
         plan.replies.arrayHeader(3);
         plan.replies.bulk(context.admin().status().clusterId());
         plan.replies.integer(log.commitIndex());

@@ -1,14 +1,12 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.DiskUse;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.Completion;
-import io.quorumlog.connection.PendingReplies;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
@@ -48,6 +46,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     /** The position of IDMP or IDMPAUTO; 0 if there is none. */
     private int idmpAt;
+
+    /** Created on first use, because it loads the JDK's digests. */
+    private @Nullable IdmpOptions idmp;
 
     private Request request = Request.ofLine(new byte[0]);
 
@@ -95,13 +96,13 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     }
 
     @Override
-    public @Nullable String conflict(final Request request, final CommandContext context) {
+    public @Nullable String conflict(final Request request, final Call call) {
         if (!isConditional) {
             return null;
         }
-        final Streams streams = context.streams();
+        final Streams streams = call.streams();
         Lookups.select(request, 1, streams);
-        final DirectBuffer token = token(context);
+        final DirectBuffer token = token();
         return token != null && streams.idmp().find(token, id)
                 ? null
                 : conflict(streams.row().lastId());
@@ -116,20 +117,22 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         isConditional = false;
     }
 
-    private @Nullable DirectBuffer token(final CommandContext context) {
-        return idmpAt == 0
-                ? null
-                : context.state(IdmpOptions.class, unused -> new IdmpOptions()).token(request, idmpAt, firstField);
+    private @Nullable DirectBuffer token() {
+        if (idmpAt == 0) {
+            return null;
+        }
+        idmp = idmp == null ? new IdmpOptions() : idmp;
+        return idmp.token(request, idmpAt, firstField);
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        return trim.prefetch(request, context);
+    public boolean prefetch(final Request request, final Call call) {
+        return trim.prefetch(request, call);
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         final boolean exists = Lookups.select(request, 1, streams);
         final int length = streams.writer().fieldsOffset() + fieldsLength();
         final int maxLength = streams.writer().maxMessageBytes();
@@ -141,15 +144,14 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (!exists && !mayCreate) {
             return result.reply(Replies::nullBulk);
         }
-        final DirectBuffer token = token(context);
+        final DirectBuffer token = token();
         if (token != null && streams.idmp().find(token, id)) {
             return result.reply(new KnownId(id.ms(), id.sequence()));
         }
         // The last of the disk space is for the commands that remove messages.
-        final String diskError = context.consensus().diskError(DiskUse.MESSAGES, 0);
+        final String diskError = call.diskError(DiskUse.MESSAGES);
         if (diskError != null) {
-            return result.error(CommandError.limit(Errors.asRedisOom(diskError)))
-                    .atOnce();
+            return result.error(CommandError.limit(diskError)).atOnce();
         }
         final String wrongId = completeId(streams);
         if (wrongId != null) {
@@ -163,7 +165,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (removal != null) {
             // What does not fit the message's batch is trimmed first.
             if (!trim.isComplete || (!removal.isPlainTrim() && length > StreamWriter.SMALL_MESSAGE_BYTES)) {
-                return trim.applyPart(removal, false, context, result);
+                return trim.applyPart(removal, false, call, result);
             }
             trim.include(id, removal, streams.row());
         }
@@ -171,16 +173,11 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
                 .changed(streams.operations().add(id, length, this, token, removal));
     }
 
-    /** The reply to a repeated idempotent ID. As a completion, it does not hold up a pipeline. */
-    private record KnownId(long ms, long sequence) implements Result.Reply, Completion {
+    /** The reply to a repeated idempotent ID. As a pending reply, it does not hold up a pipeline. */
+    private record KnownId(long ms, long sequence) implements Result.Reply, Result.Pending {
         @Override
         public void write(final Replies replies) {
             replies.id(ms, sequence);
-        }
-
-        @Override
-        public void succeed(final PendingReplies slot, final CommandContext context) {
-            write(context.replies());
         }
     }
 

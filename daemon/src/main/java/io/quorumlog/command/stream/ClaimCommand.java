@@ -2,17 +2,17 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
-import io.quorumlog.request.RequestPart;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
@@ -21,13 +21,12 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
-import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XCLAIM, which runs in parts if it has many IDs, and XAUTOCLAIM, which returns a cursor instead. */
-public final class ClaimCommand implements Handler, BlockingRead.Attempts {
+public final class ClaimCommand implements Handler, LongRequest {
     private static final int CONSUMER = 3;
     private static final int MIN_IDLE = 4;
 
@@ -50,21 +49,18 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
 
     private int most = Lookups.MAX_MESSAGES;
     private @Nullable String error;
-    private final CommandContext context;
-    private final Prefetcher prefetcher = new Prefetcher();
+    private final Call call;
+    private final Parts parts;
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer consumer = new UnsafeBuffer(0, 0);
-    /** The claimed messages; null until the first part has run. */
-    private @Nullable ReplyPlan messages;
 
-    private int claimed;
-
-    public ClaimCommand(final boolean isAuto, final CommandContext context) {
+    public ClaimCommand(final boolean isAuto, final Call call) {
         this.isAuto = isAuto;
-        this.context = context;
-        streams = context.streams();
+        this.call = call;
+        streams = call.streams();
         claim = new Claim(streams);
+        parts = call.parts().inSequence();
     }
 
     @Override
@@ -129,23 +125,19 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext unused, final Result result) {
+    public Result apply(final Request request, final Call unused, final Result result) {
         final String refusal = Lookups.selectWithGroup(request, 1, streams) ? error : Lookups.noStreamOrGroup(request);
         if (refusal != null) {
             return result.error(refusal);
         }
-        final CommandError limit = Lookups.memoryError(bytes(), context);
+        final CommandError limit = call.memoryError(bytes());
         if (limit != null) {
             return result.error(limit);
         }
         key.wrap(request.argumentBytes(1));
         group.wrap(request.argumentBytes(2));
         consumer.wrap(request.argumentBytes(CONSUMER));
-        for (final RequestPart part : context.request().resumed()) {
-            messages = (messages == null ? new ReplyPlan(context) : messages).addAll(part.reply());
-            claim.examined = part.position();
-            claimed = (int) part.count();
-        }
+
         return result.blocking(this);
     }
 
@@ -161,7 +153,7 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
 
     @Override
     public @Nullable ReplyPlan partial() {
-        return messages;
+        return parts.reply();
     }
 
     private void findCandidates() {
@@ -181,15 +173,13 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         if (!streams.select(key, 0, key.capacity()) || !streams.groups().select(group, 0, group.capacity())) {
             return result.error(Lookups.noStreamOrGroup(key.byteArray(), group.byteArray()));
         }
-        if (messages == null) {
-            claim.examined = 0;
-        }
+        claim.examined = parts.position();
         if (isAuto) {
             findCandidates();
         }
         final int end = isAuto ? claim.candidates.size() : Math.min(claim.candidates.size(), claim.examined + most);
         streams.work().addSteps((long) end - claim.examined);
-        if (!prefetcher.load(claim.candidates, end, streams.tree(), streams.work())) {
+        if (!parts.prefetcher().load(claim.candidates, end, streams.tree(), streams.work())) {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
@@ -198,19 +188,17 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         if (limit != null) {
             return result.error(limit);
         }
-        context.expectReply(ReplyPlan.PART_BYTES
-                + ID_BYTES * Math.min(most, end - claim.examined)
-                + streams.tree().maxSnapshotBytes());
+        parts.reserveWithMessages(ID_BYTES * Math.min(most, end - claim.examined));
         return claim.run(end, most, isAuto)
                 ? endPart(result.changes(claim.hasChanged() ? 1 : 0))
                 : result.changed(false);
     }
 
     private Result endPart(final Result result) {
-        final ReplyPlan part = new ReplyPlan(context);
-        claimed += claim.claimed.size();
+        final ReplyPlan part = call.newPlan();
+
         if (!isAuto && claim.hasChanged()) {
-            context.node().blockedReaders().onChange(key.byteArray()); // Its options can make a message due.
+            call.wakeReaders(key.byteArray()); // Its options can make a message due.
         }
         if (claim.isJustId) {
             writeIds(claim.claimed, part.replies);
@@ -218,22 +206,16 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
             MessageList.addTo(part, streams.snapshot(), claim.claimed);
         }
         final boolean hasMore = claim.examined < claim.candidates.size();
-        result.repeatable(!isAuto && (hasMore || messages != null));
-        if (result.isRepeatable() && claim.hasChanged()) {
-            part.pieces(); // Its text is then shared, not copied.
-            part.compact();
-            context.onPart(new RequestPart(claim.examined, claimed, MessageRange.LOWEST, part));
-        }
-        messages = (messages == null ? new ReplyPlan(context) : messages).addAll(part);
+        final ReplyPlan messages = parts.add(claim.examined, claim.claimed.size(), part, hasMore && !isAuto, result);
         if (hasMore && !isAuto) {
             return result.outcome(Outcome.YIELD);
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         if (isAuto) {
             plan.replies.arrayHeader(3);
             plan.replies.id(hasMore ? claim.candidates.get(claim.examined) : cursor);
         }
-        plan.replies.arrayHeader(claimed);
+        plan.replies.arrayHeader((int) parts.total());
         plan.addAll(messages);
         if (isAuto) {
             plan.replies.arrayHeader(claim.dropped.size());

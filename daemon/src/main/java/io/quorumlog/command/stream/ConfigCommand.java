@@ -1,8 +1,9 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
@@ -56,9 +57,9 @@ public final class ConfigCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
-        error = error == null && maxAgeMs > 0 ? Lookups.levelError("MAXAGE", context) : error;
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
+        error = error == null && maxAgeMs > 0 ? call.levelError("MAXAGE", Level.VERSION_0_4) : error;
         // Redis looks for the stream before it checks the options.
         final String refusal = Lookups.select(request, 1, streams) ? error : Errors.NO_SUCH_KEY;
         if (refusal != null) {

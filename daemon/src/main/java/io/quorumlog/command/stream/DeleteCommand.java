@@ -1,11 +1,11 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.RequestState;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
@@ -21,10 +21,10 @@ public final class DeleteCommand implements Handler {
     private boolean exists;
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        final Streams streams = context.streams();
-        final RequestState parts = context.request();
-        final ArgumentCursor rest = context.node().arguments(request, Math.max(FIRST_ID, parts.position()));
+    public boolean prefetch(final Request request, final Call call) {
+        final Streams streams = call.streams();
+        final Parts parts = call.parts();
+        final ArgumentCursor rest = call.arguments(request, Math.max(FIRST_ID, parts.position()));
         ids.clear();
         live.clear();
         exists = Lookups.select(request, 1, streams);
@@ -48,14 +48,13 @@ public final class DeleteCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final RequestState parts = context.request();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Parts parts = call.parts();
         if (ids.size() == 0) {
             // Redis reports an invalid ID only if the stream exists.
-            return exists ? result.error(Errors.INVALID_ID) : parts.endPart(0, true, result);
+            return exists ? result.error(Errors.INVALID_ID) : parts.end(0, true, result);
         }
-        final ArgumentCursor rest =
-                context.node().arguments(request, Math.max(FIRST_ID, parts.position()) + ids.size());
-        return parts.endPart(context.streams().operations().deleteMessages(live), rest, result);
+        final ArgumentCursor rest = call.arguments(request, Math.max(FIRST_ID, parts.position()) + ids.size());
+        return parts.end(call.streams().operations().deleteMessages(live), rest, result);
     }
 }

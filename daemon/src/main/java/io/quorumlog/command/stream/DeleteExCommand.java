@@ -2,20 +2,19 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.ReplyPlan;
-import io.quorumlog.request.RequestPart;
 import io.quorumlog.request.Result;
-import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
@@ -25,27 +24,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XDELEX and XACKDEL. An instance is one request, which runs in parts if it is long. */
-public final class DeleteExCommand implements Handler, BlockingRead.Attempts {
+public final class DeleteExCommand implements Handler, LongRequest {
     private static final int RESULT_BYTES = 5;
     private static final String INVALID_COUNT = "ERR Number of IDs must be a positive integer";
 
     private final Command command;
-    private final CommandContext context;
+    private final Call call;
     private final Streams streams;
     private final IdList ids = new IdList();
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private @Nullable UnsafeBuffer group;
     private Removal.@Nullable Mode mode;
     private int count;
-    private int position;
+    private final Parts parts;
 
-    /** Of the IDs before the position; null until the first part has run. */
-    private @Nullable ReplyPlan results;
-
-    public DeleteExCommand(final Command command, final CommandContext context) {
+    public DeleteExCommand(final Command command, final Call call) {
         this.command = command;
-        this.context = context;
-        streams = context.streams();
+        this.call = call;
+        streams = call.streams();
+        parts = call.parts().inSequence();
     }
 
     @Override
@@ -83,19 +80,16 @@ public final class DeleteExCommand implements Handler, BlockingRead.Attempts {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext unused, final Result result) {
+    public Result apply(final Request request, final Call unused, final Result result) {
         // Redis reports an invalid ID only if the stream and the group exist.
         if (ids.size() < count && select()) {
             return result.error(Errors.INVALID_ID);
         }
-        final CommandError limit = Lookups.memoryError(bytes(), context);
+        final CommandError limit = call.memoryError(bytes());
         if (limit != null) {
             return result.error(limit);
         }
-        for (final RequestPart part : context.request().resumed()) {
-            results = (results == null ? new ReplyPlan(context) : results).addAll(part.reply());
-            position = part.position();
-        }
+
         return result.blocking(this);
     }
 
@@ -111,41 +105,33 @@ public final class DeleteExCommand implements Handler, BlockingRead.Attempts {
 
     @Override
     public @Nullable ReplyPlan partial() {
-        return results;
+        return parts.reply();
     }
 
     @Override
     public Result poll(final Result result) {
         final boolean exists = ids.size() == count && select();
         final Removal removal = new Removal(streams, Objects.requireNonNullElse(mode, Removal.Mode.KEEPREF));
-        final ReplyPlan part = new ReplyPlan(context);
+        final ReplyPlan part = call.newPlan();
         final int end = plan(exists ? removal : null, part);
-        final boolean hasParts = end < count || results != null;
         // A part without a change is recorded too, because a later one can be resumed only with all earlier results.
-        final boolean isLogged = !removal.isEmpty()
-                || (end < count && !context.proposer().staged().isOpen());
-        context.expectReply(ReplyPlan.PART_BYTES + part.bytes());
+        final boolean isLogged = !removal.isEmpty() || (end < count && parts.canResume());
+        parts.reserve(part.bytes());
         if (isLogged && !(removal.isEmpty() ? streams.writer().reserve(1) : removal.apply())) {
             return result.changed(false);
         }
-        position = end;
-        result.changes(isLogged ? 1 : 0).repeatable(hasParts);
-        if (hasParts && isLogged) {
-            part.pieces();
-            part.compact();
-            context.onPart(new RequestPart(position, 0, MessageRange.LOWEST, part));
-        }
-        results = (results == null ? new ReplyPlan(context) : results).addAll(part);
-        if (position < count) {
+        final ReplyPlan results = parts.add(end, 0, part, end < count, result.changes(isLogged ? 1 : 0));
+        if (end < count) {
             return result.outcome(Outcome.YIELD);
         }
-        final ReplyPlan reply = new ReplyPlan(context);
+        final ReplyPlan reply = call.newPlan();
         reply.replies.arrayHeader(count);
         return result.plan(reply.addAll(results));
     }
 
     /** Returns the position after the part. */
     private int plan(final @Nullable Removal removal, final ReplyPlan part) {
+        final int position = parts.position();
         final int end = Math.min(count, position + Lookups.MAX_MESSAGES);
         int next = position;
         try {

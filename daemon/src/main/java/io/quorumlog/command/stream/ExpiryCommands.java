@@ -2,8 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
@@ -58,7 +58,7 @@ public final class ExpiryCommands implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
+    public Result apply(final Request request, final Call call, final Result result) {
 
         if (!Lookups.select(request, 1, streams)
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
@@ -73,16 +73,16 @@ public final class ExpiryCommands implements Handler {
         return (conditions & ~met) == 0;
     }
 
-    public static Result persist(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public static Result persist(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (!Lookups.select(request, 1, streams) || streams.row().expiresAtMs() == 0) {
             return result.integer(0);
         }
         return result.integer(1).changed(streams.operations().expireAt(0));
     }
 
-    public static Result ttl(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public static Result ttl(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         final boolean exists = Lookups.select(request, 1, streams);
         if (streams.row().expiresAtMs() == 0) {
             return result.integer(exists ? -1 : -2);

@@ -3,8 +3,8 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -102,23 +102,23 @@ public final class GroupCommand implements Handler {
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        if (!id.isZero() && Lookups.select(request, KEY, context.streams())) {
-            context.streams().tree().countAfter(id);
+    public boolean prefetch(final Request request, final Call call) {
+        if (!id.isZero() && Lookups.select(request, KEY, call.streams())) {
+            call.streams().tree().countAfter(id);
         }
         return true;
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
+    public Result apply(final Request request, final Call call, final Result result) {
         if (subcommand.equals("HELP")) {
             return Subcommands.help(HELP, result);
         }
-        final Streams streams = context.streams();
+        final Streams streams = call.streams();
         final boolean hasStream = Lookups.select(request, KEY, streams);
         final boolean hasGroup = hasStream && Lookups.selectGroup(request, GROUP, streams);
-        if (!hasGroup && context.request().changedParts() > 0) {
-            return context.request().endPart(0, true, result);
+        if (!hasGroup && call.parts().changedParts() > 0) {
+            return call.parts().end(0, true, result);
         }
         if (!hasStream && !makesStream) {
             return result.error(NO_STREAM);
@@ -127,7 +127,7 @@ public final class GroupCommand implements Handler {
             return subcommand.equals("DESTROY") ? result.integer(0) : result.error(Lookups.noGroup(request));
         }
         if (policy != null) {
-            return policy.apply(request, context, result);
+            return policy.apply(request, call, result);
         }
         if (idError != null) {
             return result.error(idError);
@@ -139,15 +139,15 @@ public final class GroupCommand implements Handler {
                         ? result.error("BUSYGROUP Consumer Group name already exists")
                         : create(request, hasStream, streams, result);
             case "SETID" -> {
-                context.node().blockedReaders().onChange(request.argumentBytes(KEY));
+                call.wakeReaders(request.argumentBytes(KEY));
                 yield result.ok().changed(streams.operations().moveGroup(id, entriesRead));
             }
             case "DESTROY" -> {
-                context.node().blockedReaders().onChange(request.argumentBytes(KEY));
+                call.wakeReaders(request.argumentBytes(KEY));
                 yield result.integer(1).changed(streams.operations().destroyGroup());
             }
             case "CREATECONSUMER" -> createConsumer(request, streams, result);
-            default -> deleteConsumer(request, context, result);
+            default -> deleteConsumer(request, call, result);
         };
     }
 
@@ -169,16 +169,16 @@ public final class GroupCommand implements Handler {
                 : result.integer(1).changed(streams.operations().deliver(0, false) != StreamOperations.NOT_ACCEPTED);
     }
 
-    private static Result deleteConsumer(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    private static Result deleteConsumer(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (!Lookups.selectConsumer(request, CONSUMER, streams)) {
-            return context.request().endPart(0, true, result);
+            return call.parts().end(0, true, result);
         }
         final ConsumerRow consumer = streams.groups().consumer();
         final long before = consumer.pending();
-        context.node().blockedReaders().onChange(request.argumentBytes(KEY));
+        call.wakeReaders(request.argumentBytes(KEY));
         return streams.operations().deleteConsumer()
-                ? context.request().endPart(before - consumer.pending(), consumer.pending() == 0, result.changes(1))
+                ? call.parts().end(before - consumer.pending(), consumer.pending() == 0, result.changes(1))
                 : result.changed(false);
     }
 }

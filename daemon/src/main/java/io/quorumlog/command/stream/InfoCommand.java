@@ -2,8 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -40,8 +40,8 @@ public final class InfoCommand implements Handler {
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        final Streams streams = context.streams();
+    public boolean prefetch(final Request request, final Call call) {
+        final Streams streams = call.streams();
         if (!streams.work().mayRead()) {
             return route(request) == Route.LOCAL;
         }
@@ -52,16 +52,16 @@ public final class InfoCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
+    public Result apply(final Request request, final Call call, final Result result) {
         if (route(request) == Route.LOCAL) {
             return Subcommands.help(HELP, result);
         }
-        final Streams streams = context.streams();
+        final Streams streams = call.streams();
         // Redis looks for the stream before it checks the options.
         if (!Lookups.select(request, 2, streams)) {
             return result.error(Errors.NO_SUCH_KEY);
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         if (Keyword.CONSUMERS.isAt(request, 1)) {
             return Lookups.selectGroup(request, 3, streams)
                     ? new GroupInfo(streams, plan).consumers().asListing(result)
@@ -73,7 +73,7 @@ public final class InfoCommand implements Handler {
         if (Keyword.GROUPS.isAt(request, 1)) {
             return new GroupInfo(streams, plan).groups().asListing(result);
         }
-        final ArgumentCursor options = context.node().arguments(request, 3);
+        final ArgumentCursor options = call.arguments(request, 3);
         final boolean isFull = options.accept(Keyword.FULL);
         final long count =
                 isFull && options.remaining() == 2 && options.accept(Keyword.COUNT) ? options.integer() : DEFAULT_COUNT;

@@ -2,12 +2,11 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.LogView;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.RequestLimits;
@@ -16,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** KEYS: a whole SCAN, a page per iteration. An instance is one request. */
-public final class KeysCommand implements Handler, BlockingRead.Attempts {
-    private final CommandContext context;
+public final class KeysCommand implements Handler, LongRequest {
+    private final Call call;
     private byte[] pattern = {};
     private ReplyPlan names;
     private int count;
@@ -26,9 +25,9 @@ public final class KeysCommand implements Handler, BlockingRead.Attempts {
     private long seenIndex;
     private long seenTerm;
 
-    public KeysCommand(final CommandContext context) {
-        this.context = context;
-        names = new ReplyPlan(context);
+    public KeysCommand(final Call call) {
+        this.call = call;
+        names = call.newPlan();
     }
 
     @Override
@@ -37,7 +36,7 @@ public final class KeysCommand implements Handler, BlockingRead.Attempts {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext unused, final Result result) {
+    public Result apply(final Request request, final Call unused, final Result result) {
         pattern = request.argumentBytes(1);
         return result.blocking(this);
     }
@@ -54,30 +53,26 @@ public final class KeysCommand implements Handler, BlockingRead.Attempts {
 
     @Override
     public Result poll(final Result result) {
-        final LogView log = context.log();
-        if (cursor == 0
-                || seenIndex < log.baseIndex()
-                || seenIndex > log.lastIndex()
-                || log.termAt(seenIndex) != seenTerm) {
-            names = new ReplyPlan(context);
+        if (cursor == 0 || call.termAt(seenIndex) != seenTerm) {
+            names = call.newPlan();
             count = 0;
             cursor = 0;
         }
-        seenIndex = log.lastIndex();
-        seenTerm = log.termAt(seenIndex);
+        seenIndex = call.lastIndex();
+        seenTerm = call.termAt(seenIndex);
         final List<byte[]> page = new ArrayList<>();
-        cursor = ScanCommand.page(cursor, Long.MAX_VALUE, pattern, page, context.streams());
+        cursor = ScanCommand.page(cursor, Long.MAX_VALUE, pattern, page, call.streams());
         page.forEach(names.replies::bulk);
         count += page.size();
-        if (names.isOverfull() || (cursor != 0 && context.node().readMemory().freeBytes() < 0)) {
+        if (names.isOverfull() || (cursor != 0 && call.isReplyMemoryExceeded())) {
             cursor = 0;
             return result.error(Errors.REDIS_OOM + "all replies in progress may take "
-                    + context.node().limits().readBytes() / RequestLimits.MIB + " MiB; use SCAN");
+                    + names.maxBytes() / RequestLimits.MIB + " MiB; use SCAN");
         }
         if (cursor != 0) {
             return result.outcome(Outcome.YIELD);
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         plan.replies.arrayHeader(count);
         return result.plan(plan.addAll(names));
     }

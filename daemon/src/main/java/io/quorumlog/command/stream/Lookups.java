@@ -4,12 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.RequestLimits;
-import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Lookups {
     /** Of one part of a request. It bounds the part's effects, and its time on the event loop. */
     static final int MAX_MESSAGES = 1000;
+
+    /** What a delivery costs of an iteration's work budget, apart from its messages. */
+    static final int STEPS_PER_DELIVERY = 100;
 
     private Lookups() {}
 
@@ -83,22 +82,5 @@ final class Lookups {
         return CommandError.limit(
                 Errors.REDIS_OOM + "the group has " + streams.groups().row().pending() + " pending messages, and "
                         + limit + "; acknowledge some with XACK");
-    }
-
-    /** The error if there is no memory for a reply of this size; otherwise null. */
-    static @Nullable CommandError memoryError(final long bytes, final CommandContext context) {
-        final int most = context.node().limits().readBytes();
-        if (bytes > most) {
-            return CommandError.limit(Errors.REDIS_OOM + "apart from messages, a reply may take "
-                    + most / RequestLimits.MIB + " MiB; ask for fewer messages or streams");
-        }
-        return context.hasRoomForReply(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
-    }
-
-    /** The error if the cluster may still have members of version 0.3; otherwise null. */
-    static @Nullable String levelError(final String feature, final CommandContext context) {
-        return context.consensus().level() >= Level.VERSION_0_4
-                ? null
-                : LevelMessages.tooLow(context.admin().status(), feature, Level.VERSION_0_4);
     }
 }

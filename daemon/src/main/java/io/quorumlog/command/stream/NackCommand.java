@@ -1,9 +1,10 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.DiskUse;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -64,28 +65,28 @@ public final class NackCommand implements Handler {
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        final Streams streams = context.streams();
-        final int position = context.request().position();
+    public boolean prefetch(final Request request, final Call call) {
+        final Streams streams = call.streams();
+        final int position = call.parts().position();
         next = end;
         if (!Lookups.selectWithGroup(request, 1, streams)) {
             error = position > 0 ? null : Lookups.noStreamOrGroup(request);
             return true;
         }
-        final ArgumentCursor rest = context.node().arguments(request, first);
+        final ArgumentCursor rest = call.arguments(request, first);
         while (error == null && position == 0 && rest.position() < end) {
             rest.id();
             error = rest.error();
         }
-        error = error == null ? Lookups.levelError("XNACK", context) : error;
+        error = error == null ? call.levelError("XNACK", Level.VERSION_0_4) : error;
         if (error == null) {
-            choose(rest.at(Math.max(first, position)), context);
+            choose(rest.at(Math.max(first, position)), call);
         }
         return true;
     }
 
-    private void choose(final ArgumentCursor rest, final CommandContext context) {
-        final Streams streams = context.streams();
+    private void choose(final ArgumentCursor rest, final Call call) {
+        final Streams streams = call.streams();
         final boolean isDeadLetter =
                 isFatal && deliveries < 0 && streams.groups().row().policy().maxDeliveries() > 0;
         next = Math.min(end, rest.position() + (isDeadLetter ? 1 : IDS_PER_PART));
@@ -102,16 +103,16 @@ public final class NackCommand implements Handler {
                         : 0;
         // Otherwise it is released, and the leader moves it when it can.
         if (index > 0
-                && index <= context.log().lastIndex()
-                && context.consensus().diskError(DiskUse.MESSAGES, 0) == null
+                && index <= call.lastIndex()
+                && call.diskError(DiskUse.MESSAGES) == null
                 && streams.reader().prefetchMessage(index)) {
             deadLetterIndex = index;
         }
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         final CommandError refusal = error != null
                 ? CommandError.of(error)
                 : ids.size() == 0 ? null : Lookups.pendingError(streams, isForced ? ids.size() : 0);
@@ -131,13 +132,10 @@ public final class NackCommand implements Handler {
             return result.changed(false);
         }
         if (!isDone) {
-            context.node().blockedReaders().onChange(request.argumentBytes(1));
+            call.wakeReaders(request.argumentBytes(1));
         }
-        return context.request()
-                .endPart(
-                        ids.size(),
-                        context.node().arguments(request, next < end ? next : request.argumentCount()),
-                        result);
+        return call.parts()
+                .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);
     }
 
     private boolean release(final Groups groups) {

@@ -1,8 +1,8 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -45,16 +45,16 @@ public final class PendingCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        if (!Lookups.selectWithGroup(request, 1, context.streams())) {
+    public Result apply(final Request request, final Call call, final Result result) {
+        if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return result.error(Lookups.noStreamOrGroup(request));
         }
-        return (request.argumentCount() == SUMMARY_WORDS ? summary(context) : list(request, context)).asListing(result);
+        return (request.argumentCount() == SUMMARY_WORDS ? summary(call) : list(request, call)).asListing(result);
     }
 
-    private static ReplyPlan summary(final CommandContext context) {
-        final Groups groups = context.streams().groups();
-        final ReplyPlan head = new ReplyPlan(context);
+    private static ReplyPlan summary(final Call call) {
+        final Groups groups = call.streams().groups();
+        final ReplyPlan head = call.newPlan();
         head.replies.arrayHeader(4);
         head.replies.integer(groups.row().pending());
         if (!groups.pending().seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)) {
@@ -75,12 +75,12 @@ public final class PendingCommand implements Handler {
         return head;
     }
 
-    private ReplyPlan list(final Request request, final CommandContext context) {
-        final Streams streams = context.streams();
+    private ReplyPlan list(final Request request, final Call call) {
+        final Streams streams = call.streams();
         final Groups groups = streams.groups();
         final PendingCursor pending = groups.pending();
         final boolean isOfAll = consumer >= request.argumentCount();
-        final ReplyPlan list = new ReplyPlan(context);
+        final ReplyPlan list = call.newPlan();
         final ConsumerNames names = new ConsumerNames(groups);
         boolean has = (isOfAll || Lookups.selectConsumer(request, consumer, streams))
                 && pending.seek(
@@ -99,7 +99,7 @@ public final class PendingCommand implements Handler {
             list.replies.integer(pending.deliveries());
             has = listed + 1 < count && pending.next();
         }
-        final ReplyPlan head = new ReplyPlan(context);
+        final ReplyPlan head = call.newPlan();
         head.replies.arrayHeader(listed);
         return head.addAll(list);
     }

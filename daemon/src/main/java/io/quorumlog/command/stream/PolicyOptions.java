@@ -1,9 +1,10 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
@@ -55,12 +56,12 @@ final class PolicyOptions {
     }
 
     /** The group is selected. */
-    Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (request.argumentCount() == FIRST) {
             return describe(streams.groups(), result);
         }
-        final String tooLow = Lookups.levelError("XGROUP POLICY", context);
+        final String tooLow = call.levelError("XGROUP POLICY", Level.VERSION_0_4);
         final CommandError error = tooLow != null
                 ? CommandError.of(tooLow)
                 : policy.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
@@ -73,7 +74,7 @@ final class PolicyOptions {
         }
         streams.find(new UnsafeBuffer(key));
         Lookups.selectGroup(request, 3, streams);
-        context.node().blockedReaders().onChange(key);
+        call.wakeReaders(key);
         return result.ok().changed(streams.operations().setPolicy(policy, target == null ? new byte[0] : target));
     }
 

@@ -2,13 +2,12 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Replies;
-import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
 import io.quorumlog.request.reply.MessageRange;
@@ -34,8 +33,8 @@ public final class RangeCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (!Lookups.select(request, 1, streams)) {
             return result.of(Value.EMPTY_ARRAY, 0, 0);
         }
@@ -43,6 +42,6 @@ public final class RangeCommand implements Handler {
             return result.reply(Replies::nullArray);
         }
         final MessageRange range = new MessageRange(streams.snapshot(), from, to, count, isReversed);
-        return result.plan(range.addTo(new ReplyPlan(context)));
+        return result.plan(range.addTo(call.newPlan()));
     }
 }

@@ -2,8 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.GlobPattern;
 import io.quorumlog.request.Handler;
@@ -55,13 +55,13 @@ public final class ScanCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
+    public Result apply(final Request request, final Call call, final Result result) {
 
         final List<byte[]> names = new ArrayList<>();
         final long next = wantsStreams
-                ? page(cursor, count, pattern == 0 ? null : request.argumentBytes(pattern), names, context.streams())
+                ? page(cursor, count, pattern == 0 ? null : request.argumentBytes(pattern), names, call.streams())
                 : 0;
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         plan.replies.arrayHeader(2);
         plan.replies.bulk(Long.toString(next));
         plan.replies.arrayHeader(names.size());

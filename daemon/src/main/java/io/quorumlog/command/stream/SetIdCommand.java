@@ -1,8 +1,8 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -33,8 +33,8 @@ public final class SetIdCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (!Lookups.select(request, 1, streams)) {
             return result.error(Errors.NO_SUCH_KEY);
         }

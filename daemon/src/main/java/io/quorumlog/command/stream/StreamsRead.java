@@ -3,12 +3,12 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** What XREAD and XREADGROUP share: their options, and the shape of their reply. An instance is one request. */
-abstract class StreamsRead implements Handler, BlockingRead.Attempts {
+abstract class StreamsRead implements Handler, LongRequest {
     /** A reply is planned in one step, with a snapshot of each stream. */
     private static final int MAX_STREAMS = 16 * 1024;
 
@@ -30,7 +30,7 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     private static final int STREAM_BYTES = 144;
     private static final long NOT_BLOCKING = -1;
 
-    final CommandContext context;
+    final Call call;
     final Streams streams;
 
     /** Not positive if there is no limit. */
@@ -48,9 +48,9 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     private final List<UnsafeBuffer> names = new ArrayList<>();
     private long blockMs = NOT_BLOCKING;
 
-    StreamsRead(final CommandContext context) {
-        this.context = context;
-        streams = context.streams();
+    StreamsRead(final Call call) {
+        this.call = call;
+        streams = call.streams();
     }
 
     /** Reads the ID that belongs to a stream. */
@@ -108,7 +108,7 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
+    public Result apply(final Request request, final Call call, final Result result) {
         return result.blocking(this);
     }
 
@@ -146,9 +146,9 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     /** Ends an attempt with the streams that it has added. */
     Result reply(final ReplyPlan parts, final Result result) {
         if (answeredStreams == 0) {
-            return result.reply(BlockingRead.EMPTY);
+            return result.reply(LongRequest.EMPTY);
         }
-        final ReplyPlan plan = new ReplyPlan(context);
+        final ReplyPlan plan = call.newPlan();
         if (plan.replies.isResp3()) {
             plan.replies.mapHeader(answeredStreams);
         } else {

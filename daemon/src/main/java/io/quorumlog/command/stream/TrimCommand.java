@@ -1,9 +1,9 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.DiskUse;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
@@ -30,33 +30,31 @@ public final class TrimCommand implements Handler {
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        return options.prefetch(request, context);
+    public boolean prefetch(final Request request, final Call call) {
+        return options.prefetch(request, call);
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+    public Result apply(final Request request, final Call call, final Result result) {
+        final Streams streams = call.streams();
         final Removal removal = options.removal;
         final long excess = removal != null
                 ? removal.messages()
                 : Lookups.select(request, 1, streams) ? options.excess(streams) : 0;
-        final String diskError = context.consensus().diskError(DiskUse.UPDATES, 0);
+        final String diskError = call.diskError(DiskUse.UPDATES);
         final boolean isSmall = excess > 0 && 2 * excess < streams.row().length();
         if (diskError != null && removal != null && !removal.isPlainTrim()) {
-            return result.error(CommandError.limit(
-                    Errors.asRedisOom(diskError) + "; until then, use XTRIM without DELREF or ACKED"));
+            return result.error(CommandError.limit(diskError + "; until then, use XTRIM without DELREF or ACKED"));
         }
         if (diskError != null && isSmall && smallTrims == SMALL_TRIMS) {
-            return result.error(CommandError.limit(
-                    Errors.asRedisOom(diskError) + "; until then, XTRIM must remove half of a stream"));
+            return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
         }
         smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
         if (removal != null) {
-            return options.applyPart(removal, options.isComplete, context, result);
+            return options.applyPart(removal, options.isComplete, call, result);
         }
         return excess == 0
-                ? result.integer(context.request().total())
+                ? result.integer(call.parts().total())
                 : result.integer(excess).changed(streams.operations().trim(excess));
     }
 }

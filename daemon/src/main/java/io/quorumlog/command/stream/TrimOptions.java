@@ -2,8 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.Removal;
@@ -95,19 +95,19 @@ final class TrimOptions {
     }
 
     /** Reads what {@link #excess} needs. Returns false if that must wait for the next iteration. */
-    boolean prefetch(final Request request, final CommandContext context) {
-        allowed = limit > 0 ? limit - context.request().total() : Long.MAX_VALUE;
+    boolean prefetch(final Request request, final Call call) {
+        allowed = limit > 0 ? limit - call.parts().total() : Long.MAX_VALUE;
         if (strategy == null || (strategy == Keyword.MAXLEN && (mode == null || mode == Removal.Mode.KEEPREF))) {
             return true;
         }
-        final Streams streams = context.streams();
+        final Streams streams = call.streams();
         final boolean mayRead = streams.work().mayRead();
         if (mayRead && Lookups.select(request, 1, streams)) {
             belowMinId = strategy == Keyword.MINID ? streams.tree().rankFrom(minId) - streams.row().trimmed : 0;
             if (mode != null && mode != Removal.Mode.KEEPREF) {
                 removal = new Removal(streams, mode);
                 final long length = streams.row().length();
-                examined.set(context.request().examined);
+                examined.set(call.parts().lastId());
                 isComplete = strategy == Keyword.MINID
                         ? removal.trim(Math.min(allowed, belowMinId), streams.row().trimmed + belowMinId, examined)
                         : removal.trim(
@@ -130,12 +130,12 @@ final class TrimOptions {
     }
 
     /** Applies a step as a part of its own. */
-    Result applyPart(final Removal step, final boolean isLast, final CommandContext context, final Result result) {
+    Result applyPart(final Removal step, final boolean isLast, final Call call, final Result result) {
         if (!step.isEmpty() && !step.apply()) {
             return result.changed(false);
         }
-        context.request().examined.set(examined);
-        return context.request().endPart(step.messages(), isLast, result.changes(step.isEmpty() ? 0 : 1));
+        call.parts().lastId().set(examined);
+        return call.parts().end(step.messages(), isLast, result.changes(step.isEmpty() ? 0 : 1));
     }
 
     /** How many of the selected stream's oldest messages must be removed. */

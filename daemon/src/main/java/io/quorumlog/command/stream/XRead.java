@@ -1,9 +1,9 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageRange;
@@ -40,8 +40,8 @@ public final class XRead extends StreamsRead {
     /** Messages that were added after this index are new to {@code $}, although this member may have them already. */
     private long readIndex = Long.MAX_VALUE;
 
-    public XRead(final CommandContext context) {
-        super(context);
+    public XRead(final Call call) {
+        super(call);
     }
 
     @Override
@@ -67,17 +67,17 @@ public final class XRead extends StreamsRead {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext unused, final Result result) {
-        readIndex = needsReadIndex() ? context.request().readIndex() : readIndex;
-        return super.apply(request, context, result);
+    public Result apply(final Request request, final Call unused, final Result result) {
+        readIndex = needsReadIndex() ? call.readIndex() : readIndex;
+        return super.apply(request, call, result);
     }
 
     @Override
     public Result poll(final Result result) {
         if (isSettled && seenVersion == streams.version()) {
-            return result.reply(BlockingRead.EMPTY);
+            return result.reply(LongRequest.EMPTY);
         }
-        final ReplyPlan parts = new ReplyPlan(context);
+        final ReplyPlan parts = call.newPlan();
         answeredStreams = 0;
         for (final Source source : sources) {
             streams.select(source.name(), 0, source.name().capacity());

@@ -1,21 +1,22 @@
 package io.quorumlog.command.writer;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.DiskUse;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.connection.WriterChecks;
 import io.quorumlog.connection.reply.IndexReply;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Await;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
-import io.quorumlog.transaction.Transaction;
 
 /** APPENDONCE and APPENDIFONCE. They allocate only for an error. */
-public final class AppendOnceCommands implements Handler {
+public final class AppendOnceCommands implements ConnectionHandler {
+    private static final long UNCONDITIONAL = -1;
+
     private long writer;
     private long seq;
     private long condition;
@@ -24,7 +25,7 @@ public final class AppendOnceCommands implements Handler {
     public void parse(final ArgumentCursor arguments) {
         condition = arguments.request().command() == Command.APPENDIFONCE
                 ? arguments.at(3).number("last", 0, Long.MAX_VALUE)
-                : Transaction.UNCONDITIONAL;
+                : UNCONDITIONAL;
         writer = WriterChecks.id(arguments.at(1));
         seq = WriterChecks.seq(arguments);
     }
@@ -48,7 +49,7 @@ public final class AppendOnceCommands implements Handler {
                             .after(Await.EARLIER_ENTRY, index)
                     : WriterChecks.notFound(index, seq, context, result);
         }
-        if (condition != Transaction.UNCONDITIONAL && condition != log.lastClientIndex()) {
+        if (condition != UNCONDITIONAL && condition != log.lastClientIndex()) {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
         // After a refusal, a higher number in the pipeline could pass over this one.

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.WriterChecks;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
-import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyOutput;
@@ -25,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** WRITER, WRITEREND, OUTCOME and WRITERS. */
-public final class WriterCommands implements Handler {
+public final class WriterCommands implements ConnectionHandler {
     private static final int MAX_INSTANCE_LENGTH = 64;
     /** Upper bound on the bytes of one writer in the reply to WRITERS. */
     private static final int LISTED_BYTES = 80 + WriterRegistry.MAX_NAME_LENGTH;
@@ -153,7 +153,7 @@ public final class WriterCommands implements Handler {
         }
         final Writers writers = context.writers();
         if (!writers.isReady()) {
-            return context.consensus().nowNs() < context.leaderDeadlineNs()
+            return context.consensus().nowNs() < context.request().leaderDeadlineNs()
                     ? result.outcome(Outcome.POLL)
                     : result.error("NOLEADER this node has not loaded the writers yet; try again shortly");
         }

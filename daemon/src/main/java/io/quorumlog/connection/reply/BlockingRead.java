@@ -1,20 +1,19 @@
 package io.quorumlog.connection.reply;
 
+import static io.quorumlog.connection.ConnectionCall.NO_MEMORY_FOR_DELIVERY;
+import static io.quorumlog.request.LongRequest.EMPTY;
+
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.connection.BlockedReaders;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Prefetch;
-import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
-import io.quorumlog.request.Replies;
-import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.index.RequestCache;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,54 +26,8 @@ import org.jspecify.annotations.Nullable;
  * reconnect, so a library's connection is closed when another member leads.
  */
 public final class BlockingRead extends FreshReply {
-    public static final CommandError NO_MEMORY_FOR_DELIVERY = CommandError.limit(
-            Errors.REDIS_OOM + "too many long replies are in progress; try again, or ask for fewer messages");
 
-    /** An attempt's result when there are no messages. */
-    public static final Result.Reply EMPTY = Replies::nullArray;
-
-    /** One request's attempts. {@link #poll} needs a table that is ready, and returns a reply, {@link #EMPTY} or a retry. */
-    public interface Attempts extends Result.Blocking {
-        Command command();
-
-        /** The streams that wake it. */
-        default List<UnsafeBuffer> names() {
-            return List.of();
-        }
-
-        /** How long after an attempt without messages one may be due, although its streams do not change. */
-        default long dueInMs() {
-            return Long.MAX_VALUE;
-        }
-
-        /** Null unless it waits for the messages of a group. Equal for readers that take the same messages. */
-        default byte @Nullable [] group() {
-            return null;
-        }
-
-        /** What it has planned so far, while it runs in parts; otherwise null. */
-        default @Nullable ReplyPlan partial() {
-            return null;
-        }
-
-        /** An estimate of its heap while it is parked. */
-        int bytes();
-
-        /** When it stops waiting for a message. */
-        default long untilNs(final long arrivedNs) {
-            return arrivedNs;
-        }
-
-        /** The state that the last attempt saw is committed, or else replaced. */
-        default void onDecided(final boolean isCommitted) {}
-
-        @Override
-        default Outcome block(final CommandContext context) {
-            return new BlockingRead(this, context).start();
-        }
-    }
-
-    private final Attempts attempts;
+    private final LongRequest attempts;
     private final boolean isGroup;
     private final Command command;
     private final boolean blocksForever;
@@ -92,18 +45,18 @@ public final class BlockingRead extends FreshReply {
 
     private long electionStartNs = NEVER;
 
-    private BlockingRead(final Attempts attempts, final CommandContext context) {
+    BlockingRead(final LongRequest attempts, final CommandContext context) {
         super(context);
         this.attempts = attempts;
         command = attempts.command();
         isGroup = command.is(CommandFlag.LEADER_ONLY);
         mayPark = isGroup;
-        untilNs = attempts.untilNs(context.arrivedNs());
+        untilNs = attempts.untilNs(context.request().arrivedNs());
         blocksForever = untilNs == NEVER;
         term = consensus.term();
     }
 
-    private Outcome start() {
+    Outcome start() {
         if (!hold(attempts.bytes())) {
             return context.fail(isGroup ? NO_MEMORY_FOR_DELIVERY.text() : NO_MEMORY);
         }
@@ -196,14 +149,15 @@ public final class BlockingRead extends FreshReply {
     }
 
     private boolean closesOnFailover() {
-        return (command == Command.XREADGROUP || blocksForever) && context.isLibrary();
+        return (command == Command.XREADGROUP || blocksForever)
+                && context.profile().isLibrary();
     }
 
     @Override
     void giveUp() {
         if (closesOnFailover()) {
             cancel();
-            context.quit();
+            context.closing().quit();
         } else {
             super.giveUp();
         }
@@ -232,11 +186,11 @@ public final class BlockingRead extends FreshReply {
 
     /** Returns whether it has ended the connection in place of a reply without messages. */
     private boolean quitIfDraining() {
-        if (!blocksForever || !context.isDraining()) {
+        if (!blocksForever || !context.closing().isDraining()) {
             return false;
         }
         cancel();
-        context.quit();
+        context.closing().quit();
         return true;
     }
 
@@ -255,7 +209,7 @@ public final class BlockingRead extends FreshReply {
         } else {
             unpark();
             electionStartNs = NEVER;
-            adopt(result.toPlan(context), attempts.bytes());
+            adopt(result.toPlan(context.call()), attempts.bytes());
         }
     }
 
@@ -277,10 +231,10 @@ public final class BlockingRead extends FreshReply {
     private void park(final long deadlineNs) {
         final boolean isServed = isGroup ? consensus.isLeader() : consensus.leaderId() != 0;
         electionStartNs = isServed ? NEVER : Math.min(electionStartNs, consensus.nowNs());
-        final long electionDeadlineNs = isServed ? NEVER : context.failoverDeadlineNs(electionStartNs);
+        final long electionDeadlineNs = isServed ? NEVER : context.request().failoverDeadlineNs(electionStartNs);
         if (!isServed && (consensus.reachableLeaderId() != 0 || consensus.nowNs() >= electionDeadlineNs)) {
             if (consensus.nowNs() >= electionDeadlineNs) {
-                context.onWaitExpired();
+                context.request().onWaitExpired();
             }
             unpark();
             isLeaving = true;

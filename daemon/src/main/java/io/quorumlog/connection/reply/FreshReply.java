@@ -2,6 +2,7 @@ package io.quorumlog.connection.reply;
 
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.Errors;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,14 @@ class FreshReply extends PlannedReply {
     /** {@link #NEVER} unless it waits for a commit. */
     private long plannedNs = NEVER;
 
-    private BlockingRead.@Nullable Attempts repetition;
+    private @Nullable LongRequest repetition;
 
     FreshReply(final CommandContext context) {
         super(context);
     }
 
     /** @param again runs the request again if its plan is replaced; null to answer with an error then */
-    Outcome send(final ReplyPlan plan, final BlockingRead.@Nullable Attempts again) {
+    Outcome send(final ReplyPlan plan, final @Nullable LongRequest again) {
         context.node().traffic().countRead();
         repetition = again;
         adopt(plan, again == null ? 0 : again.bytes());
@@ -54,7 +55,7 @@ class FreshReply extends PlannedReply {
             onDecided(!isPlanLost());
         }
         if (awaitsCommit() && consensus.nowNs() >= giveUpNs()) {
-            context.onWaitExpired();
+            context.request().onWaitExpired();
             giveUp();
         }
         super.resume();
@@ -66,14 +67,14 @@ class FreshReply extends PlannedReply {
             startWriting();
         } else if (repetition != null && !context.output().isOverfull()) {
             cancel();
-            repetition.block(context);
+            new BlockingRead(repetition, context).start();
         } else {
             giveUp();
         }
     }
 
     private long giveUpNs() {
-        return plannedNs == NEVER ? NEVER : context.failoverDeadlineNs(plannedNs);
+        return plannedNs == NEVER ? NEVER : context.request().failoverDeadlineNs(plannedNs);
     }
 
     boolean awaitsCommit() {

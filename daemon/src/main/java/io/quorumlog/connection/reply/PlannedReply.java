@@ -104,7 +104,7 @@ public class PlannedReply implements ActiveCommand {
     }
 
     private void write() {
-        if (plan != null && plan.write(context)) {
+        if (plan != null && plan.write(context, context.node().reads())) {
             end(State.OVER);
         }
     }

@@ -8,12 +8,13 @@ import io.quorumlog.codec.server.RespLimits;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A copy of a read that has seen uncommitted entries. It runs again if a new leader replaces them. */
-public final class RepeatedRead implements BlockingRead.Attempts {
+public final class RepeatedRead implements LongRequest {
     private final Command command;
     private final Handler handler;
     private final CommandContext context;
@@ -38,7 +39,7 @@ public final class RepeatedRead implements BlockingRead.Attempts {
 
     public static Outcome send(
             final Request request, final Handler handler, final Result result, final CommandContext context) {
-        return new FreshReply(context).send(result.toPlan(context), new RepeatedRead(request, handler, context));
+        return new FreshReply(context).send(result.toPlan(context.call()), new RepeatedRead(request, handler, context));
     }
 
     @Override
@@ -59,8 +60,8 @@ public final class RepeatedRead implements BlockingRead.Attempts {
                 "a copied request is malformed");
         final Request request = parser.request();
         handler.parse(context.node().arguments(request, 1));
-        return handler.prefetch(request, context)
-                ? handler.apply(request, context, result)
+        return handler.prefetch(request, context.call())
+                ? handler.apply(request, context.call(), result)
                 : result.outcome(Outcome.YIELD);
     }
 }

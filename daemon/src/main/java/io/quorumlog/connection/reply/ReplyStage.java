@@ -2,36 +2,35 @@ package io.quorumlog.connection.reply;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.DiskUse;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.ConnectionCall;
 import io.quorumlog.connection.PendingReplies;
 import io.quorumlog.connection.RemoteClient;
-import io.quorumlog.connection.RequestState;
 import io.quorumlog.request.Await;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
-import io.quorumlog.request.RequestPart;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
-import io.quorumlog.request.reply.MessageRange;
 import java.util.Objects;
 
 /** Takes a handler's result: ends its batch, and decides what its reply waits for. */
 public final class ReplyStage {
+    /** A command that waits on its connection for something other than a stream. */
+    public interface Waiting extends Result.Blocking {
+        Outcome start();
+    }
+
     private ReplyStage() {}
 
     public static Outcome send(
             final Command command, final Route route, final Result result, final CommandContext context) {
         final Object value = result.value();
-        if (result.outcome() == Outcome.YIELD && result.changes() > 0) {
-            final RequestState parts = context.request();
-            context.onPart(
-                    new RequestPart(parts.position(), parts.total(), MessageRange.LOWEST, new ReplyPlan(context)));
-        }
+
         final boolean isSent = result.outcome() == Outcome.TAKEN
                 && value != null
                 && !(value instanceof Result.Blocking)
@@ -46,9 +45,9 @@ public final class ReplyStage {
         if (isSent) {
             return Outcome.TAKEN;
         }
-        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Completion completion) {
+        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Result.Pending reply) {
             context.pending()
-                    .add(completion, await(result, context), result.earlierIndex(), result.first(), result.second());
+                    .add(reply, await(result, context), result.earlierIndex(), result.first(), result.second());
             if (result.await() == Await.EARLIER_ENTRY) {
                 context.pending().answer(context); // If that entry is committed already, no commit wakes the session.
             }
@@ -68,8 +67,11 @@ public final class ReplyStage {
 
     private static Outcome sendOther(
             final Route route, final Object value, final Result result, final CommandContext context) {
-        if (value instanceof Result.Blocking blocking) {
-            return blocking.block(context);
+        if (value instanceof LongRequest request) {
+            return new BlockingRead(request, context).start();
+        }
+        if (value instanceof Waiting waiting) {
+            return waiting.start();
         }
         if (route == Route.LEADER && value instanceof ReplyPlan) {
             return sendPlan(result, false, context);
@@ -87,7 +89,7 @@ public final class ReplyStage {
             result.writeTo(context.replies());
             context.onRefused(value instanceof CommandError ? result.first() : 0, result.second());
         } else if (route == Route.FRESH_READ) {
-            return new FreshReply(context).send(result.toPlan(context), null);
+            return new FreshReply(context).send(result.toPlan(context.call()), null);
         } else {
             final Result.Reply reply =
                     value instanceof CommandError error ? replies -> replies.error(error.text()) : (Result.Reply) value;
@@ -100,7 +102,7 @@ public final class ReplyStage {
     private static Outcome sendAtOnce(final ReplyPlan plan, final CommandContext context) {
         final PlannedReply reply = new PlannedReply(context);
         if (!reply.hold(plan.bytes())) {
-            return context.fail(BlockingRead.NO_MEMORY_FOR_DELIVERY.text());
+            return context.fail(ConnectionCall.NO_MEMORY_FOR_DELIVERY.text());
         }
         reply.setPlan(plan);
         reply.startWriting();
@@ -112,7 +114,7 @@ public final class ReplyStage {
     static void endBatch(final Command command, final Result result, final CommandContext context) {
         if (result.changes() > 0 && command.is(CommandFlag.ENDS_BATCH)) {
             context.proposer().endBatch();
-            if (DiskUse.of(command) == DiskUse.DELETIONS && command.level() >= Level.STREAMS) {
+            if (command.diskUse() == DiskUse.DELETIONS) {
                 context.admin().onSpaceReleased();
             }
         }
@@ -122,7 +124,7 @@ public final class ReplyStage {
         // A kept request resumes after its committed parts, so only the last one matters.
         final int changes = context.origin() != null
                 ? Math.min(1, result.changes())
-                : result.changes() + context.request().changedParts();
+                : result.changes() + context.request().parts().changedParts();
         if (changes == 0) {
             return Objects.requireNonNullElse(result.await(), Await.READ_BARRIER);
         }
@@ -132,7 +134,7 @@ public final class ReplyStage {
     /** A message reaches a consumer only once its delivery is committed. */
     static Outcome sendPlan(final Result result, final boolean closesOnFailover, final CommandContext context) {
         final PlannedReply reply = new PlannedReply(context);
-        final ReplyPlan plan = result.toPlan(context);
+        final ReplyPlan plan = result.toPlan(context.call());
         reply.setPlan(plan);
 
         context.pending().add(new LongReply(reply, closesOnFailover), await(result, context), 0, 0, 0);

@@ -2,11 +2,11 @@ package io.quorumlog.net.peer;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.Retained;
 import io.quorumlog.membership.NodeAddresses;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.replica.MemberSettings;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.Endpoint;

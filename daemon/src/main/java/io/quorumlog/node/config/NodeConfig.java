@@ -2,9 +2,9 @@ package io.quorumlog.node.config;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.connection.ForwardMode;
+import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public record NodeConfig(
         Compaction initialCompaction,
         ForwardMode forwardMode,
         boolean isReadOnly,
-        ReplicaConfig.Retained retained,
+        Retained retained,
         List<String> warnings,
         int maxLevel,
         HostPort http,

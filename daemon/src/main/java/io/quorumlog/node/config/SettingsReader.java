@@ -4,8 +4,8 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.connection.ForwardMode;
+import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.TlsMode;
-import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.InvalidPathException;
@@ -83,7 +83,7 @@ public final class SettingsReader {
                 List.of(ForwardMode.ON, ForwardMode.OFF, ForwardMode.AS_MASTER)
                         .get(choice(Setting.FORWARD, "on", "off", "as-master")),
                 isReadOnly(cluster),
-                new ReplicaConfig.Retained(
+                new Retained(
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
                         limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),

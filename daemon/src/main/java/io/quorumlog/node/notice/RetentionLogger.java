@@ -2,8 +2,8 @@ package io.quorumlog.node.notice;
 
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
 import io.quorumlog.node.config.NodeConfig;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

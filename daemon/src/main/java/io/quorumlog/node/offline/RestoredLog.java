@@ -53,7 +53,7 @@ final class RestoredLog implements AutoCloseable {
     private void flush() {
         await(() -> flusher.flushedSeq() >= requestedSeq);
         log.onFlushed(requestedSeq);
-        log.dropTrimmed(Long.MAX_VALUE);
+        log.trimming().dropTrimmed(Long.MAX_VALUE);
         requestedSeq = log.lastRecordSeq();
         flusher.request(requestedSeq, true);
         unflushedBytes = 0;

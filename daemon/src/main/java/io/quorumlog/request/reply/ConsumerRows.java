@@ -2,7 +2,6 @@ package io.quorumlog.request.reply;
 
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import java.nio.ByteBuffer;
@@ -22,8 +21,8 @@ public final class ConsumerRows implements ReplyPlan.Part {
     }
 
     @Override
-    public boolean write(final CommandContext context) {
-        final Replies replies = context.replies();
+    public boolean write(final ReplyPlan.Target connection) {
+        final Replies replies = connection.replies();
         final byte[] name = new byte[rows.getShort()];
         rows.get(name);
         replies.mapHeader(3);

@@ -2,7 +2,6 @@ package io.quorumlog.request.reply;
 
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -29,9 +28,9 @@ public final class GroupLag implements ReplyPlan.Part {
     }
 
     @Override
-    public boolean write(final CommandContext context) {
-        final StreamTree tree = context.streams().tree(snapshot);
-        context.replies().integer(tree.end() - tree.rankAfter(new StreamId().set(ms, sequence)));
+    public boolean write(final ReplyPlan.Target connection) {
+        final StreamTree tree = connection.streams().tree(snapshot);
+        connection.replies().integer(tree.end() - tree.rankAfter(new StreamId().set(ms, sequence)));
         return true;
     }
 

@@ -2,7 +2,6 @@ package io.quorumlog.request.reply;
 
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
@@ -43,8 +42,8 @@ public final class MessageList implements ReplyPlan.Part {
     }
 
     @Override
-    public boolean write(final CommandContext context) {
-        final Streams streams = context.streams();
+    public boolean write(final ReplyPlan.Target connection) {
+        final Streams streams = connection.streams();
         if (open == null) {
             final StreamId id = ids.get(next);
             final boolean isLive = streams.tree(snapshot).contains(id);
@@ -52,16 +51,16 @@ public final class MessageList implements ReplyPlan.Part {
             if (isLive) {
                 open = MessageRange.single(snapshot, id.copy(), history.size() > 0 ? 4 : 2);
             } else {
-                context.replies().arrayHeader(2);
-                context.replies().id(id.ms(), id.sequence());
-                context.replies().nullArray();
+                connection.replies().arrayHeader(2);
+                connection.replies().id(id.ms(), id.sequence());
+                connection.replies().nullArray();
             }
         }
-        if (open != null && open.write(context)) {
+        if (open != null && open.write(connection)) {
             open = null;
             if (history.size() > 0) {
-                context.replies().integer(history.get(next - 1).ms());
-                context.replies().integer(history.get(next - 1).sequence());
+                connection.replies().integer(history.get(next - 1).ms());
+                connection.replies().integer(history.get(next - 1).sequence());
             }
         }
         return open == null && next == ids.size();
@@ -84,8 +83,8 @@ public final class MessageList implements ReplyPlan.Part {
     }
 
     @Override
-    public int lookAhead(final CommandContext context, final int most) {
-        return context.streams().tree(snapshot).lookAhead(ids, next, Math.min(ids.size(), next + most), true);
+    public int lookAhead(final ReplyPlan.Target connection, final int most) {
+        return connection.streams().tree(snapshot).lookAhead(ids, next, Math.min(ids.size(), next + most), true);
     }
 
     public static void decode(final Segment in, final ReplyPlan plan) {

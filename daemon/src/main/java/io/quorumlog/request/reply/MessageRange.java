@@ -4,7 +4,6 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.connection.CommandContext;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.Streams;
@@ -67,23 +66,23 @@ public final class MessageRange implements ReplyPlan.Part {
     }
 
     @Override
-    public boolean write(final CommandContext context) {
-        final Streams streams = context.streams();
+    public boolean write(final ReplyPlan.Target connection) {
+        final Streams streams = connection.streams();
         final StreamTree tree = streams.tree(snapshot);
         if (!isStarted) {
             findRanks(tree);
             isStarted = true;
             if (isArray) {
-                context.replies().arrayHeader((int) left);
+                connection.replies().arrayHeader((int) left);
             }
         }
         while (!isComplete()) {
             if (openIndex == NONE) {
-                beginMessage(tree, context);
+                beginMessage(tree, connection);
             } else {
-                writeFields(streams.reader().message(openIndex, false), false, context);
+                writeFields(streams.reader().message(openIndex, false), false, connection);
             }
-            if (context.output().room() == 0 || !streams.work().mayRead()) {
+            if (connection.output().room() == 0 || !streams.work().mayRead()) {
                 break;
             }
         }
@@ -117,8 +116,8 @@ public final class MessageRange implements ReplyPlan.Part {
     }
 
     @Override
-    public int lookAhead(final CommandContext context, final int lookups) {
-        final StreamTree tree = context.streams().tree(snapshot);
+    public int lookAhead(final ReplyPlan.Target connection, final int lookups) {
+        final StreamTree tree = connection.streams().tree(snapshot);
         if (!isStarted) {
             findRanks(tree);
         }
@@ -132,9 +131,9 @@ public final class MessageRange implements ReplyPlan.Part {
         left = Math.max(0, Math.min(Math.min(most, Integer.MAX_VALUE), high - low));
     }
 
-    private void beginMessage(final StreamTree tree, final CommandContext context) {
+    private void beginMessage(final StreamTree tree, final ReplyPlan.Target connection) {
         final long index = tree.iterate(nextRank);
-        final LogRecord message = context.streams().reader().message(index, true);
+        final LogRecord message = connection.streams().reader().message(index, true);
         openIndex = index;
         nextRank += isReversed ? -1 : 1;
         left--;
@@ -143,23 +142,23 @@ public final class MessageRange implements ReplyPlan.Part {
                 "a stream points to another message (index, ms)",
                 openIndex,
                 tree.id().ms());
-        context.replies().arrayHeader(elements);
-        context.replies().id(tree.id().ms(), tree.id().sequence());
+        connection.replies().arrayHeader(elements);
+        connection.replies().id(tree.id().ms(), tree.id().sequence());
         openOffset = MessageEntry.fieldsOffset(message);
-        writeFields(message, true, context);
+        writeFields(message, true, connection);
     }
 
     /** A message that took several calls is verified again before its last piece, so a damaged one is never completed. */
-    private void writeFields(final LogRecord message, final boolean isVerified, final CommandContext context) {
+    private void writeFields(final LogRecord message, final boolean isVerified, final ReplyPlan.Target connection) {
         final int end = message.length();
-        for (int room = context.output().room();
+        for (int room = connection.output().room();
                 openOffset < end && room > 0;
-                room = context.output().room()) {
+                room = connection.output().room()) {
             final int piece = Math.min(end - openOffset, room);
             final LogRecord source = isVerified || openOffset + piece < end
                     ? message
-                    : context.streams().reader().message(openIndex, true);
-            context.replies().bytes(source.buffer(), openOffset, piece);
+                    : connection.streams().reader().message(openIndex, true);
+            connection.replies().bytes(source.buffer(), openOffset, piece);
             openOffset += piece;
         }
         openIndex = openOffset == end ? NONE : openIndex;

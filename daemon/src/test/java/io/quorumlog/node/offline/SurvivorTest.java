@@ -193,7 +193,7 @@ final class SurvivorTest {
             leader.fillTo(3);
             appendNumber(leader, RecordKind.CHECKPOINT, leader.log.lastIndex() + 1, Long.BYTES);
             leader.trim(leader.log.lastIndex()).settle();
-            assertTrue(leader.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(leader.log.trimming().dropTrimmed(Long.MAX_VALUE));
             length = leader.log.reader().copySnapshot(snapshot, 0);
         }
         try (TrimmedLog follower = new TrimmedLog(directory)) {

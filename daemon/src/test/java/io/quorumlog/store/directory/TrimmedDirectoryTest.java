@@ -179,7 +179,7 @@ class TrimmedDirectoryTest {
             lengthen(1);
             final long bytes = written.opened.stream().bytes();
 
-            assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(written.log.trimming().dropTrimmed(Long.MAX_VALUE));
 
             assertTrue(written.opened.stream().bytes() < bytes);
             int steps = 0;
@@ -206,7 +206,7 @@ class TrimmedDirectoryTest {
             written.trim(written.log.lastIndex() - 2);
             final LogSpace space = written.opened.records().space();
             space.maintain();
-            assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(written.log.trimming().dropTrimmed(Long.MAX_VALUE));
 
             space.deleteSome(FILES * OldFiles.STEP_BYTES);
 
@@ -230,7 +230,7 @@ class TrimmedDirectoryTest {
             final LogSpace space = written.opened.records().space();
             assertFalse(space.isDeleting());
 
-            assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(written.log.trimming().dropTrimmed(Long.MAX_VALUE));
             do {
                 assertTrue(space.isDeleting());
                 space.deleteSome(0);
@@ -256,7 +256,7 @@ class TrimmedDirectoryTest {
             final FlushThread flusher = new FlushThread(written.opened, false, () -> {}, failures::add);
             flusher.start();
 
-            assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
+            assertTrue(written.log.trimming().dropTrimmed(Long.MAX_VALUE));
 
             Awaitility.await()
                     .until(() ->

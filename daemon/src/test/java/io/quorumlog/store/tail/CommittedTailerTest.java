@@ -335,7 +335,7 @@ final class CommittedTailerTest {
         node.settle();
         node.trim(node.log.lastIndex());
         node.opened.records().space().maintain();
-        assertTrue(node.log.dropTrimmed(Long.MAX_VALUE));
+        assertTrue(node.log.trimming().dropTrimmed(Long.MAX_VALUE));
         while (node.opened.records().space().deleteSome(0)) {
             // One step at a time.
         }

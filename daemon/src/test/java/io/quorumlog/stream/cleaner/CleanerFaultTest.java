@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each fault strikes at every step from a TRIM to the deletion of its files. No message is lost, not even to an idle
  * group, and the files go.
  */
+@SuppressWarnings("NullAway.Init") // Each test builds its own members.
 class CleanerFaultTest {
     private static final String[] READ_ALL = {"XRANGE a - +", "XREVRANGE b + -", "XINFO GROUPS a", "XPENDING a idle"};
 

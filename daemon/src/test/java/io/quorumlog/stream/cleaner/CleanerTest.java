@@ -13,11 +13,11 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
 import io.quorumlog.command.stream.StreamModel.Step;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.GroupReplies;
 import io.quorumlog.replica.ReplicaClient;
-import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
@@ -121,7 +121,7 @@ class CleanerTest {
     void trimReleasesItsFilesAlthoughRetentionTrimsTheCopies(final int messages) {
         add("a", messages, VALUE);
         retain(RETAIN_BYTES, 0, 0);
-        final long closedBefore = member.log.endOfClosedFile(member.log.lastIndex());
+        final long closedBefore = member.log.trimming().endOfClosedFile(member.log.lastIndex());
 
         trimAll();
         member.idle(30);

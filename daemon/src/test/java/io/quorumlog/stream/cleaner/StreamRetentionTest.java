@@ -9,9 +9,9 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.ReplicaClient;
-import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.replica.SingleMember;
@@ -327,7 +327,7 @@ class StreamRetentionTest {
 
     @Test
     void messagesMayFillTheDiskUntilRetentionStarts() {
-        member.retained = new ReplicaConfig.Retained(0, 0, 100 << 20);
+        member.retained = new Retained(0, 0, 100 << 20);
         member.restart();
         member.disk.free = 110 << 20;
         member.idle(1);

@@ -49,7 +49,7 @@ public final class MemoryRestore {
         replay.finish(IDENTITY.nodeId(), MEMBERS, false, Writer.nullWriter());
         disk.flushed(disk.lastSeq());
         log.onFlushed(log.lastRecordSeq());
-        log.dropTrimmed(Long.MAX_VALUE);
+        log.trimming().dropTrimmed(Long.MAX_VALUE);
         log.lastMark();
         disk.crash(MemoryRecordStream.CrashFate.ALL_SURVIVES);
         return open(disk);

@@ -7,6 +7,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import java.util.SortedMap;
 
 /** A log that is restored to a point has that point's entries, and the rows of its streams and groups. */
@@ -22,13 +23,13 @@ public final class BackupsRestore extends SimulationInvariant {
         this.tables = tables;
     }
 
-    /** @param point the last entry that was restored */
+    /** Checks a log that was restored up to the entry {@code point}. */
     public void check(final long point, final ReplicaLog log) {
         if (point > committed.lastIndex()) {
             throw broken("a backup has the uncommitted entry " + point);
         }
         final long trimmedBefore = committed.trimmedBefore(point);
-        if (committed.clientEntryFrom(trimmedBefore) != committed.clientEntryFrom(log.firstIndex())) {
+        if (!Objects.equals(committed.clientEntryFrom(trimmedBefore), committed.clientEntryFrom(log.firstIndex()))) {
             throw broken("point " + point + " starts at " + log.firstIndex() + " instead of " + trimmedBefore);
         }
         final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1);

@@ -1,0 +1,143 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Parts;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.RequestLimits;
+import io.quorumlog.request.RequestPart;
+import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.Streams;
+import org.jspecify.annotations.Nullable;
+
+/** One connection's {@link Call}. It also takes the parts of a request to the node that keeps that request. */
+public final class ConnectionCall implements Call, Parts.Recorder {
+    public static final CommandError NO_MEMORY_FOR_DELIVERY = CommandError.limit(
+            Errors.REDIS_OOM + "too many long replies are in progress; try again, or ask for fewer messages");
+
+    final CommandContext context;
+    private final NodeContext node;
+    private final Ports ports;
+
+    ConnectionCall(final CommandContext context, final NodeContext node) {
+        this.context = context;
+        this.node = node;
+        ports = node.ports();
+    }
+
+    @Override
+    public Streams streams() {
+        return ports.streams();
+    }
+
+    @Override
+    public ArgumentCursor arguments(final Request request, final int position) {
+        return node.arguments(request, position);
+    }
+
+    @Override
+    public ReplyPlan newPlan() {
+        return new ReplyPlan(
+                ports.streams(),
+                node.limits().readBytes(),
+                node.traffic().errors(),
+                context.replies().isResp3());
+    }
+
+    @Override
+    public Parts parts() {
+        return context.request().parts();
+    }
+
+    @Override
+    public void wakeReaders(final byte[] name) {
+        node.blockedReaders().onChange(name);
+    }
+
+    @Override
+    public @Nullable String diskError(final DiskUse use) {
+        return diskError(use, 0);
+    }
+
+    /** The same for a write that has this many bytes beyond the usual. */
+    public @Nullable String diskError(final DiskUse use, final int bytes) {
+        final String error = ports.consensus().diskError(use, bytes);
+        return error == null ? null : Errors.REDIS_OOM + error.substring("OOM ".length());
+    }
+
+    @Override
+    public @Nullable CommandError memoryError(final long replyBytes) {
+        final int most = node.limits().readBytes();
+        if (replyBytes > most) {
+            return CommandError.limit(Errors.REDIS_OOM + "apart from messages, a reply may take "
+                    + most / RequestLimits.MIB + " MiB; ask for fewer messages or streams");
+        }
+        return hasRoomForReply(replyBytes) ? null : NO_MEMORY_FOR_DELIVERY;
+    }
+
+    /** Whether there is memory for a long reply, here and on the client's own node. */
+    public boolean hasRoomForReply(final long bytes) {
+        final RemoteClient remote = context.remote();
+        return node.readMemory().fits(bytes)
+                && (remote == null || bytes <= Math.max(ReadMemory.GUARANTEED_BYTES, remote.replyRoom()));
+    }
+
+    @Override
+    public boolean isReplyMemoryExceeded() {
+        return node.readMemory().freeBytes() < 0;
+    }
+
+    @Override
+    public @Nullable String levelError(final String feature, final int level) {
+        return ports.consensus().level() >= level
+                ? null
+                : LevelMessages.tooLow(ports.admin().status(), feature, level);
+    }
+
+    @Override
+    public long lastIndex() {
+        return ports.log().lastIndex();
+    }
+
+    @Override
+    public long termAt(final long index) {
+        return index < ports.log().baseIndex() || index > lastIndex()
+                ? -1
+                : ports.log().termAt(index);
+    }
+
+    @Override
+    public long readIndex() {
+        return context.request().readIndex();
+    }
+
+    @Override
+    public boolean isInTransaction() {
+        return ports.proposer().staged().isOpen();
+    }
+
+    @Override
+    public boolean logsReplies() {
+        return context.remote() != null;
+    }
+
+    @Override
+    public void reserveReply(final int bytes) {
+        ports.proposer().expectReply(RemoteClient.SHORT_REPLY_BYTES + bytes);
+    }
+
+    @Override
+    public void record(final RequestPart part) {
+        final RemoteClient remote = context.remote();
+        final Origin origin = context.origin();
+        if (remote != null) {
+            remote.onPart(part);
+        } else if (origin != null) {
+            origin.onPart(part);
+        }
+    }
+}

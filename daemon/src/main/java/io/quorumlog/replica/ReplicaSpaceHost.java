@@ -1,0 +1,132 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.Retained;
+import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.session.Sessions;
+import io.quorumlog.space.SpaceHost;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** Joins the management of disk space to the other parts of a member. The sessions are created after it. */
+@NullMarked
+record ReplicaSpaceHost(
+        ReplicaConfig config,
+        ReplicaEnvironment surroundings,
+        PeerSettings peers,
+        Levels levels,
+        MemberEvents events,
+        Supplier<Sessions> sessions)
+        implements SpaceHost {
+    @Override
+    public int memberId() {
+        return config.memberId();
+    }
+
+    @Override
+    public long electionTimeoutNs() {
+        return config.electionTimeoutNs();
+    }
+
+    @Override
+    public DiskSpace diskSpace() {
+        return surroundings.diskSpace();
+    }
+
+    @Override
+    public PeerDirectory directory() {
+        return peers.directory();
+    }
+
+    @Override
+    public boolean isConnected(final int member) {
+        return surroundings.isConnected(member);
+    }
+
+    @Override
+    public Retained ownRetention() {
+        return config.retention();
+    }
+
+    @Override
+    public Retained mostGenerous() {
+        return peers.mostGenerous();
+    }
+
+    @Override
+    public Map<Integer, Retained> allRetention() {
+        return peers.all();
+    }
+
+    @Override
+    public int memberThatSets(final ToLongFunction<Retained> setting) {
+        return peers.memberThatSets(setting);
+    }
+
+    @Override
+    public int unknownMember() {
+        return peers.unknownMember();
+    }
+
+    @Override
+    public int settingsVersion() {
+        return peers.version();
+    }
+
+    @Override
+    public int speaks(final int member) {
+        return levels.speaks(member);
+    }
+
+    @Override
+    public String howToRaiseLevel() {
+        return levels.howToRaise();
+    }
+
+    @Override
+    public long lowestIndexBeingWritten() {
+        return sessions.get().lowestIndexBeingWritten();
+    }
+
+    @Override
+    public long backupIndex(final long nowNs) {
+        return sessions.get().node().backupPin.index(nowNs);
+    }
+
+    @Override
+    public void cutOffReaders(final long index, final boolean isUrgent) {
+        sessions.get().cutOffReaders(index, isUrgent);
+    }
+
+    @Override
+    public void onTrim(final String report) {
+        events.onTrim(report);
+    }
+
+    @Override
+    public void onWarning(final String text) {
+        surroundings.onRetentionWarning(text);
+    }
+
+    @Override
+    public void onError(final String text) {
+        surroundings.onRetentionError(text);
+    }
+
+    @Override
+    public void onDiskFull() {
+        surroundings.onDiskFull();
+    }
+
+    @Override
+    public void onTableLost() {
+        surroundings.onTableLost();
+    }
+
+    @Override
+    public void onMessagesMissing() {
+        surroundings.onMessagesMissing();
+    }
+}

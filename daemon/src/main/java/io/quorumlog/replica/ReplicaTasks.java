@@ -1,0 +1,72 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.MembershipChanges;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.space.SpaceManager;
+import io.quorumlog.stream.DeletionMarkSweeper;
+import io.quorumlog.stream.DeliveryTimeWriter;
+import io.quorumlog.stream.GroupPruner;
+import io.quorumlog.stream.IdmpSweeper;
+import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.OutageTracker;
+import io.quorumlog.stream.PolicySweeper;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.table.BackgroundTask;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReadingTask;
+import io.quorumlog.table.ReplicatedTable;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Lists the jobs that a member runs between requests, in their order. */
+@NullMarked
+record ReplicaTasks(
+        Raft raft,
+        ReplicaLog log,
+        ReplicatedTable table,
+        Proposer proposer,
+        Streams streams,
+        SpaceManager space,
+        LagCollector lags) {
+    List<BackgroundTask> of(
+            final OutageTracker outages,
+            final DeliveryTimeWriter deliveryTimes,
+            final Levels levels,
+            final MembershipChanges membershipChanges,
+            final Consumer<String> groupWarnings) {
+        return List.of(
+                now -> outages.update(),
+                deliveryTimes,
+                new DeletionMarkSweeper(raft, table.rows(), proposer, streams),
+                new IdmpSweeper(raft, table, proposer, streams),
+                reading(new GroupPruner(raft, table.rows(), streams, groupWarnings)),
+                reading(new PolicySweeper(
+                        raft,
+                        table.rows(),
+                        proposer,
+                        streams,
+                        space.ageLimit(),
+                        () -> space.refusal(DiskUse.MESSAGES, 0),
+                        groupWarnings)),
+                space,
+                reading(lags),
+                now -> levels.onIteration(raft, space, now),
+                membershipChanges::onIteration);
+    }
+
+    /** For a node that makes no changes of its own. Without the repair, the streams of a damaged log could never be read. */
+    List<BackgroundTask> readOnly() {
+        return List.of(reading(lags), reading(now -> {
+            if (table.awaitsRepair()) {
+                space.repair().onIteration(now);
+            }
+        }));
+    }
+
+    private BackgroundTask reading(final BackgroundTask task) {
+        return new ReadingTask(task, log.reader().reads(), proposer);
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorumlog.request;
+
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.stream.Streams;
+import org.jspecify.annotations.Nullable;
+
+/** All that the handler of a stream command can reach. It is the same for a local client, a forwarded request and a transaction. */
+public interface Call {
+    Streams streams();
+
+    /** Returns the one cursor that all requests use, at an argument. */
+    ArgumentCursor arguments(Request request, int position);
+
+    /** Returns an empty reply in the client's version of RESP. */
+    ReplyPlan newPlan();
+
+    /** The progress of the current request. */
+    Parts parts();
+
+    /** Wakes the blocked readers of a stream, after a change that does not show in its row. */
+    void wakeReaders(byte[] name);
+
+    /** The error if the disks have no room for such a write; otherwise null. */
+    @Nullable
+    String diskError(DiskUse use);
+
+    /** The error if there is no memory for a reply of this size; otherwise null. */
+    @Nullable
+    CommandError memoryError(long replyBytes);
+
+    /** Whether the replies in progress take more memory than they may. */
+    boolean isReplyMemoryExceeded();
+
+    /** The error if the cluster's feature level is lower; otherwise null. */
+    @Nullable
+    String levelError(String feature, int level);
+
+    /** The index of the log's last entry, which may not be committed. */
+    long lastIndex();
+
+    /** The term of an entry; -1 if the log does not have that entry. */
+    long termAt(long index);
+
+    /** For a handler that {@linkplain Handler#needsReadIndex needs it}, the leader's commit index when it learned of the request. */
+    long readIndex();
+}

@@ -1,0 +1,294 @@
+package io.quorumlog.request;
+
+import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.StreamOperations;
+import io.quorumlog.stream.index.Prefetcher;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.table.WorkBudget;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of a request whose changes may exceed one atomic batch. Only each part is atomic. A part is recorded with its batch, so
+ * after a failover the next leader starts with the position, the count and the replies of the committed parts.
+ *
+ * <p>A command whose reply is a count ends each part with {@link #end}, and its request stays in the socket buffer meanwhile. A {@link
+ * LongRequest} has parts of its own: {@link #inSequence} if it goes through a list, or {@link #perPosition} if its reply has a section
+ * for each position.
+ */
+public final class Parts {
+    /** Each part may search the log for an index node. */
+    private static final int CHANGES_PER_SLICE = 128;
+
+    private static final StreamId NO_ID = new StreamId();
+
+    /** Takes parts to the node that can repeat their request. */
+    public interface Recorder extends Call {
+        /** Whether all changes are staged in one batch, so that there is nothing to resume. */
+        boolean isInTransaction();
+
+        /** Whether the request's reply and parts are logged, because its client is on another node. */
+        boolean logsReplies();
+
+        /** Makes the next change leave room for a logged reply of this size. */
+        void reserveReply(int bytes);
+
+        /** To be called after a part's change, before its batch ends. */
+        void record(RequestPart part);
+    }
+
+    private final Recorder recorder;
+    private final Prefetcher prefetcher = new Prefetcher();
+    private final StreamId lastId = new StreamId();
+    private int position;
+    private long total;
+    private int changedParts;
+    private @Nullable ReplyPlan reply;
+
+    /** What an earlier leader has committed, from {@link #nextResumed} on. */
+    private List<RequestPart> resumed = List.of();
+
+    private int nextResumed;
+
+    /** Whether the reply can be made again from the recorded parts. */
+    private boolean isSplit;
+
+    private int changesInSlice;
+    private int slices;
+
+    public Parts(final Recorder recorder) {
+        this.recorder = recorder;
+    }
+
+    /** Continues after the parts that an earlier leader has committed. */
+    public void resume(final List<RequestPart> committed) {
+        final RequestPart last = committed.get(committed.size() - 1);
+        resumed = committed;
+        position = last.position();
+        total = last.count();
+        changedParts = committed.size();
+    }
+
+    /** Forgets all parts. */
+    public void restart() {
+        position = 0;
+        total = 0;
+        changedParts = 0;
+        resumed = List.of();
+        prefetcher.reset();
+        lastId.set(0, 0);
+    }
+
+    /** Where the next part starts; 0 before the first part. The command defines its meaning. */
+    public int position() {
+        return position;
+    }
+
+    /** The sum of the earlier parts' counts. */
+    public long total() {
+        return total;
+    }
+
+    /** The last message that the earlier parts have examined. A handler may change it. */
+    public StreamId lastId() {
+        return lastId;
+    }
+
+    /** How many of the earlier parts have changed something. */
+    public int changedParts() {
+        return changedParts;
+    }
+
+    /** Loads what the current part needs from the disk. */
+    public Prefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    // Commands whose reply is a count.
+
+    /**
+     * Ends a part. The last one's value is the sum of all counts.
+     *
+     * @param count of the things that it has changed, or {@link StreamOperations#NOT_ACCEPTED}
+     * @param rest the arguments that are left
+     */
+    public Result end(final int count, final ArgumentCursor rest, final Result result) {
+        if (count == StreamOperations.NOT_ACCEPTED) {
+            return result.changed(false);
+        }
+        position = rest.position();
+        return end(count, !rest.hasNext(), result.changes(count > 0 ? 1 : 0));
+    }
+
+    /** The same for a part whose change, if it has made one, is noted in the result. */
+    public Result end(final long count, final boolean isLast, final Result result) {
+        total += count;
+        if (isLast) {
+            return result.integer(total);
+        }
+        changedParts += result.changes();
+        prefetcher.reset();
+        if (result.changes() > 0 && canResume()) {
+            recorder.record(new RequestPart(position, total, NO_ID, recorder.newPlan()));
+        }
+        return result.outcome(Outcome.YIELD);
+    }
+
+    // Long requests.
+
+    /** Returns the parts of a long request that goes through a list. They outlive the request's bytes. */
+    public Parts inSequence() {
+        final Parts own = new Parts(recorder);
+        own.position = position;
+        own.total = total;
+        resumed.forEach(part -> own.join(part.reply()));
+        return own;
+    }
+
+    /** The same for one that serves each position by itself, in {@link #runSlice}. */
+    public Parts perPosition() {
+        final Parts own = new Parts(recorder);
+        if (!resumed.isEmpty()) {
+            own.resumed = resumed.stream()
+                    .sorted(Comparator.comparingInt(RequestPart::position))
+                    .toList();
+        }
+        return own;
+    }
+
+    /** The joined replies of the parts so far; null before the first part. */
+    public @Nullable ReplyPlan reply() {
+        return reply;
+    }
+
+    /** Whether another leader may continue after the current part. That part then needs an entry, even if it changes nothing. */
+    public boolean canResume() {
+        return !recorder.isInTransaction();
+    }
+
+    /** Makes the next change leave room for its part's reply, which has this many bytes and no messages. */
+    public void reserve(final int bytes) {
+        if (recorder.logsReplies()) {
+            recorder.reserveReply(ReplyPlan.PART_BYTES + bytes);
+        }
+    }
+
+    /** The same for a reply that also has messages of the selected stream. */
+    public void reserveWithMessages(final int bytes) {
+        if (recorder.logsReplies()) {
+            reserve(bytes + recorder.streams().tree().maxSnapshotBytes());
+        }
+    }
+
+    /**
+     * Ends a part of a sequence, whose change is noted in the result, and returns the replies of all parts so far.
+     *
+     * @param end the position of the next part
+     */
+    public ReplyPlan add(
+            final int end, final long count, final ReplyPlan part, final boolean hasMore, final Result result) {
+        position = end;
+        total += count;
+        isSplit = hasMore || reply != null;
+        result.repeatable(isSplit);
+        if (isSplit && result.changes() > 0) {
+            part.pieces(); // Its text is then shared, not copied.
+            part.compact();
+            record(total, NO_ID, part);
+        }
+        return join(part);
+    }
+
+    private ReplyPlan join(final ReplyPlan part) {
+        reply = (reply == null ? recorder.newPlan() : reply).addAll(part);
+        return reply;
+    }
+
+    // Long requests that serve each position by itself.
+
+    /** Starts a pass over all positions. {@code maySplit} is false if the request can make only one part. */
+    public void beginPass(final boolean maySplit) {
+        isSplit = maySplit;
+        position = 0;
+        slices = 0;
+    }
+
+    /**
+     * Serves one position after another, until one must wait or the iteration has done enough work.
+     *
+     * @param serve returns {@link Outcome#TAKEN} when it has finished a position; it may throw {@link ReadPending}
+     */
+    public Outcome runSlice(final int positions, final IntFunction<Outcome> serve) {
+        final WorkBudget work = recorder.streams().work();
+        final long end = work.endOfSlice();
+        changesInSlice = 0;
+        slices++;
+        for (; position < positions; position++) {
+            if (work.steps() >= end || changesInSlice >= CHANGES_PER_SLICE || (changesInSlice > 0 && !work.mayRead())) {
+                return Outcome.YIELD;
+            }
+            try {
+                final Outcome outcome = serve.apply(position);
+                if (outcome != Outcome.TAKEN) {
+                    return outcome;
+                }
+            } catch (ReadPending e) {
+                // A dry run goes on, so that it finds all that the transaction must load.
+                if (!recorder.streams().reader().isDryRun()) {
+                    return Outcome.AFTER_DISK_READ;
+                }
+            }
+        }
+        return Outcome.TAKEN;
+    }
+
+    /** Whether the pass has taken several iterations, between which its streams may have changed. */
+    public boolean wasInterrupted() {
+        return slices > 1 && !recorder.streams().reader().isDryRun();
+    }
+
+    /** Counts an atomic change in the current slice. */
+    public void onChange() {
+        changesInSlice++;
+    }
+
+    /** Notes the slice's changes in its result. */
+    public Result endSlice(final Result result) {
+        return result.changes(changesInSlice).repeatable(isSplit && result.outcome() == Outcome.TAKEN);
+    }
+
+    /** Whether an earlier leader has served a position that this one has not passed yet. */
+    public boolean isResumed() {
+        return nextResumed < resumed.size();
+    }
+
+    /** The first such position, if its part has this count; otherwise -1. */
+    public int resumedPositionWith(final long count) {
+        return isResumed() && resumed.get(nextResumed).count() == count
+                ? resumed.get(nextResumed).position()
+                : -1;
+    }
+
+    /** Starts the current position. Its {@link #reply}, {@link #total} and {@link #lastId} are what an earlier leader has left. */
+    public @Nullable ReplyPlan beginPosition(final StreamId firstId) {
+        reply = null;
+        total = 0;
+        lastId.set(firstId);
+        for (; isResumed() && resumed.get(nextResumed).position() == position; nextResumed++) {
+            final RequestPart part = resumed.get(nextResumed);
+            join(part.reply());
+            total = part.count();
+            lastId.set(part.lastId());
+        }
+        return reply;
+    }
+
+    /** Records a part of the current position. It must follow the part's change, and the ID must not change afterwards. */
+    public void record(final long count, final StreamId last, final ReplyPlan part) {
+        if (isSplit && canResume()) {
+            recorder.record(new RequestPart(position, count, last, part));
+        }
+    }
+}

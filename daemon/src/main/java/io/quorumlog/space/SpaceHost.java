@@ -1,0 +1,75 @@
+package io.quorumlog.space;
+
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.Retained;
+import io.quorumlog.membership.PeerDirectory;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/** What the management of disk space needs from its member. */
+public interface SpaceHost {
+    int memberId();
+
+    long electionTimeoutNs();
+
+    DiskSpace diskSpace();
+
+    PeerDirectory directory();
+
+    boolean isConnected(int member);
+
+    // The retention settings.
+
+    Retained ownRetention();
+
+    /** The most generous value of each setting, among this member and all voters whose settings are known. */
+    Retained mostGenerous();
+
+    /** The settings of this member and of all that are known, by ID. */
+    Map<Integer, Retained> allRetention();
+
+    /** The member whose value of a setting is in effect. */
+    int memberThatSets(ToLongFunction<Retained> setting);
+
+    /** A voter whose settings were never learned; 0 if there is none. */
+    int unknownMember();
+
+    /** Changes whenever anything may have been learned. */
+    int settingsVersion();
+
+    // Feature levels.
+
+    /** The highest level to which a member agrees. */
+    int speaks(int member);
+
+    /** What an operator must do so that retention can work. */
+    String howToRaiseLevel();
+
+    // Readers.
+
+    /** The lowest index that a client is being sent, or was promised; {@link Long#MAX_VALUE} if there is none. */
+    long lowestIndexBeingWritten();
+
+    /** Where the slowest running backup will read next; {@link Long#MAX_VALUE} if there is none. */
+    long backupIndex(long nowNs);
+
+    /** Disconnects the clients that are being sent entries below an index: all, or those that have taken nothing for long. */
+    void cutOffReaders(long index, boolean isUrgent);
+
+    // Events.
+
+    void onTrim(String report);
+
+    void onWarning(String text);
+
+    void onError(String text);
+
+    /** The disk is full, and retention has freed nothing. The node must stop. */
+    void onDiskFull();
+
+    /** This leader has to start with an empty table, because a damaged log was cut off before its checkpoint. */
+    void onTableLost();
+
+    /** This leader's log was cut off before the removal of messages whose files are already deleted. */
+    void onMessagesMissing();
+}

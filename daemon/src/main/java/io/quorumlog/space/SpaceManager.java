@@ -1,0 +1,248 @@
+package io.quorumlog.space;
+
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
+import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.PolicySweeper;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.LogSamples;
+import io.quorumlog.stream.cleaner.StreamSweeper;
+import io.quorumlog.table.BackgroundTask;
+import io.quorumlog.table.Checkpointer;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReadingTask;
+import io.quorumlog.table.ReplicatedTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member's disk space: what its leader trims and cleans, which files it deletes, and which writes a full disk stops. As a task, it
+ * runs those jobs in the order in which they depend on each other.
+ */
+public final class SpaceManager implements BackgroundTask {
+    private static final long AMPLE_BYTES = 1L << 30;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final Streams streams;
+    private final int self;
+    private final TrimHistory trims;
+    private final Retention retention;
+    private final TrimmedFiles trimmedFiles;
+    private final RetentionWarnings warnings;
+
+    // Both have the members' disks. The first serves retention and members of version 0.3, and forgets reports at other
+    // times.
+    private final DiskPressure pressure;
+    private final MemberCapacity capacity;
+
+    private final StreamSweeper sweeper;
+    private final Cleaner cleaner;
+    private final BackupHold backupHold;
+    private final CleaningPolicy cleaning;
+    private final DiskAdmission admission;
+    private final Checkpointer checkpointer;
+    private final ReadingTask sweeping;
+    private final ReadingTask moving;
+    private final ReadingTask planning;
+
+    public SpaceManager(
+            final SpaceHost host,
+            final Raft raft,
+            final ReplicaLog log,
+            final ReplicatedTable table,
+            final Proposer proposer,
+            final Streams streams,
+            final long nowNs) {
+        this.raft = raft;
+        this.log = log;
+        this.streams = streams;
+        self = host.memberId();
+        trims = new TrimHistory(log, host::onTrim);
+        retention = new Retention(host, log, trims, nowNs);
+        pressure = retention.disks();
+        trimmedFiles = new TrimmedFiles(host, log, pressure);
+        warnings = new RetentionWarnings(host, log, retention, trimmedFiles, nowNs);
+        capacity = new MemberCapacity(host, log, table.limits());
+        sweeper = new StreamSweeper(raft, log, table, streams, host::onMessagesMissing);
+        cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper);
+        final LogSamples samples = new LogSamples(log, table, proposer, streams);
+        backupHold = new BackupHold(log, table.rows(), proposer, streams);
+        cleaning = new CleaningPolicy(
+                raft, log, streams, samples, cleaner, retention, capacity, backupHold, host::onWarning, nowNs);
+        admission = new DiskAdmission(log, samples, cleaning, capacity, host::onWarning, nowNs);
+        retention.withStreams(
+                samples::copiedBytes,
+                () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
+                backupHold::firstIndex);
+        checkpointer = new Checkpointer(raft, log, table, proposer, host::onTableLost, sweeper::oldestLiveIndex);
+        sweeping = new ReadingTask(sweeper, log.reader().reads(), proposer);
+        moving = new ReadingTask(cleaning::onIteration, log.reader().reads(), proposer);
+        planning = new ReadingTask(cleaning::plan, log.reader().reads(), proposer);
+    }
+
+    // An iteration.
+
+    /** To be called before an iteration's requests. */
+    public void beforeRequests(final long nowNs) {
+        capacity.update(raft, streams, retention.limits().freeBytes(), nowNs);
+    }
+
+    @Override
+    public void onIteration(final long nowNs) {
+        sweeping.onIteration(nowNs);
+        moving.onIteration(nowNs);
+        checkpointer.onIteration(nowNs);
+        if (retention.onIteration(raft, nowNs, streams.nowMs())) {
+            trimmedFiles.onIteration(raft, capacity, nowNs);
+            warnings.onIteration(nowNs);
+            planning.onIteration(nowNs);
+            admission.onCheck(nowNs);
+            if (pressure.isAnyNearlyFull() || (capacity.hasStreams() && needsSpaceSoon())) {
+                checkpointer.hurry();
+            }
+        } else if (cleaning.isBehind() || planning.isDue()) {
+            planning.onIteration(nowNs);
+        }
+    }
+
+    @Override
+    public long deadlineNs(final long nowNs) {
+        return (cleaner.isBusy() && !moving.isWaiting())
+                        || (cleaning.isBehind() && !planning.isWaiting())
+                        || planning.isDue()
+                        || checkpointer.isBusy()
+                ? nowNs
+                : Math.min(sweeping.deadlineNs(nowNs), retention.deadlineNs());
+    }
+
+    /** A large disk can be low for months. Without a trim, more checkpoints would only slow writes down and fill it faster. */
+    private boolean needsSpaceSoon() {
+        final Capacity low = capacity.lowMember();
+        return low != null && (checkpointer.holdsTrimmedEntries() || low.freeBytes < AMPLE_BYTES);
+    }
+
+    /** The task that removes the messages that a damaged log has lost. Even a read-only node must run it. */
+    public BackgroundTask repair() {
+        return sweeper;
+    }
+
+    /** Logs the trims that are not logged yet. */
+    public void onShutdown(final long nowNs) {
+        new DiskWait(log.reader().reads()).run(() -> trims.onIteration(raft.leaderId(), nowNs));
+        trims.flush();
+    }
+
+    // The other members.
+
+    /** Tells the leader about this member's disk. */
+    public void report(final AppendReply reply) {
+        pressure.report(reply);
+        capacity.report(reply);
+    }
+
+    public void onReply(final int member, final AppendReply reply) {
+        pressure.onReply(member, reply);
+        capacity.onReply(member, reply);
+    }
+
+    public void onConnection(final int member, final boolean up) {
+        pressure.onConnection(member, up);
+    }
+
+    public void onMembership() {
+        pressure.onMembership();
+        capacity.onMembership();
+    }
+
+    /** False while a full follower should not be offered entries. */
+    public boolean maySendTo(final int member) {
+        return capacity.maySendTo(member);
+    }
+
+    /** Whether a member without a vote has reported that its disk is too small for the log. */
+    public boolean lacksSpace(final int member) {
+        return pressure.lacksSpace(member);
+    }
+
+    // Writes.
+
+    /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
+    public boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
+        return capacity.isTight() && admission.mustWait(use, arrivedNs, nowNs);
+    }
+
+    /** The error if the disks have no room for such a write, with this many bytes beyond the usual; otherwise null. */
+    public @Nullable String refusal(final DiskUse use, final int bytes) {
+        return capacity.isTight() || bytes > 0 ? admission.refusal(use, bytes) : null;
+    }
+
+    /** Why this leader can't replicate an atomic batch that exceeds one frame; null if it can. */
+    public @Nullable String largeBatchObstacle() {
+        return capacity.largeBatchObstacle();
+    }
+
+    /** Lets writes wait again instead of failing, because a command may be about to free space. */
+    public void onRelease(final long nowNs) {
+        admission.onRelease(nowNs);
+    }
+
+    /** Appends the entry for a TRIM command, and returns its index or {@link Raft#NOT_ACCEPTED}. */
+    public long trim(final long firstIndex) {
+        return retention.trim(raft, firstIndex, TrimCause.COMMAND, self);
+    }
+
+    /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */
+    public boolean recordBackup(final long index, final boolean isDone) {
+        return backupHold.record(index, isDone);
+    }
+
+    // Retention.
+
+    /** Whether streams may expire by this time. */
+    public boolean trustsClock(final long nowNs, final long wallMs) {
+        return retention.trustsClock(nowNs, wallMs);
+    }
+
+    public PolicySweeper.AgeLimit ageLimit() {
+        return retention.ageLimit();
+    }
+
+    /** Whether a disk is about to fill, and a size limit would delete entries. */
+    public boolean isUrgent() {
+        return retention.isSpaceUrgent();
+    }
+
+    // Status.
+
+    /** The retention limits that are in effect. */
+    public NodeStatus.Limits limits() {
+        final Retained agreed = log.level() < Level.RETENTION ? Retained.ALL : retention.limits();
+        return new NodeStatus.Limits(
+                agreed.bytes(), agreed.ms(), pressure.isUnreachable(agreed.freeBytes()) ? 0 : agreed.freeBytes());
+    }
+
+    /** What keeps entries or files from being deleted, in the words of STATUS; empty if nothing does. */
+    public String keptFor(final long nowNs) {
+        if (retention.awaitedMember() != 0) {
+            return "settings of member " + retention.awaitedMember();
+        }
+        final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
+        return trimmedFiles.keptFor().isEmpty() && isHeldByClock ? "clock" : trimmedFiles.keptFor();
+    }
+
+    public NodeStatus.Space status() {
+        return admission.space(backupHold.lastBackupAgeMs());
+    }
+
+    public long[] trimTotals() {
+        return trims.totals();
+    }
+}

@@ -1,0 +1,23 @@
+package io.quorumlog.transaction;
+
+import io.quorumlog.connection.ReadMemory;
+import io.quorumlog.request.RequestLimits;
+
+/** The memory and the time that all transactions of a node share. */
+final class TransactionBudget {
+    // Watches and open transactions have no time limit, so they must not use what more important requests need.
+    final ReadMemory watchMemory = new ReadMemory(RequestLimits.SMALL.readBytes());
+    private final TransactionMemory writersMemory;
+    private final TransactionMemory readersMemory = new TransactionMemory(TransactionMemory.READERS_BYTES);
+
+    /** No slow transaction starts before this, so that other clients get their turn between two. */
+    long nextSlowStartNs = Long.MIN_VALUE;
+
+    TransactionBudget(final RequestLimits limits) {
+        writersMemory = new TransactionMemory(limits.queuedBytes());
+    }
+
+    TransactionMemory memory(final boolean mayAppend) {
+        return mayAppend ? writersMemory : readersMemory;
+    }
+}
