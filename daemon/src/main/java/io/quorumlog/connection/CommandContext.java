@@ -243,6 +243,7 @@ public final class CommandContext implements ReplyPlan.Target {
     public void endActiveIfOver() {
         if (active != null && active.isOver()) {
             active = null;
+            replyDiskWait.cancel(); // The next reply must not wait for a read that an interrupted TAIL has left.
             if (origin != null) {
                 origin.onProgress();
             }

@@ -12,6 +12,7 @@ import io.quorumlog.replica.SlowDisk;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,6 +71,19 @@ class HungReadTest {
 
         assertFalse(blocked.session.isFinished());
         assertEquals(":300", leader.ask("XLEN s"));
+    }
+
+    @Test
+    void interruptedTailLeavesNoWaitToTheNextReply() {
+        disks.get(leader).delay = Integer.MAX_VALUE;
+        final ReplicaClient client = leader.connect();
+        client.send("TAIL 1");
+        cluster.run(TIMEOUT_MS);
+        client.send("XRANGE new - +");
+        cluster.run(TIMEOUT_MS);
+
+        final String replies = client.replies();
+        assertTrue(replies.endsWith("$3 1-0 *2 $1 f $1 v"), replies);
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class XReadGroup extends StreamsRead {
 
     private static final String MEANINGLESS_ID =
-            "ERR The $ ID is meaningless in the call of XREADGROUP: you want to read"
+            "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
                     + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
                     + " just return an empty result set.";
 

@@ -64,6 +64,8 @@ class GroupCommandsTest {
         assertEquals(
                 "-NOGROUP No such key 's' or consumer group 'h' in XREADGROUP with GROUP option",
                 member.ask("XREADGROUP GROUP h a STREAMS s >"));
+        assertTrue(member.ask("XREADGROUP GROUP g a STREAMS s $")
+                .startsWith("-ERR The $ ID is meaningless in the context of XREADGROUP"));
         assertTrue(member.ask("XGROUP HELP").startsWith("*12 +XGROUP CREATE"));
         assertTrue(member.ask("XINFO HELP").startsWith("*8 +XINFO STREAM"));
     }
