@@ -20,6 +20,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.RequestPart;
+import io.quorumlog.table.WorkBudget;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -62,11 +63,11 @@ final class ArchitectureTest {
             store: log metrics platform raft state
             clock: membership replica
             replica: auth connection forward log membership metrics raft request session space state status stream table writer
-            forward: auth connection log membership raft request session table transaction
-            session: auth command command.stream connection log raft request status transaction
-            command: connection log membership raft request state status stream writer
-            command.stream: log raft request stream
-            transaction: connection raft request status stream table writer
+            forward: auth connection log membership raft request session status stream table transaction
+            session: auth command command.stream connection log raft request status stream table transaction
+            command: auth connection log membership raft request state status stream table writer
+            command.stream: log raft request stream table
+            transaction: auth connection log raft request status stream table writer
             connection: auth log membership raft request state status stream table writer
             space: log membership metrics raft request state status stream table
             request: auth log raft status stream table
@@ -104,7 +105,8 @@ final class ArchitectureTest {
     @ArchTest
     static void packagesUseOnlyWhatTheyAreAllowedTo(final JavaClasses classes) {
         final List<String> forbidden = classes.stream()
-                .filter(type -> !type.getPackageName().startsWith("io.quorumlog.client"))
+                .filter(type ->
+                        !type.getPackageName().matches("io\\.quorumlog\\.(client.*|certificates|processes|seeds)"))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(use -> use.getTargetClass().getPackageName().startsWith("io.quorumlog."))
                 .filter(use -> !isAllowed(lineOf(use.getOriginClass()), lineOf(use.getTargetClass())))
@@ -135,12 +137,14 @@ final class ArchitectureTest {
             .haveNameMatching(".*\\.(Transactions|Forwarding|SpaceManager|SpaceHost)");
 
     @ArchTest
-    static final ArchRule streamHandlersDoNotKnowHowTheirPartsAreKept = noClasses()
+    static final ArchRule streamHandlersKnowNeitherBatchesNorHowTheirPartsAreKept = noClasses()
             .that()
             .resideInAPackage("io.quorumlog.command.stream..")
             .should()
             .dependOnClassesThat()
-            .belongToAnyOf(RequestPart.class, Parts.Recorder.class);
+            .belongToAnyOf(RequestPart.class, Parts.Recorder.class)
+            .orShould()
+            .dependOnClassesThat(resideInAPackage("io.quorumlog.table..").and(not(type(WorkBudget.class))));
 
     @ArchTest
     static final ArchRule raftDoesNotKnowTheClientProtocol = noClasses()

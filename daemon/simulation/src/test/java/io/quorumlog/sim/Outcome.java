@@ -165,5 +165,7 @@ enum Outcome {
     /** A founder lost its data after a change, and kept its original setting. */
     BLANK_WITH_STALE_SETTING,
     /** See {@link MembershipLiveness#isMajorityLost}. Only safety is checked in such a run. */
-    MAJORITY_LOST_IN_A_CHANGE
+    MAJORITY_LOST_IN_A_CHANGE,
+    /** A wiped disk and a full one have left no majority. Only safety is checked in such a run. */
+    MAJORITY_LOST_TO_DISKS
 }

@@ -34,10 +34,11 @@ final class ReplyDeadline {
     private long progressNs;
     private long commitIndex;
 
-    /** An entry that the leader had at some time, to see how long it takes to commit. */
+    /** An entry that the leader had at some time, to see how long it takes until this node has it committed. */
     private long sampledIndex;
 
     private long sampledNs;
+    private boolean isSampled;
 
     ReplyDeadline(final Simulation simulation, final SimNode node) {
         this.simulation = simulation;
@@ -84,16 +85,19 @@ final class ReplyDeadline {
     private void followBacklog() {
         final long nowNs = simulation.queue().nowNs();
         final long committed = simulation.invariants().committed().lastIndex();
-        if (committed == commitIndex) {
-            return;
-        }
+        final boolean isLate = nowNs - sampledNs > simulation.plan().electionTimeoutNs;
+        final boolean leaderGetsOn = committed > commitIndex && committed < sampledIndex;
+        final boolean nodeHasArrived = node.commitIndex() >= sampledIndex;
         commitIndex = committed;
-        final SimNode leader = simulation.leader();
-        if (committed < sampledIndex && nowNs - sampledNs > simulation.plan().electionTimeoutNs) {
+        if (isLate && isSampled && (leaderGetsOn || nodeHasArrived)) {
             progressNs = nowNs;
-        } else if (committed >= sampledIndex && leader != null) {
+        }
+        final SimNode leader = simulation.leader();
+        isSampled &= !nodeHasArrived;
+        if (nodeHasArrived && leader != null) {
             sampledIndex = leader.log().lastIndex();
             sampledNs = nowNs;
+            isSampled = node.commitIndex() < sampledIndex;
         }
     }
 

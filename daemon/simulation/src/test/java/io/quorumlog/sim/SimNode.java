@@ -593,6 +593,14 @@ final class SimNode implements ReplicaEnvironment {
         }
     }
 
+    /** A network that loses or reorders single frames, as TCP does not, can make forwarding start over without end. */
+    void onChannelClosed() {
+        final FaultPlan plan = simulation.plan();
+        if (!simulation.isHealed() && (plan.lossPerMillion > 0 || plan.reorders || plan.lateFrames)) {
+            progressNs = simulation.queue().nowNs();
+        }
+    }
+
     /** When it last resumed or found a leader; the current time while it is paused. */
     long waitsSinceNs() {
         return paused ? simulation.queue().nowNs() : progressNs;
@@ -1093,6 +1101,10 @@ final class SimNode implements ReplicaEnvironment {
 
     int id() {
         return id;
+    }
+
+    long commitIndex() {
+        return replica.commitIndex();
     }
 
     boolean runsFirstRelease() {

@@ -1,7 +1,9 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.peer.ForwardMessage;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.membership.PeerTransport;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,9 +44,11 @@ final class SimTransport implements PeerTransport {
         claimed.getBytes(0, frame);
         simulation.trace(node.id(), "sends to", claimedFor, 0, 0, frame);
         final UnsafeBuffer view = new UnsafeBuffer(frame);
-        simulation
-                .invariants()
-                .onSend(node.id(), claimedFor, reader.message(view, 0, reader.frameLength(view, 0, length)));
+        final PeerMessage message = reader.message(view, 0, reader.frameLength(view, 0, length));
+        simulation.invariants().onSend(node.id(), claimedFor, message);
+        if (message instanceof ForwardMessage forward && forward.type() == ForwardMessage.CLOSE) {
+            node.onChannelClosed();
+        }
         if (simulation.plan().upgrades && node.takesForOld(claimedFor)) {
             FirstRelease.instance()
                     .judge(frame, simulation.plan().maxEntryBytes, "member " + claimedFor + " of the first release");

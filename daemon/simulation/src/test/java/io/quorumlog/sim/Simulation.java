@@ -227,7 +227,7 @@ final class Simulation {
             }
             invariants.atEnd();
         } catch (final Ended e) {
-            throw e;
+            return; // Nothing was found up to there.
         } catch (final Error | RuntimeException e) {
             throw new SimulationFailure(this, trace, e);
         } finally {
@@ -238,11 +238,7 @@ final class Simulation {
     /** Runs up to a number of events; the end is not reached, and not checked, where there are more. */
     void runUntilStep(final long last) {
         lastStep = last;
-        try {
-            run();
-        } catch (final Ended e) {
-            return; // Nothing was found up to there.
-        }
+        run();
     }
 
     private void runUntil(final long timeNs) {
@@ -478,8 +474,24 @@ final class Simulation {
         }
     }
 
+    /** One member has lost its disk and another one's is full, so that only more space could give the rest a majority. */
+    private boolean isMajorityLostToDisks() {
+        final long able = members().stream()
+                .map(this::node)
+                .filter(node -> !node.isUp()
+                        || !(node.log().isBlank() || node.disk().room().isReserveLow()))
+                .count();
+        return invariants.blankMembers() > 0
+                && 2 * able <= members().size()
+                && members().stream().anyMatch(id -> node(id).disk().room().isReserveLow());
+    }
+
     private void lookAgain(final long sinceNs, final String why) {
         if (isOverdue(sinceNs)) {
+            if (plan.disks.isFinite() && isMajorityLostToDisks()) {
+                reached(Outcome.MAJORITY_LOST_TO_DISKS);
+                throw new Ended();
+            }
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);
         }

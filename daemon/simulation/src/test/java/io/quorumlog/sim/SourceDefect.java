@@ -132,7 +132,7 @@ enum SourceDefect implements KnownMistake {
             Mix.of(PLAIN_ENTRIES),
             1,
             100,
-            Set.of("TransfersEnd"),
+            Set.of("TransfersEnd", "LoopSleeps"),
             "raft/Leader.java",
             "if (transfer != null && nowNs >= transfer.deadlineNs()) {",
             "if (false) {"),

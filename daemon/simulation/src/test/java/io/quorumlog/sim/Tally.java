@@ -58,8 +58,10 @@ final class Tally {
             }
         }
         for (final Outcome outcome : Outcome.values()) {
-            // That one is tolerated, not sought.
-            if (outcomes[outcome.ordinal()] == 0 && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE) {
+            // Those are tolerated, not sought.
+            if (outcomes[outcome.ordinal()] == 0
+                    && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE
+                    && outcome != Outcome.MAJORITY_LOST_TO_DISKS) {
                 missing.add(outcome);
             }
         }
