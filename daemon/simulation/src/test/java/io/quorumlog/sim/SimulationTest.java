@@ -44,7 +44,11 @@ class SimulationTest {
 
     @ParameterizedTest(name = "{2}")
     @CsvSource(delimiter = '|', textBlock = """
-            1 | plain-entries | x
+            6 | operator-mistakes | a learner with a small disk is promoted, and causes a trim
+            21033 | pipelines | a member ignores the batch parts of an earlier term, and never rejoins
+            1798570388 | transactions,deferred-reads,backups,long-outages | a leader stays while its preallocation hangs
+            1798571656 | pipelines,forwarding,long-outages | a keep-alive frame names a term that is not durable
+            33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
         assertTrue(run(seed, 1, unused -> Mix.parse(mix)).events() > 100, bug);
