@@ -16,6 +16,7 @@ class SimulationTest {
     private static final Mix PLAIN = Mix.of(Feature.PLAIN_ENTRIES);
     private static final long PLAIN_SEEDS = 400;
     private static final long MIXED_SEEDS = 300;
+    private static final long UPGRADE_SEEDS = 120;
     private static final long SAMPLE_SEEDS = 40;
     private static final int MISTAKE_SEEDS = 30;
 
@@ -33,6 +34,8 @@ class SimulationTest {
     void allInvariantsHoldWhateverHappens() {
         final Tally tally = run(1, PLAIN_SEEDS, seed -> PLAIN);
         tally.add(run(1, MIXED_SEEDS, Mix::draw));
+        // Few drawn seeds break an upgrade off.
+        tally.add(run(1, UPGRADE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.UPGRADES)));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
