@@ -51,6 +51,7 @@ class SimulationTest {
             21033 | pipelines | a member ignores the batch parts of an earlier term, and never rejoins
             1798570388 | transactions,deferred-reads,backups,long-outages | a leader stays while its preallocation hangs
             1798571656 | pipelines,forwarding,long-outages | a keep-alive frame names a term that is not durable
+            1798572916156 | pipelines | a torn batch hides the loss of a file with a live message
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

@@ -328,7 +328,8 @@ public final class Recovery {
             }
             observer.onDamage(replay.state());
             final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
-            if (replay.isInBatch()) {
+            // Cutting off a torn batch does not repair a log whose start is lost.
+            if (replay.isInBatch() && e.lastIntactIndex() > 0) {
                 throw new DamagedLogException(
                         e.getMessage(), replay.batchPosition(), isStartValid ? replay.lastIntactIndex() : 0);
             }
