@@ -1,7 +1,6 @@
 package io.quorumlog.codec.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -74,12 +73,12 @@ final class CommandRowsTest {
     }
 
     @Test
-    void pipelinedCommandOfTheLeaderSaysHowItUsesTheDisk() {
-        for (final Command command : Command.values()) {
-            // EXEC writes only what its commands do, and each of those is checked by its own row.
-            if (command.is(CommandFlag.LEADER_ONLY) && command.is(CommandFlag.PIPELINED) && command != Command.EXEC) {
-                assertNotEquals(DiskUse.NONE, command.diskUse(), command.name());
-            }
-        }
+    void commandThatNeedsTheAppendPermissionSaysHowItUsesTheDisk() {
+        assertEquals(
+                List.of(),
+                Arrays.stream(Command.values())
+                        .filter(command ->
+                                command.permission(1) == Permission.APPEND && command.diskUse() == DiskUse.NONE)
+                        .toList());
     }
 }
