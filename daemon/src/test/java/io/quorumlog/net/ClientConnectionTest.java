@@ -425,6 +425,8 @@ class ClientConnectionTest {
 
     private Socket clientWithWindow(final int bytes) throws IOException {
         final Socket socket = new Socket();
+        // Senders that fill large buffers would take the processor from the node.
+        socket.setSendBufferSize(1 << 16);
         socket.setReceiveBufferSize(bytes);
         socket.connect(new InetSocketAddress("127.0.0.1", node.ports.clientPort()));
         socket.setSoTimeout((int) TestNode.PATIENCE.toMillis());

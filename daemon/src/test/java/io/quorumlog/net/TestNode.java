@@ -178,6 +178,8 @@ public final class TestNode implements AutoCloseable {
         }
         final SSLSocket encrypted = (SSLSocket)
                 tls.context().current().getSocketFactory().createSocket(socket, "127.0.0.1", socket.getPort(), true);
+        // AES-GCM needs the optimizing compiler, which tests run without. It would take them several times as long.
+        encrypted.setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"});
         encrypted.startHandshake(); // Within the first request it would make a slow client of each.
         return encrypted;
     }
