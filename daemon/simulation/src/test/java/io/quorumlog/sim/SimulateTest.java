@@ -27,7 +27,8 @@ class SimulateTest {
 
     @Test
     void failureIsMadeSmallAndItsCommandShowsItAgain() {
-        assertEquals(1, simulate(FORGETS_VOTES, "--seeds", "100", "--mix", "plain-entries"), output());
+        // The failure of seed 1 depends on most of its few faults.
+        assertEquals(1, simulate(FORGETS_VOTES, "--from", "3", "--seeds", "100", "--mix", "plain-entries"), output());
 
         final Matcher first = find("seed (\\d+) breaks (\\w+) with event (\\d+)");
         final Matcher small = find("made smaller: (\\d+) events and these faults: (.*)");
