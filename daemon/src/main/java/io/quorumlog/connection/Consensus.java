@@ -40,6 +40,9 @@ public interface Consensus {
      */
     boolean knowsWhatIsCommitted();
 
+    /** Whether this leader has uncommitted entries that a follower with a full disk lacks. */
+    boolean awaitsFullFollower();
+
     /** The cluster's {@link io.quorumlog.codec.record.Level}. */
     int level();
 

@@ -94,6 +94,11 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
+    public boolean awaitsFullFollower() {
+        return raft.commitIndex() < log.lastIndex() && space.firstRefusedIndex() <= log.lastIndex();
+    }
+
+    @Override
     public int level() {
         return log.level();
     }

@@ -367,6 +367,11 @@ public final class ClientSession {
                 && (!isBetweenCommands() || outcome != Outcome.TAKEN || !pending.isEmpty() || lateError != null);
     }
 
+    /** Whether a request waits for its outcome or its turn, as opposed to a read that blocks or streams entries. */
+    boolean awaitsConsensus() {
+        return !isClosed && (!pending.isEmpty() || (outcome != Outcome.TAKEN && context.active() == null));
+    }
+
     /** Whether it waits only for something that will wake it. */
     boolean isParked() {
         return (hasParkedCommand() && pending.isEmpty() || awaitsLeader()) && pinnedIndex() == Long.MAX_VALUE;

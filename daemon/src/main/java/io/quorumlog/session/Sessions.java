@@ -36,6 +36,7 @@ public final class Sessions {
     private final TailSweep tails = new TailSweep();
 
     private final HungReadGuard hungReads;
+    private final FullFollowerGuard fullFollowers;
     private final Subscribers subscribers;
     private final RedisClientSessions libraries;
     /** In an order that does not depend on addresses in memory. */
@@ -68,6 +69,7 @@ public final class Sessions {
         this.node = new NodeContext(ports, settings.transferTimeoutNs(), settings.limits());
         this.dispatcher = new CommandDispatcher(node);
         this.hungReads = new HungReadGuard(node);
+        this.fullFollowers = new FullFollowerGuard(ports);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(ports);
     }
@@ -141,6 +143,7 @@ public final class Sessions {
         visitWaiting();
         tails.onIteration(ports.consensus().nowNs());
         hungReads.onIteration(open);
+        fullFollowers.onIteration(open);
     }
 
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
@@ -205,7 +208,9 @@ public final class Sessions {
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
         return Math.min(
-                Math.min(Math.min(deadlineNs, hungReads.deadlineNs()), libraries.deadlineNs()),
+                Math.min(
+                        Math.min(deadlineNs, hungReads.deadlineNs()),
+                        Math.min(fullFollowers.deadlineNs(), libraries.deadlineNs())),
                 Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
     }
 

@@ -167,6 +167,11 @@ public final class SpaceManager implements BackgroundTask {
         return capacity.maySendTo(member);
     }
 
+    /** On a leader, the first entry that a voter with a full disk lacks; otherwise {@link Long#MAX_VALUE}. */
+    public long firstRefusedIndex() {
+        return capacity.stuckIndex(0);
+    }
+
     /** Whether a member without a vote has reported that its disk is too small for the log. */
     public boolean lacksSpace(final int member) {
         return pressure.lacksSpace(member);

@@ -227,6 +227,11 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public boolean awaitsFullFollower() {
+        return false;
+    }
+
+    @Override
     public int level() {
         return level;
     }

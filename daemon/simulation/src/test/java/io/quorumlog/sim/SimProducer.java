@@ -64,7 +64,7 @@ final class SimProducer {
                 hasFollowedAdvice = true;
                 check(await(() -> follow(error)).isEmpty(), "the command is refused that is named by " + error);
             } else {
-                check(simulation.queue().nowNs() < deadlineNs, "long after a deletion, XADD is told " + error);
+                checkProgress(deadlineNs, "long after a deletion, XADD is told " + error);
                 simulation.pass(RETRY_NS);
             }
         }
@@ -115,26 +115,34 @@ final class SimProducer {
     private String await(final Runnable request) {
         final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
         while (true) {
-            awaitReplies(deadlineNs);
+            awaitReplies();
             client.takeRefusal();
             final int before = client.successes();
             if (client.maySend()) {
                 request.run();
-                awaitReplies(deadlineNs);
+                awaitReplies();
             }
             final String refusal = client.takeRefusal();
             if (client.successes() > before || !refusal.isEmpty()) {
                 return refusal;
             }
-            check(simulation.queue().nowNs() < deadlineNs, "no leader accepts a request");
+            checkProgress(deadlineNs, "no leader accepts a request");
             simulation.pass(RETRY_NS);
         }
     }
 
-    private void awaitReplies(final long deadlineNs) {
+    private void awaitReplies() {
+        final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
         while (!client.isAnswered()) {
             check(simulation.queue().nowNs() < deadlineNs, "a request is not answered");
             simulation.pass(MEAN_PAUSE_NS);
+        }
+    }
+
+    private void checkProgress(final long deadlineNs, final String otherwise) {
+        if (simulation.queue().nowNs() >= deadlineNs) {
+            simulation.endIfMajorityIsLostToDisks();
+            check(false, otherwise);
         }
     }
 

@@ -486,12 +486,17 @@ final class Simulation {
                 && members().stream().anyMatch(id -> node(id).disk().room().isReserveLow());
     }
 
+    /** Without a majority, nothing can be expected but errors and closed connections. */
+    void endIfMajorityIsLostToDisks() {
+        if (plan.disks.isFinite() && isMajorityLostToDisks()) {
+            reached(Outcome.MAJORITY_LOST_TO_DISKS);
+            throw new Ended();
+        }
+    }
+
     private void lookAgain(final long sinceNs, final String why) {
         if (isOverdue(sinceNs)) {
-            if (plan.disks.isFinite() && isMajorityLostToDisks()) {
-                reached(Outcome.MAJORITY_LOST_TO_DISKS);
-                throw new Ended();
-            }
+            endIfMajorityIsLostToDisks();
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);
         }

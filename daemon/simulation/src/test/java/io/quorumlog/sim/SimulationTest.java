@@ -52,6 +52,7 @@ class SimulationTest {
             1798570388 | transactions,deferred-reads,backups,long-outages | a leader stays while its preallocation hangs
             1798571656 | pipelines,forwarding,long-outages | a keep-alive frame names a term that is not durable
             1798572916156 | pipelines | a torn batch hides the loss of a file with a live message
+            1798574221312 | plain-entries,fast-failovers,streams,groups,pipelines,forwarding,finite-disks,deferred-reads,backups | a write waits for a full follower without end
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
