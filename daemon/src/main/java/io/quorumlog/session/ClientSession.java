@@ -372,6 +372,11 @@ public final class ClientSession {
         return !isClosed && (!pending.isEmpty() || (outcome != Outcome.TAKEN && context.active() == null));
     }
 
+    /** When the request arrived that waits for the log to accept entries; {@link Long#MAX_VALUE} if none does. */
+    long heldBackSinceNs() {
+        return outcome == Outcome.AFTER_APPENDS_RESUME ? context.request().arrivedNs() : Long.MAX_VALUE;
+    }
+
     /** Whether it waits only for something that will wake it. */
     boolean isParked() {
         return (hasParkedCommand() && pending.isEmpty() || awaitsLeader()) && pinnedIndex() == Long.MAX_VALUE;

@@ -159,11 +159,15 @@ public final class Sessions {
     private void visitWaiting() {
         final boolean due = isTextAwaited || ports.consensus().nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
         final boolean haveMembersChanged = subscribers.haveMembersChanged();
+        final boolean acceptedAppends = seenAcceptsAppends;
         if (!hasChanged() && !haveMembersChanged && !due) {
             return;
         }
         deadlineNs = Long.MAX_VALUE;
         isTextAwaited = false;
+        if (seenAcceptsAppends && !acceptedAppends) {
+            favorOldestWrite();
+        }
         // From the end: a session that does not wait any more is replaced by the last one, which has had its turn. A
         // session that begins to wait meanwhile has just looked for itself.
         for (int i = waitingCount - 1; i >= 0; i--) {
@@ -181,6 +185,22 @@ public final class Sessions {
             subscribers.publishChanges();
         }
         libraries.onProgress();
+    }
+
+    /** Lets the write that has waited longest go first. Otherwise the same connections could use up the room each time. */
+    private void favorOldestWrite() {
+        final int last = waitingCount - 1;
+        int oldest = last;
+        for (int i = 0; i < last; i++) {
+            oldest = waiting[i].heldBackSinceNs() < waiting[oldest].heldBackSinceNs() ? i : oldest;
+        }
+        if (oldest != last) {
+            final ClientSession first = waiting[oldest];
+            waiting[oldest] = waiting[last];
+            waiting[oldest].waitingSlot = oldest;
+            waiting[last] = first;
+            first.waitingSlot = last;
+        }
     }
 
     /** The lowest index of an entry that a client is being sent, or was promised; {@link Long#MAX_VALUE} if none is. */
