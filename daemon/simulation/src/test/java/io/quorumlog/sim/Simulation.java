@@ -474,14 +474,17 @@ final class Simulation {
         }
     }
 
-    /** One member has lost its disk and another one's is full, so that only more space could give the rest a majority. */
+    /**
+     * A member's disk is full, and only more space could give the rest a majority. That is no fault if another member has lost
+     * its disk, or if the log has only plain entries, for which writes do not stop early.
+     */
     private boolean isMajorityLostToDisks() {
         final long able = members().stream()
                 .map(this::node)
                 .filter(node -> !node.isUp()
                         || !(node.log().isBlank() || node.disk().room().isReserveLow()))
                 .count();
-        return invariants.blankMembers() > 0
+        return (invariants.blankMembers() > 0 || !invariants.streams().hasMessages())
                 && 2 * able <= members().size()
                 && members().stream().anyMatch(id -> node(id).disk().room().isReserveLow());
     }

@@ -57,6 +57,11 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         return states.get(now()).keySet();
     }
 
+    /** Whether any message was ever committed. */
+    public boolean hasMessages() {
+        return !added.isEmpty();
+    }
+
     /** How many streams have expired. */
     public int expired() {
         return expired;
