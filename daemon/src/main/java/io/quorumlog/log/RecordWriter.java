@@ -4,6 +4,7 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileHeaderRecord;
 import io.quorumlog.log.format.FileIndexRecord;
@@ -476,6 +477,7 @@ final class RecordWriter {
         final byte version = switch (kind) {
             case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
             case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
+            case RecordKind.MESSAGE -> MessageEntry.recordVersion(source, offset);
             case RecordKind.FILE_HEADER -> fileHeaderVersion();
             default -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, RecordKind.version(kind));
         };

@@ -39,6 +39,7 @@ import io.quorumlog.stream.LossWarnings;
 import io.quorumlog.stream.OutageTracker;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -156,7 +157,8 @@ public final class Replica implements ReplicaPort {
                 log.commitWatermark(),
                 nowNs);
 
-        table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
+        table = new ReplicatedTable(
+                log, surroundings.tableLimits(), new ImpliedRows(), surroundings::beforeTableGrowth);
 
         log.duringLargeBatch(this::sendProgress);
         table.rows().duringScans(this::sendProgress);

@@ -25,6 +25,9 @@ public final class StreamOperations {
 
         /** How many of the oldest messages must be removed, once this one is added. */
         long excess(Streams streams);
+
+        /** False only if {@link #excess} will be 0. It is asked before the message is added. */
+        boolean mayTrim(Streams streams);
     }
 
     private final Streams streams;
@@ -51,13 +54,15 @@ public final class StreamOperations {
             return false;
         }
         message.writeFields(writer.message(), writer.fieldsOffset());
-        writer.add(id, length);
-        if (removal == null) {
-            writer.trim(message.excess(streams));
-        } else {
-            removal.applyReserved();
+        if (removal != null || message.mayTrim(streams) || !writer.addImplyingRow(id, length)) {
+            writer.add(id, length);
+            if (removal == null) {
+                writer.trim(message.excess(streams));
+            } else {
+                removal.applyReserved();
+            }
+            writer.store();
         }
-        writer.store();
         streams.onStored();
         if (idempotentId != null) {
             streams.idmp().remember(idempotentId, id, streams.nowMs());

@@ -142,18 +142,31 @@ public final class StreamWriter {
                 + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
-    /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
-    public long add(final StreamId id, final int payloadLength) {
+    /** Appends {@link #message()} with an ID above the last one. May create the stream. */
+    public void add(final StreamId id, final int payloadLength) {
+        append(id, payloadLength, false);
+        index.closeFullLevels(stream);
+    }
+
+    /** Takes the place of {@link #add} and {@link #store}, and logs only the message. Returns false if the row must be logged. */
+    boolean addImplyingRow(final StreamId id, final int payloadLength) {
+        if (stream.number == 0
+                || index.nodesForAdd(stream) > 0
+                || !proposer.mayImply(stream.buffer, stream.keyLength)) {
+            return false;
+        }
+        append(id, payloadLength, true);
+        proposer.putImplied(stream.buffer, stream.keyLength, stream.encodeValue());
+        return true;
+    }
+
+    private void append(final StreamId id, final int payloadLength, final boolean impliesRow) {
         MessageEntry.encodeHeader(message, id.ms(), id.sequence(), stream.nameLength());
+        if (impliesRow) {
+            MessageEntry.setImpliesRow(message);
+        }
         message.putBytes(MessageEntry.NAME_OFFSET, stream.buffer, StreamRow.NAME_OFFSET, stream.nameLength());
-        final long logIndex = proposer.appendReferenced(RecordKind.MESSAGE, message, payloadLength);
-        stream.number = stream.number == 0 ? logIndex : stream.number;
-        stream.oldestIndex = stream.length == 0 ? logIndex : stream.oldestIndex;
-        stream.lastId.set(id);
-        stream.entriesAdded++;
-        stream.length++;
-        index.add(stream, id, logIndex);
-        return logIndex;
+        stream.add(id.ms(), id.sequence(), proposer.appendReferenced(RecordKind.MESSAGE, message, payloadLength));
     }
 
     /** Removes the oldest messages, at most all. */

@@ -13,10 +13,10 @@ import java.util.function.LongSupplier;
  * it began. That bounds the time to load the table, and lets members delete the files before that index.
  */
 public final class Checkpointer implements BackgroundTask {
-    /** The log must have grown by this multiple of the table, so that checkpoints add at most a quarter to it. */
-    private static final int GROWTH_FACTOR = 4;
+    /** The log must have grown by this multiple of the table, so that checkpoints add at most an eighth to it. */
+    private static final int GROWTH_FACTOR = 8;
 
-    // The pause between two checkpoints, for applications that trim after every entry.
+    // The pause before a checkpoint that only a trim needs, for applications that trim after every entry.
     private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long PAUSE_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (512 * 1024);
 
@@ -73,7 +73,7 @@ public final class Checkpointer implements BackgroundTask {
             proposer.beginTable();
             return;
         }
-        if (start == IDLE && nowNs >= notBeforeNs && isDue()) {
+        if (start == IDLE && isDue(nowNs)) {
             start = log.lastIndex() + 1;
             scan.start();
         }
@@ -100,10 +100,10 @@ public final class Checkpointer implements BackgroundTask {
         return Math.min(checkpointStart, Math.max(log.neededFrom(), oldestReference.getAsLong()));
     }
 
-    private boolean isDue() {
+    private boolean isDue(final long nowNs) {
         final long last = log.checkpointStart();
         // A checkpoint releases nothing while a live message is older than the last one.
-        return (log.nextFirstIndex() > last && oldestReference.getAsLong() > last)
+        return (nowNs >= notBeforeNs && log.nextFirstIndex() > last && oldestReference.getAsLong() > last)
                 || log.trimming().closedBytesFrom(last)
                         > GROWTH_FACTOR * table.rows().bytes();
     }

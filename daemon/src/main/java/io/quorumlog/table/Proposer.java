@@ -3,6 +3,7 @@ package io.quorumlog.table;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.CheckpointEntry;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.SegmentWriter;
@@ -33,6 +34,7 @@ public final class Proposer {
     private final ReplicatedTable table;
     private final StagedBatch staged;
     private final TableEntryBuilder effects = new TableEntryBuilder();
+    private final TouchedKeys touched = new TouchedKeys();
     private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
     private final SegmentWriter replies = new SegmentWriter(Long.BYTES);
@@ -179,7 +181,24 @@ public final class Proposer {
             return;
         }
         effects.put(row, keyLength, valueLength);
-        table.rows().apply(TableEntry.PUT, row, 0, keyLength, valueLength);
+        touched.add(row, 0, keyLength);
+        table.rows().put(row, keyLength, valueLength);
+    }
+
+    /**
+     * Whether the next entry may imply a change of the row with this key. Other members apply that change at once, and the
+     * batch's effects only at its end, so the batch must not have one for this row yet.
+     */
+    public boolean mayImply(final DirectBuffer key, final int keyLength) {
+        return log.level() >= Level.VERSION_0_5 && !staged.isOpen() && !touched.mayContain(key, keyLength);
+    }
+
+    /** Like {@link #put}, for the change that the last entry implies. It logs nothing. */
+    public void putImplied(final DirectBuffer row, final int keyLength, final int valueLength) {
+        // Further changes in this batch are logged, because one PUT for all of them is less work for followers.
+        touched.add(row, 0, keyLength);
+        table.rows().put(row, keyLength, valueLength);
+        table.onProposed(log.lastIndex()); // The batch may end without a table entry.
     }
 
     public void delete(final DirectBuffer key, final int keyLength) {
@@ -188,6 +207,7 @@ public final class Proposer {
             return;
         }
         effects.add(TableEntry.DELETE, key, 0, keyLength, 0);
+        touched.add(key, 0, keyLength);
         table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
     }
 
@@ -198,6 +218,7 @@ public final class Proposer {
             return;
         }
         effects.add(TableEntry.CLEAR, prefix, 0, length, 0);
+        touched.addAll();
         table.rows().apply(TableEntry.CLEAR, prefix, 0, length, 0);
     }
 
@@ -208,6 +229,7 @@ public final class Proposer {
             return;
         }
         effects.add(TableEntry.PATCH, row.buffer(), row.keyOffset(), row.keyLength(), length);
+        touched.add(row.buffer(), row.keyOffset(), row.keyLength());
         amendPatch(row, value, length);
     }
 
@@ -265,6 +287,7 @@ public final class Proposer {
             final DirectBuffer payload = effects.finish(log.lastClientIndex());
             table.onProposed(raft.proposeInBatch(RecordKind.TABLE, false, payload, 0, effects.length()));
             effects.clear();
+            touched.clear();
         }
     }
 }

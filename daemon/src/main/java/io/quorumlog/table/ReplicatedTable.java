@@ -3,6 +3,7 @@ package io.quorumlog.table;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.DiskWait;
@@ -28,6 +29,9 @@ public final class ReplicatedTable implements LogListener {
     /** Of table entries per iteration. */
     private static final int MAX_APPLIED_BYTES = 384 * 1024;
 
+    /** An implied change takes about as long to apply as an effect of this size. */
+    private static final int IMPLIED_BYTES = 64;
+
     /** Sees the effects other than {@code PUT} that this member applies from its log, before they apply. */
     public interface Observer {
         default void onEffect(final TableEntry effect, final long index) {}
@@ -49,6 +53,8 @@ public final class ReplicatedTable implements LogListener {
     private final DiskWait disk;
     private final NativeMemory memory;
     private final RowMap rows;
+    private final ImpliedChanges implied;
+    private final ImpliedChanges.Target impliedTarget;
     private final TableEntry effects = new TableEntry();
     private final EntryCursor cursor = new EntryCursor(1);
 
@@ -65,17 +71,23 @@ public final class ReplicatedTable implements LogListener {
     private long replayedEntries;
     private long lastReplayedMs;
 
-    public ReplicatedTable(final ReplicaLog log, final TableLimits limits) {
-        this(log, limits, bytes -> {});
+    public ReplicatedTable(final ReplicaLog log, final TableLimits limits, final ImpliedChanges implied) {
+        this(log, limits, implied, bytes -> {});
     }
 
     /** @param beforeGrowth gets the size that {@link #memory} is about to have, and throws if the node must stop instead */
-    public ReplicatedTable(final ReplicaLog log, final TableLimits limits, final LongConsumer beforeGrowth) {
+    public ReplicatedTable(
+            final ReplicaLog log,
+            final TableLimits limits,
+            final ImpliedChanges implied,
+            final LongConsumer beforeGrowth) {
         this.log = log;
         disk = new DiskWait(log.reader().reads());
         this.limits = limits;
         memory = new NativeMemory(beforeGrowth);
         rows = new RowMap(memory);
+        this.implied = implied;
+        impliedTarget = rows::put;
         beginLoad();
     }
 
@@ -95,7 +107,7 @@ public final class ReplicatedTable implements LogListener {
     }
 
     private static int effectBytes(final LogRecord entry) {
-        return entry.kind() == RecordKind.TABLE ? entry.length() : 0;
+        return entry.kind() == RecordKind.TABLE ? entry.length() : MessageEntry.impliesRow(entry) ? IMPLIED_BYTES : 0;
     }
 
     /** Whether further entries should wait for the next iteration, because changes take long to apply. */
@@ -191,6 +203,9 @@ public final class ReplicatedTable implements LogListener {
             lastAppliedIndex = entry.index();
             replayedEntries++;
             lastReplayedMs = entry.timestampMs();
+        } else if (MessageEntry.impliesRow(entry)) {
+            implied.derive(entry, rows, impliedTarget);
+            lastAppliedIndex = entry.index();
         } else if (entry.kind() == RecordKind.CHECKPOINT) {
             onCheckpoint(entry.index(), entry.buffer().getLong(LogRecord.HEADER_LENGTH, LITTLE_ENDIAN));
         }

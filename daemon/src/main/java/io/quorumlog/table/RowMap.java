@@ -179,6 +179,11 @@ public final class RowMap {
         return low;
     }
 
+    /** Inserts or replaces the row whose key and value are at the start of a buffer. */
+    void put(final DirectBuffer row, final int length, final int valueLength) {
+        apply(TableEntry.PUT, row, 0, length, valueLength);
+    }
+
     /** Applies an effect of a {@link TableEntry}. The value directly follows the key in {@code source}. */
     void apply(
             final byte operation,

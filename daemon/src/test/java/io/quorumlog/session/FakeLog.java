@@ -21,6 +21,7 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
@@ -576,7 +577,7 @@ public class FakeLog implements Consensus, LogView, Admin {
     /** The table is empty, and can only be read. */
     public Ports ports() {
         final ReplicaLog empty = new LogFixture(1024).log;
-        final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT);
+        final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT, new ImpliedRows());
         final Proposer proposer = new Proposer(null, empty, table);
         return new Ports(
                 this,

@@ -19,7 +19,7 @@ public final class Level {
     public static final int STREAMS = 5;
     /** The formats of version 0.4. */
     public static final int VERSION_0_4 = 6;
-    /** Compaction waits for backups. */
+    /** Compaction waits for backups, messages imply the change of their row, and packs exist. */
     public static final int VERSION_0_5 = 7;
     /** The highest level that this program speaks. */
     public static final int NEWEST = VERSION_0_5;

@@ -26,7 +26,35 @@ public final class MessageEntry {
     /** Within the payload. */
     public static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Short.BYTES;
 
+    /** A flag in the name's length. */
+    private static final int IMPLIES_ROW = 0x8000;
+
     private MessageEntry() {}
+
+    /**
+     * Marks a message that each member adds to its stream's row by itself, so that no change of that row need be logged. It needs
+     * level 7.
+     */
+    public static void setImpliesRow(final MutableDirectBuffer payload) {
+        payload.putShort(NAME_LENGTH_OFFSET, (short) (nameField(payload, 0) | IMPLIES_ROW), LITTLE_ENDIAN);
+    }
+
+    public static boolean impliesRow(final LogRecord entry) {
+        return entry.kind() == RecordKind.MESSAGE && impliesRow(entry.buffer(), LogRecord.HEADER_LENGTH);
+    }
+
+    private static boolean impliesRow(final DirectBuffer payload, final int offset) {
+        return (nameField(payload, offset) & IMPLIES_ROW) != 0;
+    }
+
+    /** The oldest record version that can hold the payload of a {@link RecordKind#MESSAGE}. */
+    public static byte recordVersion(final DirectBuffer payload, final int offset) {
+        return (byte) (impliesRow(payload, offset) ? Level.VERSION_0_5 : Level.STREAMS);
+    }
+
+    private static int nameField(final DirectBuffer payload, final int offset) {
+        return Short.toUnsignedInt(payload.getShort(offset + NAME_LENGTH_OFFSET, LITTLE_ENDIAN));
+    }
 
     /** Writes the ID and the name's length to a payload that starts at offset 0. */
     public static void encodeHeader(
@@ -40,7 +68,7 @@ public final class MessageEntry {
         if (length <= NAME_OFFSET) {
             return false;
         }
-        final int nameLength = Short.toUnsignedInt(payload.getShort(offset + NAME_LENGTH_OFFSET, LITTLE_ENDIAN));
+        final int nameLength = nameField(payload, offset) & ~IMPLIES_ROW;
         return nameLength <= MAX_NAME_LENGTH && NAME_OFFSET + nameLength < length;
     }
 
@@ -53,7 +81,7 @@ public final class MessageEntry {
     }
 
     public static int nameLength(final LogRecord entry) {
-        return entry.buffer().getShort(LogRecord.HEADER_LENGTH + NAME_LENGTH_OFFSET, LITTLE_ENDIAN);
+        return nameField(entry.buffer(), LogRecord.HEADER_LENGTH) & ~IMPLIES_ROW;
     }
 
     /** Within the record. The fields extend to its end. */

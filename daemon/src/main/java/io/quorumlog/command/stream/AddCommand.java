@@ -186,6 +186,11 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         return trim.excess(streams);
     }
 
+    @Override
+    public boolean mayTrim(final Streams streams) {
+        return trim.mayTrimAfter(id, streams);
+    }
+
     /** Completes {@link #id}, or returns why the selected stream can't take the message. */
     private @Nullable String completeId(final Streams streams) {
         final StreamId last = streams.row().lastId();

@@ -143,6 +143,13 @@ final class TrimOptions {
         return Math.min(allowed, beyondThreshold(streams));
     }
 
+    /** Whether anything will be beyond the threshold once a message with this ID is added. */
+    boolean mayTrimAfter(final StreamId added, final Streams streams) {
+        return strategy == Keyword.MINID
+                ? belowMinId > 0 || added.compare(minId) < 0
+                : strategy != null && streams.row().length() >= maxLength;
+    }
+
     private long beyondThreshold(final Streams streams) {
         if (strategy == Keyword.MINID) {
             // XADD has added its message since the prefetch.

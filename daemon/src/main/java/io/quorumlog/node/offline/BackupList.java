@@ -11,6 +11,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.Varints;
 import io.quorumlog.table.Row;
@@ -93,7 +94,7 @@ public record BackupList(Path backup) implements OfflineTask {
         final List<String> found = new ArrayList<>();
         int added;
 
-        private final TableReplay table = new TableReplay(1);
+        private final TableReplay table = new TableReplay(1, new ImpliedRows());
         private final TableEntry effect = new TableEntry();
         private final StreamRow stream = new StreamRow();
         private final Varints value = new Varints();

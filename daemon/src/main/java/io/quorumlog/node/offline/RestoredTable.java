@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.OfflineChanges;
 import io.quorumlog.table.ReplicatedTable;
@@ -43,7 +44,7 @@ final class RestoredTable {
     }
 
     static void adjust(final ReplicaLog log, final boolean clearsExpiry, final Writer report) throws IOException {
-        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT, new ImpliedRows());
         table.loadOffline();
         if (!table.isReady()) {
             throw new IOException(

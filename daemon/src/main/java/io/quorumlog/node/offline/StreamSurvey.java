@@ -7,6 +7,7 @@ import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamAudit;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
@@ -35,7 +36,7 @@ public final class StreamSurvey {
     private StreamSurvey(final LogSurvey log) {
         this.log = log;
         firstIndex = log.files().get(0).firstIndex();
-        table = new TableReplay(firstIndex);
+        table = new TableReplay(firstIndex, new ImpliedRows());
         audit = new StreamAudit(firstIndex);
     }
 

@@ -9,6 +9,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
@@ -32,7 +33,7 @@ public final class SurvivorBatch {
 
     /** Raises the term and appends the batch. A blank member stays blank. */
     public static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
-        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT, new ImpliedRows());
         table.loadOffline();
         final boolean hasStreams = table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
         final List<DirectBuffer> endedWriters = EndedWriters.effects(table, log.lastClientIndex());

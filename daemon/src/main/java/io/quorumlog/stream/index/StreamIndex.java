@@ -52,12 +52,12 @@ public final class StreamIndex {
         return DELETE_BYTES + fanOut * Pointers.MAX_POINTER_BYTES;
     }
 
-    /** An upper bound on the nodes that {@link #add} appends, and also on the levels that it stores. */
+    /** An upper bound on the nodes that {@link #closeFullLevels} appends after one more message, and also on the levels that it stores. */
     public int nodesForAdd(final StreamRow stream) {
         return stream.newest.size() + 1 < fanOut ? 0 : stream.height + 1;
     }
 
-    /** An upper bound on the effects of {@link #drop}, even after an {@link #add}. */
+    /** An upper bound on the effects of {@link #drop}, even after one more message. */
     public static int dropBytes(final StreamRow stream) {
         return (stream.height + 1) * DELETE_BYTES;
     }
@@ -71,11 +71,12 @@ public final class StreamIndex {
         root.addAll(stream.newest.list());
     }
 
-    public void add(final StreamRow stream, final StreamId id, final long index) {
-        stream.newest.add(id.ms(), id.sequence(), index);
+    /** Turns the levels that the last message has filled into nodes. */
+    public void closeFullLevels(final StreamRow stream) {
         if (stream.newest.size() < fanOut) {
             return;
         }
+        final StreamId id = stream.lastId;
         Pointers list = stream.newest.list();
         int level = 0;
         while (list.size() >= fanOut) {

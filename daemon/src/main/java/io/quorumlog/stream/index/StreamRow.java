@@ -142,6 +142,16 @@ public final class StreamRow {
         newest.clear();
     }
 
+    /** Adds a message with an ID above the last one. If that fills level 0, {@link StreamIndex#closeFullLevels} must follow. */
+    public void add(final long ms, final long sequence, final long index) {
+        number = number == 0 ? index : number;
+        oldestIndex = length == 0 ? index : oldestIndex;
+        lastId.set(ms, sequence);
+        entriesAdded++;
+        length++;
+        newest.add(ms, sequence, index);
+    }
+
     /** Reads the key too. */
     public void decode(final Row row) {
         buffer.putBytes(0, row.buffer(), row.keyOffset(), row.keyLength());

@@ -33,6 +33,7 @@ import io.quorumlog.store.directory.OpenedLog;
 import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.tail.CommittedTailer;
 import io.quorumlog.store.tail.TailException;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
@@ -174,7 +175,7 @@ final class SurvivorTest {
         survive(SETTING);
 
         try (ChangedLog node = new ChangedLog(directory, IDENTITY)) {
-            final ReplicatedTable table = new ReplicatedTable(node.log, TableLimits.DEFAULT);
+            final ReplicatedTable table = new ReplicatedTable(node.log, TableLimits.DEFAULT, new ImpliedRows());
             table.onIteration();
             assertTrue(table.isReady());
             assertEquals(1, table.rows().count(StreamRow.TYPE));

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import java.nio.ByteOrder;
@@ -44,7 +45,7 @@ public final class BackupsRestore extends SimulationInvariant {
                         + stream);
             }
         });
-        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT, new ImpliedRows());
         table.loadOffline();
         final String difference = table.isReady() ? tables.difference(rows, table.rows(), WRITER_ROW) : "has no table";
         if (difference != null) {

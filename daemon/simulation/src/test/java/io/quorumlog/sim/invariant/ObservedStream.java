@@ -47,7 +47,7 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             final ByteBuffer payload =
                     ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
             final String id = payload.getLong() + "-" + payload.getLong();
-            final int nameLength = payload.getShort();
+            final int nameLength = payload.getShort() & Short.MAX_VALUE;
             final String rest = US_ASCII.decode(payload).toString();
             final String[] lines = rest.substring(nameLength).split("\r\n", -1);
             if (rest.startsWith(DeliveryIsAtLeastOnce.DEAD_LETTERS + "*")) {
@@ -202,7 +202,7 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         return trimmed;
     }
 
-    private static long next(final ByteBuffer bytes) {
+    static long next(final ByteBuffer bytes) {
         final byte lowest = bytes.get();
         return lowest >= 0 ? lowest : (lowest & 0x7F) + 128 * next(bytes);
     }

@@ -46,12 +46,15 @@ final class TableIsReplay extends SimulationInvariant {
     @Override
     void onEntry(final ObservedMember member, final ObservedEntry entry) {
         final SortedMap<byte[], byte[]> before = rowsAfter(entry.index() - 1, member.termAt(entry.index() - 1));
-        if (before != EMPTY || entry.kind() == RecordKind.TABLE) {
+        if (before != EMPTY || entry.kind() == RecordKind.TABLE || ImpliedRow.isImplied(entry)) {
             replays.computeIfAbsent(new Position(entry.index(), entry.term()), unused -> apply(before, entry));
         }
     }
 
     private static SortedMap<byte[], byte[]> apply(final SortedMap<byte[], byte[]> before, final ObservedEntry entry) {
+        if (ImpliedRow.isImplied(entry)) {
+            return ImpliedRow.apply(before, entry);
+        }
         final ByteBuffer payload = ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN);
         if (entry.kind() != RecordKind.TABLE) {
             return entry.kind() == RecordKind.CHECKPOINT && payload.getLong() == entry.index() ? EMPTY : before;
