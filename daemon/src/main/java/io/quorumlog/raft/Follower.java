@@ -30,6 +30,10 @@ final class Follower extends Role {
     private long repliedMatch;
     private boolean replyOwed;
     private boolean refusalOwed;
+
+    /** The last entry that {@link #mayUseReserve} has left to the other members. */
+    private long declinedIndex;
+
     private long refusedPrevIndex;
     private long refusedPrevTerm;
     /** Whether the leader hands over to this member, and has sent no entries or heartbeat since. */
@@ -162,7 +166,8 @@ final class Follower extends Role {
                 isInBatch = entry.hasMore();
                 raft.appendReplicated(entry);
             } else if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
-                if (!log.acceptsEntries() || isClientData(entry) && !log.hasSpaceForClientEntry(true)) {
+                if (!log.acceptsEntries()
+                        || !(log.hasSpaceForClientEntry(true) || mayUseReserve(entry, prevIndex, message))) {
                     return index;
                 }
                 isInBatch = entry.hasMore();
@@ -270,6 +275,20 @@ final class Follower extends Role {
         } else {
             raft.resetElectionTimer();
         }
+    }
+
+    /**
+     * Whether an entry may take the last of a full disk, which installing a snapshot needs too. Changes of the table could use it
+     * up, so they get it only if they are offered again, and the other members have not committed them meanwhile.
+     */
+    private boolean mayUseReserve(final LogRecord entry, final long prevIndex, final AppendEntries message) {
+        if (isClientData(entry) || !RecordKind.isUnlisted(entry.kind())) {
+            return !isClientData(entry);
+        }
+        final boolean isAwaited =
+                declinedIndex > Math.max(prevIndex, message.leaderCommit()) && declinedIndex <= entry.index();
+        declinedIndex = isAwaited ? declinedIndex : entry.index();
+        return isAwaited;
     }
 
     private static boolean isClientData(final LogRecord entry) {
