@@ -342,6 +342,17 @@ public final class LogReader {
         return view;
     }
 
+    /** Like {@link #next}, but returns null for a longer record, of which it reads only the header. */
+    public LogRecord nextUpTo(final EntryCursor cursor, final int maxLength) {
+        final long position = locate(cursor);
+        stream.wrapHeader(position, record);
+        final LogRecord entry = record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN) > maxLength
+                ? null
+                : verified(position, cursor.index());
+        cursor.advance(entries.generation(), position);
+        return entry;
+    }
+
     /** Moves the cursor to an entry. It walks to one that is a few small entries ahead, which is cheaper than a search. */
     public void moveTo(final EntryCursor cursor, final long index) {
         if (index - cursor.index() <= MAX_WALKED_ENTRIES
@@ -369,7 +380,7 @@ public final class LogReader {
             final long position = locate(cursor);
             stream.wrapHeader(position, record);
             final byte kind = record.getByte(LogRecord.KIND_OFFSET);
-            if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE || (stopsAtCopy && kind == RecordKind.COPY)) {
+            if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE || (stopsAtCopy && RecordKind.isCopy(kind))) {
                 return true;
             }
             if (passed >= MAX_PASSED_ENTRIES) {

@@ -172,6 +172,18 @@ public final class MetricsText {
                                 && status.space().releasedBy().isEmpty()
                         ? 1
                         : 0);
+        final NodeStatus.Gathering gathering = status.space().gathering();
+        single(
+                "gathered_messages_total",
+                COUNTER,
+                "Messages that this node has copied into packs.",
+                gathering.messages());
+        single("gathered_bytes_total", COUNTER, "Bytes that gathering has appended to the log.", gathering.bytes());
+        single(
+                "gathering_paused",
+                GAUGE,
+                "Whether this leader may not gather now.",
+                gathering.pausedBy().isEmpty() ? 0 : 1);
         if (status.space().backupAgeMs() != NodeStatus.UNKNOWN) {
             single(
                     "last_backup_age_seconds",

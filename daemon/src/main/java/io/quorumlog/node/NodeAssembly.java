@@ -80,6 +80,7 @@ final class NodeAssembly {
                         opened.disk(),
                         tableMemory,
                         config.initialCompaction(),
+                        config.isGathering(),
                         config.forwardMode(),
                         config.isReadOnly(),
                         onDiskFull,

@@ -35,6 +35,7 @@ record NodeEnvironment(
         DiskSpace diskSpace,
         TableMemory tableMemory,
         Compaction initialCompaction,
+        boolean isGathering,
         ForwardMode forwardMode,
         boolean isReadOnly,
         Runnable stopForFullDisk,
@@ -83,6 +84,7 @@ record NodeEnvironment(
     public TableLimits tableLimits() {
         return TableLimits.DEFAULT
                 .withTableBytes(tableMemory.tableBytes())
+                .withGatherAfterMs(isGathering ? TableLimits.DEFAULT.gatherAfterMs() : 0)
                 .withLargeRequests(tableMemory.allowsLargeRequests());
     }
 

@@ -292,6 +292,6 @@ final class Follower extends Role {
     }
 
     private static boolean isClientData(final LogRecord entry) {
-        return entry.kind() == RecordKind.CLIENT || RecordKind.isMessageOrCopy(entry.kind());
+        return entry.kind() == RecordKind.CLIENT || RecordKind.holdsMessages(entry.kind());
     }
 }

@@ -116,14 +116,15 @@ final class DiskAdmission {
                                 + (advice.isEmpty() ? "" : ", and then " + advice));
     }
 
-    NodeStatus.Space space(final long backupAgeMs) {
+    NodeStatus.Space space(final long backupAgeMs, final NodeStatus.Gathering gathering) {
         final long garbage = Math.min(log.bytes(), samples.garbageBytes());
         return new NodeStatus.Space(
                 log.compaction().toString(),
                 log.bytes() - garbage,
                 garbage,
                 isSpaceHeld() ? command() : "",
-                backupAgeMs);
+                backupAgeMs,
+                gathering);
     }
 
     /** Where cleaning would be worthwhile beyond the trim point; 0 if nowhere. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** What the members have room for. A write needs room on the leader and on a majority of the voters. */
 final class MemberCapacity {
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
+    private static final long MAX_SPARE_BYTES = 4L << 30;
     private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplicaLog log;
@@ -36,6 +37,7 @@ final class MemberCapacity {
 
     private long nowNs;
     private int voters;
+    private int unknownVoter;
     private boolean hasStreams;
     private boolean isTight;
     private long checkpointBytes;
@@ -110,6 +112,7 @@ final class MemberCapacity {
         known.clear();
         known.add(own);
         spare = 0;
+        unknownVoter = 0;
         checkpointBytes = streams.tableBytes();
         retainFreeBytes = agreedRetainFreeBytes;
         if (log.checkpointStart() > 0) {
@@ -143,6 +146,7 @@ final class MemberCapacity {
                 continue;
             }
             voters++;
+            unknownVoter = host.isConnected(id) && reports.of(id).term == term ? unknownVoter : id;
             if (host.isConnected(id)) {
                 connected++;
                 final Capacity report = reports.of(id);
@@ -225,13 +229,34 @@ final class MemberCapacity {
     Capacity lowMember() {
         for (int i = 0; i < known.size(); i++) {
             final Capacity member = known.get(i);
-            final long wanted =
-                    Math.max(member.diskBytes / 4, 2 * member.neededBytes(DiskUse.MESSAGES, checkpointBytes));
-            if (member.freeBytes < Math.max(wanted, retainFreeBytes)) {
+            if (member.freeBytes < lowBytes(member)) {
                 return member;
             }
         }
         return null;
+    }
+
+    private long lowBytes(final Capacity member) {
+        return Math.max(
+                Math.max(member.diskBytes / 4, retainFreeBytes),
+                2 * member.neededBytes(DiskUse.MESSAGES, checkpointBytes));
+    }
+
+    /** A voter whose disk is not far from low, so that it has no space for optional copies; null if there is none. */
+    @Nullable
+    Capacity memberWithoutSpare() {
+        for (int i = 0; i < known.size(); i++) {
+            final Capacity member = known.get(i);
+            if (member.freeBytes < lowBytes(member) + Math.min(MAX_SPARE_BYTES, member.diskBytes / 8)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** On a leader, a voter that is not connected, or has not reported its disk; otherwise 0. */
+    int unknownVoter() {
+        return unknownVoter;
     }
 
     /** The size of the smallest voter's files. */

@@ -13,6 +13,7 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.PolicySweeper;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.Gatherer;
 import io.quorumlog.stream.cleaner.LogSamples;
 import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.table.BackgroundTask;
@@ -45,6 +46,8 @@ public final class SpaceManager implements BackgroundTask {
 
     private final StreamSweeper sweeper;
     private final Cleaner cleaner;
+    private final GatheringPolicy gatheringPolicy;
+    private final Gatherer gatherer;
     private final BackupHold backupHold;
     private final CleaningPolicy cleaning;
     private final DiskAdmission admission;
@@ -52,6 +55,7 @@ public final class SpaceManager implements BackgroundTask {
     private final ReadingTask sweeping;
     private final ReadingTask moving;
     private final ReadingTask planning;
+    private final ReadingTask gathering;
 
     public SpaceManager(
             final SpaceHost host,
@@ -83,6 +87,9 @@ public final class SpaceManager implements BackgroundTask {
                 () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
                 backupHold::firstIndex);
         checkpointer = new Checkpointer(raft, log, table, proposer, host::onTableLost, sweeper::oldestLiveIndex);
+        gatheringPolicy = new GatheringPolicy(host, raft, log, capacity);
+        gatherer = new Gatherer(raft, log, table, proposer, streams, gatheringPolicy::isAllowed);
+        gathering = new ReadingTask(gatherer, log.reader().reads(), proposer);
         sweeping = new ReadingTask(sweeper, log.reader().reads(), proposer);
         moving = new ReadingTask(cleaning::onIteration, log.reader().reads(), proposer);
         planning = new ReadingTask(cleaning::plan, log.reader().reads(), proposer);
@@ -99,6 +106,7 @@ public final class SpaceManager implements BackgroundTask {
     public void onIteration(final long nowNs) {
         sweeping.onIteration(nowNs);
         moving.onIteration(nowNs);
+        gathering.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, streams.nowMs())) {
             trimmedFiles.onIteration(raft, capacity, nowNs);
@@ -120,7 +128,7 @@ public final class SpaceManager implements BackgroundTask {
                         || planning.isDue()
                         || checkpointer.isBusy()
                 ? nowNs
-                : Math.min(sweeping.deadlineNs(nowNs), retention.deadlineNs());
+                : Math.min(Math.min(sweeping.deadlineNs(nowNs), gathering.deadlineNs(nowNs)), retention.deadlineNs());
     }
 
     /** A large disk can be low for months. Without a trim, more checkpoints would only slow writes down and fill it faster. */
@@ -244,7 +252,7 @@ public final class SpaceManager implements BackgroundTask {
     }
 
     public NodeStatus.Space status() {
-        return admission.space(backupHold.lastBackupAgeMs());
+        return admission.space(backupHold.lastBackupAgeMs(), gatheringPolicy.status(gatherer));
     }
 
     public long[] trimTotals() {

@@ -119,7 +119,22 @@ public record NodeStatus(
      * @param backupAgeMs the time since the last backup; {@link #UNKNOWN} if there is none
      */
     public record Space(
-            String compaction, long liveBytes, long reclaimableBytes, String releasedBy, long backupAgeMs) {}
+            String compaction,
+            long liveBytes,
+            long reclaimableBytes,
+            String releasedBy,
+            long backupAgeMs,
+            Gathering gathering) {}
+
+    /**
+     * The copying of scattered messages into packs.
+     *
+     * @param state "off", "idle", "waiting", "running" or "paused"; empty on a follower
+     * @param pausedBy why it is paused; otherwise empty
+     * @param messages how many this process has gathered as the leader
+     * @param bytes what it has appended for that
+     */
+    public record Gathering(String state, String pausedBy, long messages, long bytes) {}
 
     /** The retention limits in effect; 0 where a setting deletes nothing. */
     public record Limits(long bytes, long ms, long freeBytes) {}

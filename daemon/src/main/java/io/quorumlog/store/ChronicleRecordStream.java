@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
@@ -32,6 +33,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     private final FlushMarker flushMarker;
     private final DirectoryWatch watch;
     private final ClosedFiles closedFiles;
+    private volatile boolean hasPacks;
     private final WriteBuffer writeBuffer;
     private final UnsafeBuffer buffer;
     private final FileAppender appender;
@@ -95,6 +97,9 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         Invariant.check(
                 headerLength >= LogRecord.HEADER_LENGTH && payloadLength >= 0 && length <= StoreLayout.MAX_RECORD_BYTES,
                 "a record has a header and no more than the largest payload");
+        if (header.getByte(headerOffset + LogRecord.KIND_OFFSET) == RecordKind.PACK) {
+            hasPacks = true;
+        }
         final int document = (int) writeBuffer.end();
         final int offset = document + StoreFormat.DOCUMENT_HEADER_LENGTH;
         final int newEnd = (int) StoreFormat.align(offset + length);
@@ -126,12 +131,14 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         return appender.storedPosition();
     }
 
-    /** Creates the flush thread's limit on the page cache. It rises to a quarter of the memory once readers need the disk. */
+    /** Creates the flush thread's limit on the page cache. It rises once readers need the disk, or the log gets packs. */
     public PageCacheLimiter newPageCacheLimiter() {
         return new PageCacheLimiter(
                 directory,
                 currentFile,
-                () -> Math.max(PageCacheLimiter.KEPT_BYTES, closedFiles.threads.wasBusy() ? MEMORY_BYTES / 4 : 0));
+                () -> hasPacks || closedFiles.threads.wasBusy()
+                        ? PageCacheLimiter.HISTORY_BYTES
+                        : PageCacheLimiter.KEPT_BYTES);
     }
 
     /** See {@link WritePath#prepare}. Any thread but the event loop. */

@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.platform.MemoryLimit;
 import io.quorumlog.store.os.AdvisedFile;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -16,6 +17,9 @@ import org.agrona.CloseHelper;
 public final class PageCacheLimiter implements AutoCloseable {
     /** Size of the newest part of the log, whose caching is left to the kernel. */
     public static final long KEPT_BYTES = 768L * StoreLayout.MIB;
+
+    /** The same once the history of streams is read or gathered. */
+    public static final long HISTORY_BYTES = Math.max(KEPT_BYTES, MemoryLimit.bytes() / 4);
 
     /** Bytes evicted at a time, which takes about 0.05 ms. */
     static final long PORTION_BYTES = StoreLayout.MIB;

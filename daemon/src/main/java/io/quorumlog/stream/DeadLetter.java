@@ -3,9 +3,9 @@ package io.quorumlog.stream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayDeque;
@@ -76,7 +76,7 @@ public final class DeadLetter {
 
     /** Returns null if it is done. The stream and the group stay selected. */
     public @Nullable Obstacle move(final StreamId id, final long index, final long deliveries) {
-        final Obstacle obstacle = add(index, addedFields(id, deliveries));
+        final Obstacle obstacle = add(id, index, addedFields(id, deliveries));
         streams.find(source);
         streams.groups().select(group);
         if (obstacle == null) {
@@ -89,7 +89,7 @@ public final class DeadLetter {
         return obstacle;
     }
 
-    private @Nullable Obstacle add(final long index, final byte[] added) {
+    private @Nullable Obstacle add(final StreamId id, final long index, final byte[] added) {
         if (!streams.hasRoom(!streams.select(target, 0, target.capacity()))) {
             return Obstacle.TABLE_FULL;
         }
@@ -99,20 +99,22 @@ public final class DeadLetter {
             return Obstacle.NO_ID;
         }
         final LogRecord message = streams.reader().message(index, true);
+        final MessageCursor fields = streams.reader().cursor();
+        fields.find(message, id.ms(), id.sequence());
         int words = 0;
-        for (int at = MessageEntry.fieldsOffset(message) + 1; message.buffer().getByte(at) != '\r'; at++) {
+        for (int at = fields.from() + 1; message.buffer().getByte(at) != '\r'; at++) {
             words = 10 * words + message.buffer().getByte(at) - '0';
         }
         final StreamWriter writer = streams.writer();
-        final int from = MessageEntry.fieldsOffset(message) + ReplyWriter.headerLength(words);
+        final int from = fields.from() + ReplyWriter.headerLength(words);
         final int to = writer.fieldsOffset() + ReplyWriter.headerLength(words + ADDED_WORDS);
-        final int length = to + message.length() - from + added.length;
+        final int length = to + fields.to() - from + added.length;
         if (length > writer.maxMessageBytes()) {
             return Obstacle.TOO_BIG;
         }
         writer.chooseBuffer(length);
         writer.message().putBytes(length - added.length, added);
-        writer.message().putBytes(to, message.buffer(), from, message.length() - from);
+        writer.message().putBytes(to, message.buffer(), from, fields.to() - from);
         ReplyWriter.arrayHeader(writer.message(), writer.fieldsOffset(), words + ADDED_WORDS);
         if (!writer.reserveAdd(length, GroupWriter.acknowledgeBytes(1))) {
             return Obstacle.NOT_ACCEPTED;

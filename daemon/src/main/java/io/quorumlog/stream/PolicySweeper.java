@@ -33,6 +33,7 @@ public final class PolicySweeper implements BackgroundTask {
     private static final int STEPS_PER_ITERATION = 128;
     private static final int MOVES_PER_STEP = 32;
     private static final int BYTES_PER_ITERATION = 256 * 1024;
+    private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
     private static final int MAX_TOO_BIG = 65_536;
     private static final int MAX_NAMED = 100;
 
@@ -189,7 +190,9 @@ public final class PolicySweeper implements BackgroundTask {
         warnOfFutureId();
         final long cutoffMs =
                 oldestMs > streams.nowMs() ? 0 : ageLimit.cutoffMs(maxAgeMs, oldestMs, previousNs, passNs);
-        return cutoffMs > oldestMs ? tree.rankFrom(new StreamId().set(cutoffMs, 0)) - tree.first() : 0;
+        // The limit may not have seen yet that the clock was set back.
+        final long beforeMs = Math.min(cutoffMs, streams.nowMs() - maxAgeMs);
+        return beforeMs > oldestMs ? tree.rankFrom(new StreamId().set(beforeMs, 0)) - tree.first() : 0;
     }
 
     /** Generated IDs never fall below the last one, so they all get its time. */
@@ -218,7 +221,7 @@ public final class PolicySweeper implements BackgroundTask {
                 .find(
                         groups.nowMs(),
                         MOVES_PER_STEP,
-                        id -> tooBig.isEmpty() || !tooBig.contains(DeadLetter.indexOf(id, streams)));
+                        id -> tooBig.isEmpty() || !tooBig.contains(hash(DeadLetter.indexOf(id, streams), id)));
         if (found == null) {
             return false;
         }
@@ -253,7 +256,14 @@ public final class PolicySweeper implements BackgroundTask {
             warn(due.id(), obstacle.text);
         }
         return obstacle == null
-                || (obstacle == DeadLetter.Obstacle.TOO_BIG && tooBig.size() < MAX_TOO_BIG && tooBig.add(index));
+                || (obstacle == DeadLetter.Obstacle.TOO_BIG
+                        && tooBig.size() < MAX_TOO_BIG
+                        && tooBig.add(hash(index, due.id())));
+    }
+
+    /** Identifies a message among all streams. Its log index would not, because the messages of a pack share one. */
+    private static long hash(final long index, final StreamId id) {
+        return (index * MIXER + id.ms()) * MIXER + id.sequence();
     }
 
     private void warn(final StreamId id, final String reason) {

@@ -207,6 +207,9 @@ public final class StreamWriter {
     public void setIds(final StreamId lastId, final StreamId maxDeletedId, final long entriesAdded) {
         watches.onChange();
         stream.lastId.set(lastId);
+        if (stream.gatheredId.compare(lastId) > 0) {
+            stream.gatheredId.set(lastId);
+        }
         stream.maxDeletedId.set(maxDeletedId);
         stream.entriesAdded = entriesAdded;
     }

@@ -3,7 +3,7 @@ package io.quorumlog.table;
 import io.quorumlog.codec.peer.PeerLimits;
 
 /**
- * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes}, only tests use other
+ * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes} and no gathering, only tests use other
  * values than {@link #DEFAULT}.
  *
  * @param checkpointSliceBytes rows that a checkpoint appends per iteration
@@ -15,6 +15,7 @@ import io.quorumlog.codec.peer.PeerLimits;
  * @param fanOut pointers per node of a stream's index, from 2 to 16
  * @param streamSeeks random reads of the log that all stream commands together start per iteration
  * @param largeBatchBytes of a transaction; 0 if the node lacks the memory for large transactions and replies
+ * @param gatherAfterMs the age at which scattered messages are gathered; 0 for never
  */
 public record TableLimits(
         int checkpointSliceBytes,
@@ -25,9 +26,13 @@ public record TableLimits(
         long tableBytes,
         int fanOut,
         int streamSeeks,
-        int largeBatchBytes) {
+        int largeBatchBytes,
+        long gatherAfterMs) {
     /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
     private static final long DEFAULT_TABLE_BYTES = 64 << 20;
+
+    /** A queue's messages are gone by then. */
+    private static final long GATHER_AFTER_MS = 30_000;
 
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 
@@ -47,7 +52,8 @@ public record TableLimits(
                 DEFAULT_TABLE_BYTES,
                 16,
                 128,
-                0);
+                0,
+                GATHER_AFTER_MS);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -64,7 +70,8 @@ public record TableLimits(
                 newTableBytes,
                 newFanOut,
                 newStreamSeeks,
-                largeBatchBytes);
+                largeBatchBytes,
+                gatherAfterMs);
     }
 
     public TableLimits withLargeRequests(final boolean allowed) {
@@ -85,6 +92,21 @@ public record TableLimits(
                 tableBytes,
                 fanOut,
                 streamSeeks,
-                bytes);
+                bytes,
+                gatherAfterMs);
+    }
+
+    public TableLimits withGatherAfterMs(final long ms) {
+        return new TableLimits(
+                checkpointSliceBytes,
+                loadSliceBytes,
+                searchReads,
+                unnamedWriters,
+                namedWriters,
+                tableBytes,
+                fanOut,
+                streamSeeks,
+                largeBatchBytes,
+                ms);
     }
 }

@@ -221,7 +221,8 @@ class MetricsTextTest {
                 role.equals("leader")
                         ? new NodeStatus.Table(12, 1300, 14_000)
                         : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, 14_000),
-                new NodeStatus.Space("auto", 1000, 234, "", 5000),
+                new NodeStatus.Space(
+                        "auto", 1000, 234, "", 5000, new NodeStatus.Gathering("paused", "a reason", 32, 6000)),
                 2,
                 3,
                 4,

@@ -3,7 +3,9 @@ package io.quorumlog.replica;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
@@ -16,9 +18,13 @@ import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.node.offline.SurvivorBatch;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.Compaction;
+import io.quorumlog.stream.index.MessageCursor;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A real replica that is alone in its cluster, with files in memory and a simulated clock. */
 public final class SingleMember {
@@ -50,7 +56,9 @@ public final class SingleMember {
     /** Takes effect at the next restart. */
     public boolean isReadOnly;
 
-    private final TableLimits limits;
+    /** Takes effect at the next restart. */
+    public TableLimits limits;
+
     private final List<ReplicaClient> clients = new ArrayList<>();
     private long nowNs;
 
@@ -155,6 +163,27 @@ public final class SingleMember {
             count += log.reader().next(cursor).kind() == kind ? 1 : 0;
         }
         return count;
+    }
+
+    /** Counts the stored messages that the leader has written again, in packs or alone. */
+    public int copies() {
+        return (int) messageIds(RecordKind::isCopy).count();
+    }
+
+    /** The ID of each stored message in an entry of these kinds. */
+    public Stream<StreamId> messageIds(final Predicate<Byte> kinds) {
+        final Stream.Builder<StreamId> ids = Stream.builder();
+        final MessageCursor message = new MessageCursor();
+        for (final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1); cursor.index() <= log.lastIndex(); ) {
+            final LogRecord entry = log.reader().next(cursor);
+            if (kinds.test(entry.kind())) {
+                message.first(entry);
+                do {
+                    ids.add(message.id().copy());
+                } while (message.next(entry));
+            }
+        }
+        return ids.build();
     }
 
     public long wallMs() {

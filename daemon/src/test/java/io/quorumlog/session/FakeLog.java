@@ -470,7 +470,8 @@ public class FakeLog implements Consensus, LogView, Admin {
                 new NodeStatus.Retained(
                         5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
                 new NodeStatus.Table(12, 1300, 14_000),
-                new NodeStatus.Space("auto", 1000, 234, "", NodeStatus.UNKNOWN),
+                new NodeStatus.Space(
+                        "auto", 1000, 234, "", NodeStatus.UNKNOWN, new NodeStatus.Gathering("idle", "", 32, 6000)),
                 7,
                 8,
                 9,

@@ -53,6 +53,10 @@ class StatusReportTest {
             reclaimable_bytes:234
             reclaim_with:
             last_backup_age_ms:
+            gathering:idle
+            gathering_paused_by:
+            gathered_messages_total:32
+            gathered_bytes_total:6000
             """;
     private static final String TRAFFIC = """
             # Traffic

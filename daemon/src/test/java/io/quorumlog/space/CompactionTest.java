@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
 import io.quorumlog.log.Retained;
 import io.quorumlog.replica.FakeDisk;
@@ -111,7 +110,7 @@ class CompactionTest {
         member.ask("COMPACTION on");
         add(messages, i -> (i % 7 == 6 ? "dead MAXLEN 0" : "s" + i % streams) + LARGE);
         assertComesToRest();
-        assertEquals(0, member.count(RecordKind.COPY));
+        assertEquals(0, member.copies());
     }
 
     /** Most of such a log is old rows, so one copy may gain space. */
@@ -140,7 +139,7 @@ class CompactionTest {
         member.number("TRIM " + (last + 1));
         assertComesToRest();
 
-        assertEquals(20_000, member.count(RecordKind.COPY));
+        assertEquals(20_000, member.copies());
         final long copies = member.log.offsets().end() - end;
         assertTrue(copies <= originals, copies + " > " + originals);
     }
@@ -153,7 +152,7 @@ class CompactionTest {
         member.retained = new Retained(4 * FILE_BYTES, 0, 0);
         member.restart();
         assertComesToRest();
-        assertEquals(500, member.count(RecordKind.COPY));
+        assertEquals(500, member.copies());
         assertTrue(member.ask("READ " + plain).contains("fresh"));
 
         member.restart();

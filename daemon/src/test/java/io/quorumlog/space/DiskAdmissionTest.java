@@ -170,7 +170,13 @@ class DiskAdmissionTest {
     void messagesNeedRoomOnTheLeaderAndOnAMajority(
             final int first, final int second, final int third, final String limiting) {
         start("off", first, second, third);
-        assertEquals(limiting, find("member (\\d) has \\d+ bytes free, and needs \\d+", untilRefused(i -> BACKLOG)));
+        // With such small files, the rows and nodes of the moves take a tenth of what is copied. The capped stream
+        // frees that.
+        assertEquals(
+                limiting,
+                find(
+                        "member (\\d) has \\d+ bytes free, and needs \\d+",
+                        untilRefused(i -> i % 10 == 0 ? CAPPED : BACKLOG)));
 
         // The copies for a TRIM must fit the followers' disks, too.
         cluster.members.forEach(each -> each.afterFrame = () -> assertFalse(each.disk.isUsingReserve()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
@@ -77,7 +78,7 @@ class StreamReportsTest {
         member.number("TRIM " + (member.replica.commitIndex() + 1));
         member.idle(8);
         assertTrue(member.log.baseIndex() > 0);
-        assertTrue(member.count(RecordKind.COPY) > 0);
+        assertTrue(member.copies() > 0);
         assertTrue(verify(member).endsWith("streams 3, with 50 live messages, all found"), verify(member));
     }
 
@@ -86,11 +87,29 @@ class StreamReportsTest {
         fill(6, "a");
         final int idOffset = Long.BYTES;
 
-        assertFinding("another ID", RecordKind.MESSAGE, payload -> payload.putLong(idOffset, 77, LITTLE_ENDIAN));
+        // A message that implies its row would change the pointer too.
+        assertFinding("another ID", RecordKind.MESSAGE, (entry, payload) -> {
+            if (!MessageEntry.impliesRow(entry)) {
+                payload.putLong(idOffset, 77, LITTLE_ENDIAN);
+            }
+        });
         assertFinding(
                 "malformed fields", RecordKind.MESSAGE, payload -> payload.putByte(payload.capacity() - 1, (byte) 0));
         assertFinding("malformed", RecordKind.NODE, payload -> payload.putByte(payload.capacity() - 1, (byte) 0x80));
         assertFinding("invalid ID", RecordKind.NODE, payload -> payload.putByte(Long.BYTES, (byte) 0));
+    }
+
+    @Test
+    void verifyReportsAPackThatDoesNotMatch() {
+        fill(6, "a");
+        member.number("TRIM " + (member.replica.commitIndex() + 1));
+        while (member.copies() < 6) {
+            member.iterate();
+        }
+
+        assertFinding("does not have", RecordKind.PACK, payload -> payload.putLong(Long.BYTES, 77, LITTLE_ENDIAN));
+        assertFinding(
+                "malformed fields", RecordKind.PACK, payload -> payload.putByte(payload.capacity() - 1, (byte) 0));
     }
 
     @Test

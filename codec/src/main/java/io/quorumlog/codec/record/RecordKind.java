@@ -35,8 +35,10 @@ public final class RecordKind {
 
     /** Replies to forwarded requests: the index of the last client entry before it (8), and {@link Segment}s. */
     public static final byte REPLIES = 12;
+    /** Copies of several messages of one stream: the header of a {@link MessageEntry}, and the IDs and fields. */
+    public static final byte PACK = 13;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = REPLIES;
+    public static final byte LAST_ENTRY_KIND = PACK;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -71,6 +73,7 @@ public final class RecordKind {
         new Row("node", 5, ANY_LENGTH),
         new Row("copy", 5, ANY_LENGTH),
         new Row("replies", 6, ANY_LENGTH),
+        new Row("pack", 7, ANY_LENGTH),
     };
 
     private RecordKind() {}
@@ -89,7 +92,7 @@ public final class RecordKind {
         if (kind == CHECKPOINT) {
             return CheckpointEntry.isWellFormed(payload, offset, payloadLength);
         }
-        if (isMessageOrCopy(kind)) {
+        if (holdsMessages(kind)) {
             return MessageEntry.isWellFormed(payload, offset, payloadLength);
         }
         if (kind == REPLIES) {
@@ -113,12 +116,17 @@ public final class RecordKind {
      * of the last client entry before them.
      */
     public static boolean isUnlisted(final byte kind) {
-        return kind == TABLE || kind == NODE || kind == REPLIES || isMessageOrCopy(kind);
+        return kind == TABLE || kind == NODE || kind == REPLIES || holdsMessages(kind);
     }
 
-    /** Whether the payload is a {@link MessageEntry}. */
-    public static boolean isMessageOrCopy(final byte kind) {
-        return kind == MESSAGE || kind == COPY;
+    /** Whether the payload starts like a {@link MessageEntry}. */
+    public static boolean holdsMessages(final byte kind) {
+        return kind == MESSAGE || isCopy(kind);
+    }
+
+    /** Whether the leader has written it for messages that clients added earlier. */
+    public static boolean isCopy(final byte kind) {
+        return kind == COPY || kind == PACK;
     }
 
     /** Returns the name that {@code --dump} prints for an entry. */

@@ -29,6 +29,8 @@ enum Feature {
     BACKUPS(100),
     /** Disks hang and partitions last for longer than any request may wait, and clients do not give up. */
     LONG_OUTAGES(70),
+    /** Scattered messages are copied into packs, at an age that runs reach. */
+    GATHERING(150),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

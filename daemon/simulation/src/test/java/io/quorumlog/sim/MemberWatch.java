@@ -50,7 +50,7 @@ final class MemberWatch {
                 simulation.reached(Outcome.CHANGE_SUPERSEDED);
             }
         }
-        if (record.kind() == RecordKind.COPY) {
+        if (RecordKind.isCopy(record.kind())) {
             copyIndex = record.index();
             simulation.reached(Outcome.MESSAGE_MOVED);
         }
@@ -92,6 +92,7 @@ final class MemberWatch {
             case RecordKind.MESSAGE -> "writes message";
             case RecordKind.REPLIES -> "writes replies";
             case RecordKind.COPY -> "writes copy";
+            case RecordKind.PACK -> "writes pack";
             case RecordKind.NODE -> "writes index node";
             case RecordKind.FILE_STATE -> "writes file state";
             case RecordKind.HARD_STATE -> "writes hard state, commit@term";

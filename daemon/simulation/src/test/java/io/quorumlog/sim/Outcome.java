@@ -134,6 +134,8 @@ enum Outcome {
     STREAM_READ_FROM_TRIMMED_LOG,
 
     LOG_COMPACTED,
+    /** A run has copied scattered messages into packs without a trim. */
+    MESSAGES_GATHERED,
     /** A member's finite disk was full. */
     RESERVE_USED,
     /** A full cluster accepted messages again after DEL or XTRIM alone. */

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * The oldest request of a connection gets a reply, or the connection closes, within the time that {@code
- * docs/concepts/guarantees.md} names. The time starts again when the node finds a leader, and does not run while the node is
- * paused or the client does not read.
+ * docs/concepts/guarantees.md} names. The time starts again whenever the node gets on: it finds a leader, loads a part of its table,
+ * or works off a backlog of entries. It does not run while the node is paused or the client does not read.
  */
 final class ReplyDeadline {
     private static final Pattern BLOCK = Pattern.compile("\r\nBLOCK\r\n\\$\\d+\r\n(\\d+)\r\n");

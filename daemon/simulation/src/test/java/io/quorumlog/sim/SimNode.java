@@ -29,6 +29,7 @@ import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.state.Compaction;
+import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.TableLimits;
@@ -601,7 +602,7 @@ final class SimNode implements ReplicaEnvironment {
         }
     }
 
-    /** When it last resumed or found a leader; the current time while it is paused. */
+    /** When it last resumed, found a leader or loaded a part of its table; the current time while it is paused. */
     long waitsSinceNs() {
         return paused ? simulation.queue().nowNs() : progressNs;
     }
@@ -740,6 +741,10 @@ final class SimNode implements ReplicaEnvironment {
 
     String reclaimCommand() {
         return replica.figures().status().space().releasedBy();
+    }
+
+    NodeStatus.Gathering gathering() {
+        return replica.figures().status().space().gathering();
     }
 
     /** Whether a member said that it speaks the first level only. */
@@ -897,6 +902,7 @@ final class SimNode implements ReplicaEnvironment {
             simulation.faults().onSuspendedTransaction(this);
         } else {
             watch.onTable(replica.table());
+            progressNs = replica.table().isBusy() ? simulation.queue().nowNs() : progressNs;
         }
         watch.onMembership(log.membership(), directory().settled());
         refuseOldMembers();

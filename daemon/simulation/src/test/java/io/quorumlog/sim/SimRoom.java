@@ -136,7 +136,12 @@ final class SimRoom implements DiskSpace {
         if (isFinite) {
             return Math.max(0, bytesAbove(RESERVE_UNITS));
         }
-        return full ? 0 : isShort.getAsBoolean() ? WANTED_FREE_BYTES - 1 : 2 * WANTED_FREE_BYTES;
+        return full ? 0 : isShort.getAsBoolean() ? WANTED_FREE_BYTES - 1 : usualFreeBytes();
+    }
+
+    /** Gathering needs a disk that is not low. */
+    private long usualFreeBytes() {
+        return (simulation.has(Feature.GATHERING) ? 8 : 2) * WANTED_FREE_BYTES;
     }
 
     @Override

@@ -109,6 +109,10 @@ final class Simulation {
             clients[i] = new SimClient(this, i + 1, random.split());
         }
         writerPlan = WriterPlan.draw(mix, random.split());
+        if (has(Feature.GATHERING)) {
+            // Clocks drift by up to 5%.
+            invariants.copies().allowGathering(writerPlan.limits().gatherAfterMs() * 900_000, queue::nowNs);
+        }
         int id = clients.length;
         while (writers.size() < writerPlan.writers()) {
             writers.add(new SimWriter(this, ++id, random.split()));
@@ -210,6 +214,9 @@ final class Simulation {
             if (!othersAreAhead && (leader() != leader || leader.term() != term)) {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
+            }
+            if (has(Feature.GATHERING)) {
+                GatheringLiveness.check(this);
             }
             // These scripts write more than a finite disk holds.
             if (has(Feature.STREAMS) && !plan.disks.isFinite() && leader().log().level() >= Level.STREAMS) {

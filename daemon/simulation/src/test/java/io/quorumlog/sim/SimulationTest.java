@@ -55,6 +55,7 @@ class SimulationTest {
             1798574221312 | plain-entries,fast-failovers,streams,groups,pipelines,forwarding,finite-disks,deferred-reads,backups | a write waits for a full follower without end
             1798580372663 | writers,streams,membership-changes,backups,long-outages | newer writes use up the room, and an older one starves
             1798580972351 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,finite-disks,deferred-reads,upgrades | changes of groups leave a full follower no room for a snapshot
+            1798581556852 | plain-entries,streams,groups,policies,forwarding,membership-changes,backups,long-outages,gathering | MAXAGE goes by a clock that was set back since
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

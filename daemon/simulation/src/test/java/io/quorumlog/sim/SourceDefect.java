@@ -5,6 +5,7 @@ import static io.quorumlog.sim.Feature.DEFERRED_READS;
 import static io.quorumlog.sim.Feature.FAST_FAILOVERS;
 import static io.quorumlog.sim.Feature.FINITE_DISKS;
 import static io.quorumlog.sim.Feature.FORWARDING;
+import static io.quorumlog.sim.Feature.GATHERING;
 import static io.quorumlog.sim.Feature.GROUPS;
 import static io.quorumlog.sim.Feature.LONG_OUTAGES;
 import static io.quorumlog.sim.Feature.MEMBERSHIP_CHANGES;
@@ -388,7 +389,7 @@ enum SourceDefect implements KnownMistake {
             "log.reader().timestampMs(middle) < cutoffMs",
             "true"),
     GATHERING_THAT_EACH_TURN_PROLONGS(
-            "",
+            "67",
             "a leader counts the time for which it holds entries back from the last turn, not from the first entry",
             Mix.of(PLAIN_ENTRIES),
             9,
@@ -398,7 +399,7 @@ enum SourceDefect implements KnownMistake {
             "Math.min(untilNs, nowNs + RaftLimits.GATHER_NS)",
             "nowNs + RaftLimits.GATHER_NS"),
     GATHERING_WITHOUT_A_TIMER(
-            "",
+            "67",
             "entries that a leader holds back wait for whatever wakes it next",
             Mix.of(PLAIN_ENTRIES),
             9,
@@ -1001,9 +1002,9 @@ enum SourceDefect implements KnownMistake {
             Mix.of(FAST_FAILOVERS, STREAMS),
             1,
             100,
-            Set.of("PointersResolve"),
+            Set.of("CopiesAreNeeded"),
             "stream/cleaner/MessageMover.java",
-            "!isReserved || list.oldest(slot) < target",
+            "!batch.isOpen() || list.oldest(slot) < target",
             "true"),
     CLEANER_THAT_NEVER_MOVES(
             "56",
@@ -1263,7 +1264,7 @@ enum SourceDefect implements KnownMistake {
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/DeadLetter.java",
-            "add(index, addedFields(id, deliveries));",
+            "add(id, index, addedFields(id, deliveries));",
             "streams.writer().reserve(4096) ? null : Obstacle.NOT_ACCEPTED;"),
     DEAD_LETTER_ONE_DELIVERY_EARLY(
             "63",
@@ -1384,8 +1385,8 @@ enum SourceDefect implements KnownMistake {
             30,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
-            "room = 0; // The move ends",
-            "list.repoint(slot, list.index(slot), list.index(slot)); //"),
+            "throw e;\n                    }\n                    batch.fill();",
+            "throw e;\n}\nlist.repoint(slot, list.index(slot), list.index(slot));"),
     RESTORE_POINT_WITHOUT_ITS_MESSAGES(
             "64",
             "a backup offers a point whose streams need entries that it lacks",
@@ -1425,7 +1426,77 @@ enum SourceDefect implements KnownMistake {
             Set.of("RepliesInTime"),
             "session/HungReadGuard.java",
             "reads.oldestRunning() <= started[slot]",
-            "false");
+            "false"),
+    ROW_THAT_IS_IMPLIED_AFTER_A_LOGGED_CHANGE(
+            "66",
+            "a message implies its row although its batch has logged a change of that row",
+            Mix.of(STREAMS, PIPELINES),
+            1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/Proposer.java",
+            " && !touched.mayContain(key, keyLength)",
+            ""),
+    LOAD_THAT_SKIPS_IMPLIED_ROWS(
+            "66",
+            "a table that is being loaded ignores the messages that imply their row",
+            Mix.of(STREAMS),
+            1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/ReplicatedTable.java",
+            "} else if (MessageEntry.impliesRow(entry)) {",
+            "} else if (stage == Stage.CURRENT && MessageEntry.impliesRow(entry)) {"),
+    REPLAY_THAT_SKIPS_IMPLIED_ROWS(
+            "66",
+            "the offline replay ignores the messages that imply their row",
+            Mix.of(STREAMS, BACKUPS),
+            1,
+            100,
+            Set.of("BackupsRestore"),
+            "table/TableReplay.java",
+            "implied.derive(entry, rows, rows::put);",
+            ""),
+    GATHERING_OF_YOUNG_MESSAGES(
+            "67",
+            "messages are gathered before they are old",
+            Mix.of(STREAMS, GATHERING),
+            1,
+            100,
+            Set.of("CopiesAreNeeded"),
+            "stream/cleaner/StreamPacker.java",
+            "list.index(to - 1) >= youngFrom",
+            "false"),
+    GATHERING_OF_TRIMMED_MESSAGES(
+            "67",
+            "a pack gets messages that XTRIM has removed",
+            Mix.of(STREAMS, GATHERING),
+            1,
+            100,
+            Set.of("CopiesAreNeeded", Frames.OWN_CHECK),
+            "stream/cleaner/StreamPacker.java",
+            "rest < 0 && ",
+            ""),
+    GATHERING_THAT_DROPS_A_LEVEL(
+            "67",
+            "a level of the index keeps its old node after gathering",
+            Mix.of(STREAMS, GATHERING),
+            1,
+            100,
+            Set.of("StreamsAreLinearizable"),
+            "stream/cleaner/StreamPacker.java",
+            "index.store(stream, level, edge);",
+            ""),
+    GATHERING_THAT_ENDS_TOO_EARLY(
+            "67",
+            "no pass follows for the messages that were young during the last one",
+            Mix.of(STREAMS, GATHERING),
+            1,
+            100,
+            Set.of("CopiesAreNeeded"),
+            "stream/cleaner/Gatherer.java",
+            " || hasWaited || hasMessageFrom(passYoungFrom)",
+            "");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -22,6 +22,7 @@ record WriterPlan(
         int batchPartBytes) {
     static WriterPlan draw(final Mix mix, final SimRandom random) {
         final boolean hasWriters = mix.has(Feature.WRITERS);
+        final long gatherAfterMs = mix.has(Feature.GATHERING) ? random.betweenByMagnitude(20, 1_000) : 0;
         return new WriterPlan(
                 hasWriters ? (int) random.between(1, 4) : 0,
                 (hasWriters ? random.below(3) : 0) + (mix.has(Feature.FAST_FAILOVERS) ? 1 : 0),
@@ -38,7 +39,8 @@ record WriterPlan(
                                 (int) random.between(2, 6),
                                 (int) random.between(2, 3))
                         .withStreams(TableLimits.DEFAULT.tableBytes(), (int) random.between(2, 4), (int)
-                                random.between(1, 5)),
+                                random.between(1, 5))
+                        .withGatherAfterMs(gatherAfterMs),
                 random.percent(40) ? 1 + 150 * random.below(3) : Integer.MAX_VALUE);
     }
 }

@@ -170,6 +170,11 @@ final class StatusReport {
         key("reclaimable_bytes").append(status.space().reclaimableBytes());
         key("reclaim_with").append(status.space().releasedBy());
         key("last_backup_age_ms").append(known(status.space().backupAgeMs()));
+        final NodeStatus.Gathering gathering = status.space().gathering();
+        key("gathering").append(gathering.state());
+        key("gathering_paused_by").append(gathering.pausedBy());
+        key("gathered_messages_total").append(gathering.messages());
+        key("gathered_bytes_total").append(gathering.bytes());
     }
 
     private void traffic() {

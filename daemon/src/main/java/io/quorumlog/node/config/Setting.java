@@ -71,6 +71,11 @@ public enum Setting {
             "off",
             "whether a new cluster reclaims the space of deleted messages: never, when a disk runs low, or always;"
                     + " the command COMPACTION changes it later"),
+    GATHERING(
+            "on|off",
+            "on",
+            "whether this node, as the leader, copies old messages that lie between those of other streams into packs,"
+                    + " which read several times as fast but take more disk space"),
     FORWARD(
             "MODE",
             "on",

@@ -80,6 +80,7 @@ public final class SettingsReader {
                 tableBytes(),
                 List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON)
                         .get(choice(Setting.INITIAL_COMPACTION, "off", "auto", "on")),
+                choice(Setting.GATHERING, "on", "off") == 0,
                 List.of(ForwardMode.ON, ForwardMode.OFF, ForwardMode.AS_MASTER)
                         .get(choice(Setting.FORWARD, "on", "off", "as-master")),
                 isReadOnly(cluster),

@@ -4,7 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.MessageCursor;
 import java.time.Instant;
 import org.agrona.DirectBuffer;
 
@@ -12,14 +12,15 @@ import org.agrona.DirectBuffer;
  * Formats an entry as a readable line: {@code 12@3 2026-11-25T10:00:00.123Z client 5 "hello"}. Printable ASCII in the
  * payload is unchanged, except that backslashes and quotes are escaped with a backslash. Line feed, carriage return and
  * tab become {@code \n}, {@code \r} and {@code \t}, and all other bytes become {@code \xNN}. A truncated payload is
- * followed by the number of omitted bytes. A {@code MEMBERS} entry is decoded, and a message shows its stream, ID and
- * fields. Not thread-safe.
+ * followed by the number of omitted bytes. A {@code MEMBERS} entry is decoded, and a message shows its stream, ID and fields. A pack shows the
+ * ID and fields of each message. Not thread-safe.
  */
 final class EntryFormatter {
     /** The default limit on the payload bytes shown. Each byte takes at most four characters. */
     static final int MAX_SHOWN_BYTES = 200;
 
     private final int maxShownBytes;
+    private final MessageCursor message = new MessageCursor();
     private final StringBuilder line = new StringBuilder();
 
     /** @param maxShown the maximum number of payload bytes to show */
@@ -39,13 +40,14 @@ final class EntryFormatter {
                 : null;
         if (members != null) {
             line.append(MembersText.of(members));
-        } else if (RecordKind.isMessageOrCopy(entry.kind())) {
-            final int fields = MessageEntry.fieldsOffset(entry);
+        } else if (RecordKind.holdsMessages(entry.kind())) {
+
             appendQuoted(entry, LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(entry));
-            line.append(' ')
-                    .append(new StreamId().set(MessageEntry.ms(entry), MessageEntry.sequence(entry)))
-                    .append(' ');
-            appendQuoted(entry, fields, entry.length() - fields);
+            message.first(entry);
+            do {
+                line.append(' ').append(message.id()).append(' ');
+                appendQuoted(entry, message.from(), message.length());
+            } while (message.next(entry));
         } else {
             appendQuoted(entry, LogRecord.HEADER_LENGTH, entry.payloadLength());
         }

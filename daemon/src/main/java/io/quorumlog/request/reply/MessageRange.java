@@ -1,13 +1,13 @@
 package io.quorumlog.request.reply;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
-import io.quorumlog.raft.Invariant;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamTree;
 
 /** Writes the messages between two IDs of a stream's snapshot, each as {@code [ID, fields]}. */
@@ -35,6 +35,7 @@ public final class MessageRange implements ReplyPlan.Part {
     private long openIndex = NONE;
 
     private int openOffset;
+    private int openEnd;
 
     /** Both IDs are included, and must not change. */
     public MessageRange(
@@ -78,7 +79,7 @@ public final class MessageRange implements ReplyPlan.Part {
         }
         while (!isComplete()) {
             if (openIndex == NONE) {
-                beginMessage(tree, connection);
+                writeEntry(tree, connection);
             } else {
                 writeFields(streams.reader().message(openIndex, false), false, connection);
             }
@@ -131,26 +132,37 @@ public final class MessageRange implements ReplyPlan.Part {
         left = Math.max(0, Math.min(Math.min(most, Integer.MAX_VALUE), high - low));
     }
 
-    private void beginMessage(final StreamTree tree, final ReplyPlan.Target connection) {
+    /** Writes the next message, and those after it that are in the same pack, as far as there is room. */
+    private void writeEntry(final StreamTree tree, final ReplyPlan.Target connection) {
+        final StreamReader reader = connection.streams().reader();
         final long index = tree.iterate(nextRank);
-        final LogRecord message = connection.streams().reader().message(index, true);
-        openIndex = index;
+        final LogRecord entry = reader.message(index, true);
+        beginMessage(entry, tree.id(), connection);
+        while (left > 0
+                && openIndex == NONE
+                && tree.isInEntry(nextRank, index)
+                && connection.output().room() > 0) {
+            tree.iterate(nextRank);
+            beginMessage(entry, tree.id(), connection);
+        }
+    }
+
+    private void beginMessage(final LogRecord entry, final StreamId id, final ReplyPlan.Target connection) {
+        final MessageCursor message = connection.streams().reader().cursor();
+        message.find(entry, id.ms(), id.sequence());
+        openIndex = entry.index();
+        openOffset = message.from();
+        openEnd = message.to();
         nextRank += isReversed ? -1 : 1;
         left--;
-        Invariant.check(
-                tree.id().compare(MessageEntry.ms(message), MessageEntry.sequence(message)) == 0,
-                "a stream points to another message (index, ms)",
-                openIndex,
-                tree.id().ms());
         connection.replies().arrayHeader(elements);
-        connection.replies().id(tree.id().ms(), tree.id().sequence());
-        openOffset = MessageEntry.fieldsOffset(message);
-        writeFields(message, true, connection);
+        connection.replies().id(id.ms(), id.sequence());
+        writeFields(entry, true, connection);
     }
 
     /** A message that took several calls is verified again before its last piece, so a damaged one is never completed. */
     private void writeFields(final LogRecord message, final boolean isVerified, final ReplyPlan.Target connection) {
-        final int end = message.length();
+        final int end = openEnd;
         for (int room = connection.output().room();
                 openOffset < end && room > 0;
                 room = connection.output().room()) {

@@ -69,7 +69,7 @@ final class AssumedStart {
                     .visitEntries(
                             1,
                             damage.lastIntactIndex(),
-                            (entry, superseded) -> found[0] |= RecordKind.isMessageOrCopy(entry.kind()));
+                            (entry, superseded) -> found[0] |= RecordKind.holdsMessages(entry.kind()));
         }
         return found[0];
     }

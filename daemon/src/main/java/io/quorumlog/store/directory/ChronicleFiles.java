@@ -137,7 +137,7 @@ final class ChronicleFiles implements StoredFiles {
         if (newest == UNKNOWN) {
             newest = Arrays.stream(numbers()).max().orElse(file);
         }
-        return (long) (newest - file) * StoreLayout.FILE_BYTES > PageCacheLimiter.KEPT_BYTES;
+        return (long) (newest - file) * StoreLayout.FILE_BYTES > PageCacheLimiter.HISTORY_BYTES;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
@@ -44,17 +45,17 @@ public final class LogSamples {
         byte kind;
         boolean isLive;
 
-        // As of the last search of the stream's index. The number is 0 if there was none.
-        long streamNumber;
-        long rank;
-        long unindexed;
-        long entriesAdded;
+        // The pointer of the table under which the last search has found it, and its position there. 0 if there was
+        // none.
+        long rootIndex;
+        long rankInRoot;
     }
 
     private final ReplicaLog log;
     private final Streams streams;
     private final WorkBudget work;
     private final StreamTree tree;
+    private final MessageCursor message = new MessageCursor();
     private final EntryCursor cursor = new EntryCursor(1);
     /** In the order of the log. */
     private final List<Sample> samples = new ArrayList<>();
@@ -92,8 +93,8 @@ public final class LogSamples {
             // The new leader may have replaced deletions.
             term = log.termAt(commitIndex);
             for (final Sample sample : samples) {
-                sample.isLive = RecordKind.isMessageOrCopy(sample.kind);
-                sample.streamNumber = 0;
+                sample.isLive = RecordKind.holdsMessages(sample.kind);
+                sample.rootIndex = 0;
             }
             checked = 0;
         }
@@ -136,7 +137,7 @@ public final class LogSamples {
     /** Nodes, and a move's rows, count as the message before them, because moving that would write them again. */
     private void read(final Sample sample, final long index) {
         sample.index = index;
-        sample.streamNumber = 0;
+        sample.rootIndex = 0;
         sample.kind = RecordKind.TABLE;
         sample.isLive = false;
         boolean isNode = true;
@@ -146,7 +147,7 @@ public final class LogSamples {
             final byte kind = entry.kind();
             if (at < index
                     && (!entry.hasMore()
-                            || !(kind == RecordKind.COPY
+                            || !(RecordKind.isCopy(kind)
                                     || kind == RecordKind.NODE
                                     || (isNode && kind == RecordKind.MESSAGE)))) {
                 return;
@@ -155,9 +156,9 @@ public final class LogSamples {
             if (kind != RecordKind.NODE && kind != RecordKind.TABLE) {
                 sample.index = at;
                 sample.kind = kind;
-                sample.isLive = RecordKind.isMessageOrCopy(kind);
+                sample.isLive = RecordKind.holdsMessages(kind);
                 if (sample.isLive) {
-                    sample.id.set(MessageEntry.ms(entry), MessageEntry.sequence(entry));
+                    sample.id.set(anyMessage(entry));
                     sample.nameLength = MessageEntry.nameLength(entry);
                     sample.name.putBytes(
                             0, entry.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, sample.nameLength);
@@ -167,28 +168,39 @@ public final class LogSamples {
         }
     }
 
+    /** Each message of a pack has the chance that its size gives it. */
+    private StreamId anyMessage(final LogRecord entry) {
+        message.first(entry);
+        final long offset =
+                entry.kind() == RecordKind.PACK ? message.from() + nextRandom(entry.length() - message.from()) : 0;
+        while (message.to() <= offset) {
+            message.next(entry);
+        }
+        return message.id();
+    }
+
     private boolean isLive(final Sample sample) {
         if (!streams.find(sample.name, 0, sample.nameLength) || streams.row().oldestIndex > sample.index) {
             return false;
         }
         final StreamRow stream = streams.row();
-        final long unindexed = stream.entriesAdded - stream.length - stream.trimmed;
-        // A rank holds until a message leaves the index, and the cleaner moves only trimmed entries.
-        if (sample.streamNumber == stream.number
-                && sample.unindexed == unindexed
-                && sample.entriesAdded <= stream.entriesAdded // XSETID can lower it.
-                && sample.index >= log.nextFirstIndex()) {
-            sample.entriesAdded = stream.entriesAdded;
-            return sample.rank >= stream.trimmed;
-        }
         streams.index().readRoot(stream, tree.root);
+        final int slot = tree.root.slotFrom(sample.id);
+        if (slot == tree.root.size()) {
+            return false;
+        }
+        final long before = tree.root.totalBefore(slot);
+        // Nodes never change, so only a trim can have removed it.
+        if (tree.root.count(slot) > 1 && tree.root.index(slot) == sample.rootIndex) {
+            return before + sample.rankInRoot >= stream.trimmed;
+        }
         try {
             final long rank = tree.withTrimmed(stream.trimmed).rankFrom(sample.id);
-            final boolean isFound = rank < tree.end() && tree.find(rank) == sample.index;
-            sample.streamNumber = stream.number;
-            sample.rank = rank;
-            sample.entriesAdded = stream.entriesAdded;
-            sample.unindexed = unindexed;
+            final boolean isFound = rank < tree.end()
+                    && tree.find(rank) == sample.index
+                    && tree.id().compare(sample.id) == 0;
+            sample.rootIndex = tree.root.index(slot);
+            sample.rankInRoot = rank - before;
             return isFound;
         } catch (DamagedLogException e) {
             return true;
@@ -229,14 +241,21 @@ public final class LogSamples {
         return Math.max(0, bytes - streams.tableBytes());
     }
 
-    /** What the cleaner has written to the untrimmed log. The part without samples counts too. */
+    /** An upper estimate of what the cleaner has written to the untrimmed log. The part without samples counts too. */
     public long copiedBytes() {
-        long bytes = streams.count() == 0 ? 0 : Math.max(0, log.offsets().end() - sampledTo);
+        long bytes = 0;
+        int count = 0;
         for (int i = 0; i < samples.size(); i++) {
             final Sample sample = samples.get(i);
-            bytes += sample.kind == RecordKind.COPY && sample.index >= log.nextFirstIndex() ? sample.bytes : 0;
+            if (RecordKind.isCopy(sample.kind) && sample.index >= log.nextFirstIndex()) {
+                bytes += sample.bytes;
+                count++;
+            }
         }
-        return bytes;
+        // Three standard deviations, because too low a figure would delete plain entries.
+        return bytes
+                + (long) (3 * bytes / Math.sqrt(Math.max(1, count)))
+                + (streams.count() == 0 ? 0 : Math.max(0, log.offsets().end() - sampledTo));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.cleaner;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
@@ -8,14 +9,13 @@ import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.OldestMessage;
 import io.quorumlog.stream.index.Pointers;
 import io.quorumlog.stream.index.StreamIndex;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Moves the selected stream's oldest message to the end of the log, with the old messages that follow it.
@@ -23,8 +23,6 @@ import java.util.List;
  * keeps no state from one call to the next, so no command or leader change can come between its parts.
  */
 final class MessageMover {
-    /** The entries of one move, unless a single message is larger. */
-    private static final int MAX_MOVE_BYTES = StreamWriter.SMALL_MESSAGE_BYTES;
 
     private static final int MAX_MOVE_READS = 64;
 
@@ -37,12 +35,8 @@ final class MessageMover {
     private final Pointers edge = new Pointers();
     private final ReplicaLog log;
 
-    /** Copies of the nodes on the path. */
-    private final List<Pointers> path = new ArrayList<>();
-
-    private boolean isReserved;
-    /** What the batch has left for further copies and their nodes. */
-    private int room;
+    private final MoveBatch batch;
+    private final PackWriter pack;
 
     private long lastRead;
 
@@ -54,6 +48,8 @@ final class MessageMover {
         index = streams.index();
         writer = streams.writer();
         oldestMessage = new OldestMessage(index, reader);
+        batch = new MoveBatch(log, proposer, streams, oldestMessage);
+        pack = new PackWriter(proposer, stream);
     }
 
     /**
@@ -78,18 +74,12 @@ final class MessageMover {
             level--;
         }
         final Pointers list = level == 0 ? stream.newest.list() : edge;
-        isReserved = false;
+
         if (!moveBelow(list, stream.trimmed - passed, oldest, target, 0)) {
             return false;
         }
         index.store(stream, level, list);
-        try {
-            stream.oldestIndex = oldestMessage.search(stream);
-        } catch (ReadPending e) {
-            stream.oldestIndex = StreamRow.UNKNOWN;
-        }
-        writer.store();
-        writer.endBatch();
+        batch.close();
         return true;
     }
 
@@ -97,34 +87,37 @@ final class MessageMover {
     private boolean moveBelow(
             final Pointers list, final long trimmed, final long oldest, final long target, final int depth) {
         boolean hasMoved = false;
-        for (int slot = isReserved ? 0 : OldestMessage.slotOf(oldest, list, trimmed); slot < list.size(); slot++) {
-            if (isReserved && (room <= 0 || log.reader().diskReads() >= lastRead)) {
+        for (int slot = batch.isOpen() ? 0 : OldestMessage.slotOf(oldest, list, trimmed); slot < list.size(); slot++) {
+            // The limit on reads splits no pack.
+            if (batch.isFull()
+                    || (batch.isOpen() && pack.messages() == 0 && log.reader().diskReads() >= lastRead)) {
                 break;
             }
-            if (!isReserved && list.count(slot) == 1) {
+            if (!batch.isOpen() && list.count(slot) == 1) {
                 Invariant.check(
                         list.index(slot) == oldest,
                         "a stream lacks its oldest message (found, oldest)",
                         list.index(slot),
                         oldest);
             }
-            if (!isReserved || list.oldest(slot) < target) {
+            if (!batch.isOpen() || list.oldest(slot) < target) {
                 try {
                     hasMoved |= list.count(slot) == 1
                             ? copy(list, slot, depth)
                             : moveChild(list, slot, trimmed, oldest, target, depth);
                 } catch (ReadPending e) {
                     lookAhead(list, slot + 1, target);
-                    if (!isReserved) {
+                    if (!batch.isOpen()) {
                         throw e;
                     }
-                    room = 0; // The move ends with what it has.
+                    batch.fill();
                 }
             }
-            if (!isReserved) {
+            if (!batch.isOpen()) {
                 return false;
             }
         }
+        pack.append(list);
         return hasMoved;
     }
 
@@ -143,11 +136,11 @@ final class MessageMover {
             final long oldest,
             final long target,
             final int depth) {
-        if (depth == path.size()) {
-            path.add(new Pointers());
+        pack.append(list);
+        if (!batch.takeList()) {
+            return false;
         }
-        room -= LogRecord.HEADER_LENGTH + index.maxListBytes();
-        final Pointers child = path.get(depth).clear().addAll(reader.node(list.index(slot)));
+        final Pointers child = batch.copyOf(reader.node(list.index(slot)), depth);
         if (!moveBelow(child, trimmed - list.totalBefore(slot), oldest, target, depth + 1)) {
             return false;
         }
@@ -156,39 +149,38 @@ final class MessageMover {
     }
 
     private boolean copy(final Pointers list, final int slot, final int depth) {
-        final LogRecord message = reader.message(list.index(slot), true);
-        Invariant.check(
-                MessageEntry.ms(message) == list.ms(slot) && MessageEntry.sequence(message) == list.sequence(slot),
-                "a stream points to another message (index, ms)",
-                list.index(slot),
-                list.ms(slot));
-        final int length = message.payloadLength();
+        final LogRecord entry = reader.message(list.index(slot), true);
+        final MessageCursor message = reader.cursor();
+        message.find(entry, list.ms(slot), list.sequence(slot));
+        if (log.level() >= Level.VERSION_0_5 && message.length() <= PackWriter.MAX_FIELDS_BYTES) {
+            final int bytes = pack.bytesFor(message);
+            if (!batch.take(bytes)) {
+                return false;
+            }
+            pack.add(entry, message, slot);
+            open(bytes, depth);
+            return true;
+        }
+        final int length = entry.payloadLength();
         // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
-        if (length > writer.maxMessageBytes() || (isReserved && message.length() > room)) {
-            room = 0;
+        if (length > writer.maxMessageBytes() || !batch.take(entry.length())) {
+            batch.fill();
             return false;
         }
-        room -= message.length();
         writer.chooseBuffer(length);
-        writer.message().putBytes(0, message.buffer(), LogRecord.HEADER_LENGTH, length);
-        if (!isReserved) {
-            reserve(length, depth);
-        }
+        writer.message().putBytes(0, entry.buffer(), LogRecord.HEADER_LENGTH, length);
+        // A copy implies no change of the row.
+        MessageEntry.encodeHeader(writer.message(), list.ms(slot), list.sequence(slot), stream.nameLength());
+        open(length, depth);
         final long copy = proposer.appendReferenced(RecordKind.COPY, writer.message(), length);
         list.repoint(slot, copy, copy);
         return true;
     }
 
-    /** Reserves the whole batch: the first message with its path and rows, and the {@link #room} that the file has. */
-    private void reserve(final int length, final int nodes) {
-        final int payloadBytes = length + nodes * index.maxListBytes();
-        final int effectBytes = index.maxListBytes() + stream.maxEffectBytes();
-        room = Math.max(0, MAX_MOVE_BYTES - length);
-        while (room > 0 && !log.fitsBatch((nodes + 3) * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + room)) {
-            room /= 2;
+    private void open(final int length, final int nodes) {
+        if (!batch.isOpen()) {
+            batch.open(length, nodes);
+            lastRead = log.reader().diskReads() + MAX_MOVE_READS;
         }
-        Invariant.check(proposer.reserveControl(1 + nodes, payloadBytes + room, effectBytes), "Raft refuses a move");
-        isReserved = true;
-        lastRead = log.reader().diskReads() + MAX_MOVE_READS;
     }
 }

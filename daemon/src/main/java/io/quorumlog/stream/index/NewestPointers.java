@@ -1,20 +1,16 @@
 package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.TableEntry;
-import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Level 0 of a stream's index, which ends the stream's row. Adding a message does not decode the earlier pointers.
+ * Level 0 of a stream's index, which is in the stream's row. Adding a message does not decode the earlier pointers.
  *
  * <p>The encoding is a list of {@link Varints}: the number of pointers; if there are any, the last one's ID, relative to the
- * stream's last ID, its log index, and the length of the {@link Pointers}; and then those. Zeros may follow.
+ * stream's last ID, its log index, and the length of the {@link Pointers}; and then those.
  */
 public final class NewestPointers {
     private static final int MAX_SUMMARY_BYTES = 1 + 3 * Varints.MAX_LENGTH + 2;
-
-    /** A growing row is padded to a multiple of this, because the table replaces a row fastest if its size stays. */
-    private static final int GROWTH_BYTES = 32;
 
     private final Pointers decoded = new Pointers();
     private final Varints input = new Varints();
@@ -66,7 +62,6 @@ public final class NewestPointers {
         return decoded;
     }
 
-    /** Reads the rest of a row. */
     void read(final Varints row, final StreamId lastId) {
         clear();
         size = (int) row.next();
@@ -77,7 +72,7 @@ public final class NewestPointers {
         }
     }
 
-    /** Returns the offset of the row's end. */
+    /** Returns the offset after it. */
     int write(final UnsafeBuffer row, final int offset, final StreamId lastId) {
         if (isDecoded) {
             clear();
@@ -94,17 +89,11 @@ public final class NewestPointers {
             row.putBytes(at, encoded, 0, length);
             at += length;
         }
-        if (size <= 1) {
-            return at;
-        }
-        for (int zeros = 0; zeros < GROWTH_BYTES; zeros += Long.BYTES) {
-            row.putLong(at + zeros, 0);
-        }
-        return BitUtil.align(at, GROWTH_BYTES);
+        return at;
     }
 
     /** An upper bound on what {@link #write} writes, even with one more pointer. */
     int maxBytes() {
-        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_MESSAGE_POINTER_BYTES + GROWTH_BYTES;
+        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_MESSAGE_POINTER_BYTES;
     }
 }

@@ -40,7 +40,8 @@ public final class OldestMessage {
      */
     public static int slotOf(final long oldest, final Pointers list, final long trimmed) {
         final int first = firstLiveSlot(list, trimmed);
-        for (int slot = first + 1; slot < list.size(); slot++) {
+        // The messages of a pack share an index. The oldest message under a node may be a trimmed one.
+        for (int slot = list.count(first) == 1 ? first : first + 1; slot < list.size(); slot++) {
             if (list.oldest(slot) == oldest) {
                 return slot;
             }

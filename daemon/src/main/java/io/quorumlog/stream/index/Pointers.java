@@ -74,6 +74,15 @@ public final class Pointers {
         return total;
     }
 
+    /** The first slot whose last ID is at least this one, or {@link #size}. */
+    public int slotFrom(final StreamId id) {
+        int slot = 0;
+        while (slot < size && id.compare(ms(slot), sequence(slot)) > 0) {
+            slot++;
+        }
+        return slot;
+    }
+
     public Pointers clear() {
         size = 0;
         return this;

@@ -10,7 +10,9 @@ import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.util.BitSet;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,6 +31,12 @@ public final class StreamAudit {
     /** By the index of a wanted node: how many of its first messages are trimmed, if any. */
     private final Long2LongHashMap trimmed = new Long2LongHashMap(-1);
 
+    private final BitSet packs = new BitSet();
+
+    /** By the index of a wanted pack: a hash of each ID that is expected in it. Its other messages are not live. */
+    private final Long2ObjectHashMap<IntArrayList> packed = new Long2ObjectHashMap<>();
+
+    private final MessageCursor message = new MessageCursor();
     private final Pointers list = new Pointers();
     private final Varints input = new Varints();
     private final StreamId id = new StreamId();
@@ -42,22 +50,30 @@ public final class StreamAudit {
         this.firstIndex = firstIndex;
     }
 
-    /** Checks the structure of a message or a node, live or not. */
+    /** Checks the structure of a message, a pack or a node, live or not. It must see all entries before {@link #start}. */
     public void checkStructure(final LogRecord entry) {
         if (entry.kind() == RecordKind.NODE) {
             decodeNode(entry);
             checkList(entry.index());
             check(list.size() >= 2, "node ", entry.index(), " has fewer than two pointers");
-        } else if (RecordKind.isMessageOrCopy(entry.kind())) {
-            check(hasFields(entry), "message ", entry.index(), " has malformed fields");
+        } else if (RecordKind.holdsMessages(entry.kind())) {
+            message.first(entry);
+            do {
+                check(
+                        hasFields(entry.buffer(), message.from(), message.to()),
+                        "message ",
+                        entry.index(),
+                        " has malformed fields");
+            } while (message.next(entry));
+            if (entry.kind() == RecordKind.PACK && entry.index() - firstIndex <= Integer.MAX_VALUE) {
+                packs.set(bit(entry.index()));
+            }
         }
     }
 
-    /** Whether the rest of the entry is a RESP array of pairs of bulk strings. */
-    private static boolean hasFields(final LogRecord entry) {
-        final DirectBuffer bytes = entry.buffer();
-        final int end = entry.length();
-        int at = MessageEntry.fieldsOffset(entry);
+    /** Whether these bytes are a RESP array of pairs of bulk strings. */
+    private static boolean hasFields(final DirectBuffer bytes, final int start, final int end) {
+        int at = start;
         final long count = header(bytes, at, end, '*');
         at += Long.toString(count).length() + 3;
         for (long i = 0; i < count; i++) {
@@ -130,15 +146,29 @@ public final class StreamAudit {
             decodeNode(entry);
             checksum -= hash(index, list.ms(list.size() - 1), list.sequence(list.size() - 1), list.total());
             wantLive(Math.max(0, trimmed.remove(index)));
+        } else if (entry.kind() == RecordKind.PACK) {
+            offerPack(entry);
         } else {
             check(
-                    RecordKind.isMessageOrCopy(entry.kind()),
+                    RecordKind.holdsMessages(entry.kind()),
                     "a stream points to entry ",
                     index,
                     ", which is not a message");
             checksum -= hash(index, MessageEntry.ms(entry), MessageEntry.sequence(entry), 1);
             liveMessages++;
         }
+    }
+
+    private void offerPack(final LogRecord pack) {
+        final IntArrayList expected = packed.remove(pack.index());
+        message.first(pack);
+        do {
+            liveMessages += expected.removeInt(
+                            (int) hash(0, message.id().ms(), message.id().sequence(), 1))
+                    ? 1
+                    : 0;
+        } while (message.next(pack));
+        check(expected.isEmpty(), "a stream points to a message that pack ", pack.index(), " does not have");
     }
 
     /** Makes messages before the start of the log count as {@linkplain #missingMessages missing}, and not as failures. */
@@ -181,7 +211,12 @@ public final class StreamAudit {
             } else if (rest < list.count(slot)) {
                 check(index >= firstIndex, "a stream needs entry ", index, ", whose file was deleted");
                 wanted.set(bit(index));
-                checksum += hash(index, list.ms(slot), list.sequence(slot), list.count(slot));
+                if (packs.get(bit(index))) {
+                    packed.computeIfAbsent(index, unused -> new IntArrayList())
+                            .addInt((int) hash(0, list.ms(slot), list.sequence(slot), list.count(slot)));
+                } else {
+                    checksum += hash(index, list.ms(slot), list.sequence(slot), list.count(slot));
+                }
                 if (rest > 0) {
                     trimmed.put(index, rest);
                 }

@@ -36,6 +36,7 @@ public final class StreamReader {
     private final EntryCursor ahead = new EntryCursor(1);
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
+    private final MessageCursor messageCursor = new MessageCursor();
     private final NodeCache cache = new NodeCache();
     private final Pointers stagedNode = new Pointers();
 
@@ -80,14 +81,27 @@ public final class StreamReader {
         return nodesOfChange < NODES_PER_CHANGE;
     }
 
-    /**
-     * The message at a log index, valid until the log is used again.
+    /** The entry of a message, which may be a pack. It is valid until the log is used again.
      *
      * @param isVerified false only for a message that the caller verifies at another time
      */
     public LogRecord message(final long index, final boolean isVerified) {
         final boolean isFar = Math.abs(index - messages.index()) > NEAR_ENTRIES;
         return read(messages, index, RecordKind.MESSAGE, isVerified, isFar);
+    }
+
+    /** Like {@link #message}, outside a request. Returns null if the record is longer than this. */
+    public @Nullable LogRecord messageUpTo(final long index, final int maxLength) {
+        checkStored(index);
+        budget.addReads(1);
+        log.reader().moveTo(messages, index);
+        final LogRecord entry = log.reader().nextUpTo(messages, maxLength);
+        return entry == null ? null : checkKind(entry, RecordKind.MESSAGE);
+    }
+
+    /** For finding a message in its entry. Its position holds only until the caller returns. */
+    public MessageCursor cursor() {
+        return messageCursor;
     }
 
     /** Reads all that the next call of {@link #message} needs. Returns false if a dry run must do without the message. */
@@ -175,8 +189,12 @@ public final class StreamReader {
         final long readsBefore = log.reader().diskReads();
         final LogRecord entry = readForRequest(cursor, index, isVerified);
         budget.addReads(Math.max(isSearch ? readsPerSearch : 0, log.reader().diskReads() - readsBefore));
-        final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
-        Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
+        return checkKind(entry, kind);
+    }
+
+    private static LogRecord checkKind(final LogRecord entry, final byte kind) {
+        final byte found = RecordKind.isCopy(entry.kind()) ? RecordKind.MESSAGE : entry.kind();
+        Invariant.check(found == kind, "a stream points to another kind (index, kind)", entry.index(), entry.kind());
         return entry;
     }
 

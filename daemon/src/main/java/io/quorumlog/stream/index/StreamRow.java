@@ -3,13 +3,14 @@ package io.quorumlog.stream.index;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
 import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A stream's row, decoded. The key is {@code 's' | hash of the name (6, big-endian) | name}. The value is a list of
- * {@link Varints}: the fields in the order below, and then the {@link NewestPointers}.
+ * {@link Varints}: the fields in the order below. Zeros may follow.
  */
 public final class StreamRow {
     public static final byte TYPE = 's';
@@ -20,7 +21,10 @@ public final class StreamRow {
     public static final int NAME_OFFSET = 1 + HASH_LENGTH;
     public static final long UNKNOWN = 0;
 
-    private static final int MAX_FIELDS_BYTES = 11 * Varints.MAX_LENGTH;
+    private static final int MAX_FIELDS_BYTES = 13 * Varints.MAX_LENGTH;
+
+    /** A growing row is padded to a multiple of this, because the table replaces a row fastest if its size stays. */
+    private static final int GROWTH_BYTES = 32;
 
     /** Identifies the stream's other rows: the log index at which it was created. */
     public long number;
@@ -42,6 +46,9 @@ public final class StreamRow {
 
     public long expiresAtMs;
     public final NewestPointers newest = new NewestPointers();
+
+    /** The messages up to this ID need no gathering. It is left out while it is zero, as it is below level 7. */
+    public final StreamId gatheredId = new StreamId();
 
     /** The key, and room for the value. */
     public final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
@@ -140,6 +147,7 @@ public final class StreamRow {
         height = 0;
         oldestIndex = UNKNOWN;
         newest.clear();
+        gatheredId.set(0, 0);
     }
 
     /** Adds a message with an ID above the last one. If that fills level 0, {@link StreamIndex#closeFullLevels} must follow. */
@@ -175,6 +183,7 @@ public final class StreamRow {
         oldestIndex = input.next();
         expiresAtMs = input.next();
         newest.read(input, lastId);
+        gatheredId.set(input.hasNext() ? input.next() : 0, input.hasNext() ? input.next() : 0);
     }
 
     /** Writes the value after the key, and returns its length. */
@@ -190,11 +199,21 @@ public final class StreamRow {
         at = Varints.put(buffer, at, height);
         at = Varints.put(buffer, at, oldestIndex);
         at = Varints.put(buffer, at, expiresAtMs);
-        return newest.write(buffer, at, lastId) - keyLength;
+        at = newest.write(buffer, at, lastId);
+        if (!gatheredId.isZero()) {
+            at = Varints.put(buffer, Varints.put(buffer, at, gatheredId.ms()), gatheredId.sequence());
+        }
+        if (newest.size() <= 1) {
+            return at - keyLength;
+        }
+        for (int zeros = 0; zeros < GROWTH_BYTES; zeros += Long.BYTES) {
+            buffer.putLong(at + zeros, 0);
+        }
+        return BitUtil.align(at, GROWTH_BYTES) - keyLength;
     }
 
     /** An upper bound on the effect that stores this row, even with one more pointer. */
     public int maxEffectBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH + keyLength + MAX_FIELDS_BYTES + newest.maxBytes();
+        return TableEntry.EFFECT_HEADER_LENGTH + keyLength + MAX_FIELDS_BYTES + newest.maxBytes() + GROWTH_BYTES;
     }
 }

@@ -184,6 +184,11 @@ public final class StreamTree {
         return leaf.index(slot);
     }
 
+    /** Whether the message with this rank is in the same entry as one that was just iterated. Reads nothing. */
+    public boolean isInEntry(final long rank, final long index) {
+        return rank >= leafStart && rank < leafEnd && leaf.index((int) (rank - leafStart)) == index;
+    }
+
     private void enterLeaf(final long rank) {
         find(rank, true);
         int from = foundSlot;
@@ -204,8 +209,11 @@ public final class StreamTree {
         int lookups = 0;
         for (long done = 0; done < count && lookups < most && reader.reads().mayLookAhead(); lookups++) {
             try {
-                reader.lookAhead(iterate(rank + direction * done));
-                done++;
+                final long index = iterate(rank + direction * done);
+                reader.lookAhead(index);
+                do {
+                    done++;
+                } while (isInEntry(rank + direction * done, index));
             } catch (ReadPending e) {
                 done += Pointers.MAX_FAN_OUT;
             }

@@ -31,6 +31,10 @@ public final class Varints {
         return this;
     }
 
+    int position() {
+        return position;
+    }
+
     public boolean hasNext() {
         return position < limit;
     }

@@ -8,7 +8,6 @@ import static io.quorumlog.transaction.StreamTransactionTest.each;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -145,7 +144,7 @@ class LargeGroupRequestTest {
         for (int i = 0; i < 30_000; i++) {
             member.iterate();
         }
-        assertEquals(PENDING, member.count(RecordKind.COPY));
+        assertEquals(PENDING, member.copies());
 
         reader.acceptUpTo(Long.MAX_VALUE);
         assertTrue(reader.ask().endsWith(messages));

@@ -30,6 +30,20 @@ final class EntryFormatterTest {
     }
 
     @Test
+    void packShowsEachOfItsMessages() {
+        final String messages = "ab\0\7\2v1\3\0\2v2";
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[MessageEntry.NAME_OFFSET + messages.length()]);
+        MessageEntry.encodeHeader(payload, 5, 7, 2);
+        payload.putStringWithoutLengthAscii(MessageEntry.NAME_OFFSET, messages);
+
+        assertEquals(
+                "9@1 1970-01-01T00:00:00Z pack 38 \"ab\" 5-7 \"v1\" 8-0 \"v2\"\n",
+                new EntryFormatter(10)
+                        .of(LogFixture.record(RecordKind.PACK, 9, 1, 0, payload.byteArray()), false)
+                        .toString());
+    }
+
+    @Test
     void messageShowsItsStreamAndId() {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[MessageEntry.NAME_OFFSET + 6]);
         MessageEntry.encodeHeader(payload, 5, -1, 2);

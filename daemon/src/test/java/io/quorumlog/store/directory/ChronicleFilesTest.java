@@ -78,7 +78,7 @@ class ChronicleFilesTest {
     @Tag("tools")
     void oldFilesAreLetGoAsTheyAreRead() throws IOException, InterruptedException {
         PageCache.assumeVisible(directory);
-        final int newest = 2 + (int) (PageCacheLimiter.KEPT_BYTES / StoreLayout.FILE_BYTES);
+        final int newest = 2 + (int) (PageCacheLimiter.HISTORY_BYTES / StoreLayout.FILE_BYTES);
         Files.copy(directory.resolve(files.name(1)), directory.resolve(files.name(newest - 1)));
         Files.copy(directory.resolve(files.name(1)), directory.resolve(files.name(newest)));
         try (FileForce force = new FileForce(directory)) {

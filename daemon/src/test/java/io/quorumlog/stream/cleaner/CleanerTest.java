@@ -20,6 +20,7 @@ import io.quorumlog.replica.GroupReplies;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.seeds.Seeds;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.transaction.StreamTransactionTest;
 import java.util.Collections;
@@ -110,10 +111,12 @@ class CleanerTest {
         member.idle(10);
 
         assertTrue(member.log.baseIndex() >= last);
-        assertEquals(258, member.count(RecordKind.COPY));
+        assertEquals(258, member.copies());
         assertEquals(before, member.ask("XRANGE a - +"));
         assertFalse(member.ask("STATUS").contains("kept_for:streams"));
+        member.idle(40); // Gathering notes once that the copies are not scattered.
         assertAtRest();
+        assertEquals(258, member.copies());
     }
 
     @ParameterizedTest
@@ -158,7 +161,7 @@ class CleanerTest {
         add("a", 100, "old");
         trimAll();
         member.idle(10);
-        assertEquals(100, member.count(RecordKind.COPY));
+        assertEquals(100, member.copies());
         member.ask("XADD b 1 f new");
 
         assertTrue(member.ask("READ 0 ALL").matches("\\*1 \\*6 (:\\d+ ){3}\\*2 \\$1 f \\$3 new \\$1 b \\$3 1-0"));
@@ -176,7 +179,7 @@ class CleanerTest {
 
         final long last = trimAll();
         member.idle(10);
-        assertEquals(50, member.count(RecordKind.COPY));
+        assertEquals(50, member.copies());
         assertEquals(50, member.count(RecordKind.MESSAGE));
 
         reader.acceptUpTo(Long.MAX_VALUE);
@@ -200,7 +203,7 @@ class CleanerTest {
 
         final long last = trimAll();
         member.idle(10);
-        assertEquals(50, member.count(RecordKind.COPY));
+        assertEquals(50, member.copies());
         assertEquals(50, member.count(RecordKind.MESSAGE));
 
         consumer.acceptUpTo(Long.MAX_VALUE);
@@ -216,7 +219,7 @@ class CleanerTest {
         member.ask("WATCH a");
         trimAll();
         member.idle(10);
-        assertEquals(40, member.count(RecordKind.COPY));
+        assertEquals(40, member.copies());
 
         assertEquals("*2 :2 $4 41-0", StreamTransactionTest.exec(member.client, "XDEL a 2 3", "XADD a 41 f v"));
         final long last = trimAll();
@@ -232,7 +235,7 @@ class CleanerTest {
         final String all = member.ask("XRANGE a - +");
         member.idle(120);
 
-        assertEquals(0, member.count(RecordKind.COPY));
+        assertEquals(0, member.copies());
         assertAtRest();
         assertEquals(all, member.ask("XRANGE a - +"));
         assertTrue(member.ask("STATUS").contains(" kept_for:streams "));
@@ -266,7 +269,7 @@ class CleanerTest {
         retain(0, 0, FakeDisk.WANTED_FREE_BYTES);
         member.idle(120);
         assertAtRest();
-        assertEquals(0, member.count(RecordKind.COPY));
+        assertEquals(0, member.copies());
 
         final long bytes = member.log.bytes();
         member.number("DEL large");
@@ -295,7 +298,7 @@ class CleanerTest {
         member.disk.isUsingReserve = true;
         member.idle(5);
         assertTrue(member.log.baseIndex() > 0);
-        assertTrue(member.count(RecordKind.COPY) < 15);
+        assertTrue(member.copies() < 15);
 
         member.disk.low(false);
         member.disk.isUsingReserve = false;
@@ -316,7 +319,7 @@ class CleanerTest {
             member.idle(1);
         }
         assertEquals(0, member.log.baseIndex());
-        assertTrue(member.count(RecordKind.COPY) <= 10 + 11, () -> member.count(RecordKind.COPY) + " copies");
+        assertTrue(member.copies() <= 10 + 11, () -> member.copies() + " copies");
 
         member.number("DEL large");
         member.idle(5);
@@ -405,7 +408,7 @@ class CleanerTest {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
         add("a", 20, "x".repeat(100_000));
         final long last = trimAll();
-        while (member.count(RecordKind.COPY) < 12) {
+        while (member.copies() < 12) {
             member.iterate();
         }
 
@@ -447,7 +450,7 @@ class CleanerTest {
     @Test
     void smallMessagesFillTheSliceOfAnIteration() {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
-        IntStream.range(0, 50).forEach(i -> member.ask(GroupReplies.adds("a", 100 * i + 1, 100 * i + 100)));
+        IntStream.range(0, 150).forEach(i -> member.ask(GroupReplies.adds("a", 100 * i + 1, 100 * i + 100)));
         trimAll();
 
         long most = 0;
@@ -504,14 +507,9 @@ class CleanerTest {
         final int[] files = member.stream.fileNumbers();
         member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
 
-        final NavigableSet<Long> onDisk = new TreeSet<>();
-        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1);
-                cursor.index() <= member.log.lastIndex(); ) {
-            final LogRecord entry = member.log.reader().next(cursor);
-            if (RecordKind.isMessageOrCopy(entry.kind())) {
-                onDisk.add(MessageEntry.ms(entry));
-            }
-        }
+        final NavigableSet<Long> onDisk = member.messageIds(RecordKind::holdsMessages)
+                .map(StreamId::ms)
+                .collect(Collectors.toCollection(TreeSet::new));
         assertTrue(onDisk.contains(11L) && !onDisk.contains(140L) && onDisk.contains(152L), onDisk::toString);
         assertEquals(
                 onDisk.stream()
@@ -578,7 +576,7 @@ class CleanerTest {
         member.idle(7);
         final long secret = member.number("APPEND secret" + VALUE);
         member.idle(6);
-        assertEquals(1, member.count(RecordKind.COPY));
+        assertEquals(1, member.copies());
         if (isCopyDead) {
             member.number("DEL quiet");
         }

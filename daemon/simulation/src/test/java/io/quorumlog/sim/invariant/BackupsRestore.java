@@ -7,6 +7,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.table.TableReplay;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -33,9 +34,12 @@ public final class BackupsRestore extends SimulationInvariant {
         if (!Objects.equals(committed.clientEntryFrom(trimmedBefore), committed.clientEntryFrom(log.firstIndex()))) {
             throw broken("point " + point + " starts at " + log.firstIndex() + " instead of " + trimmedBefore);
         }
+        final TableReplay replay = new TableReplay(log.baseIndex() + 1, new ImpliedRows());
         final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1);
         for (long index = log.baseIndex() + 1; index <= point; index++) {
-            checkEntry(committed.entry(index), log.reader().nextWhole(cursor, true));
+            final LogRecord entry = log.reader().nextWhole(cursor, true);
+            checkEntry(committed.entry(index), entry);
+            replay.apply(entry);
         }
         final SortedMap<byte[], byte[]> rows =
                 tables.rowsAfter(point, committed.entry(point).term());
@@ -50,6 +54,11 @@ public final class BackupsRestore extends SimulationInvariant {
         final String difference = table.isReady() ? tables.difference(rows, table.rows(), WRITER_ROW) : "has no table";
         if (difference != null) {
             throw broken("point " + point + " " + difference);
+        }
+        // What --verify and --list see.
+        final String replayed = tables.difference(rows, replay.rows(), WRITER_ROW);
+        if (replayed != null) {
+            throw broken("the replay of point " + point + " " + replayed);
         }
     }
 

@@ -37,7 +37,8 @@ public final class Invariants {
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
-    private final PointersResolve pointers = new PointersResolve(committed, tables, streams);
+    private final PointersResolve pointers = new PointersResolve(committed, tables);
+    private final CopiesAreNeeded copies = new CopiesAreNeeded(committed, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final BackupsRestore backups = new BackupsRestore(committed, tables);
     private final ObservedMember[] members;
@@ -83,7 +84,8 @@ public final class Invariants {
             new CheckpointIsKept(),
             tables,
             writers,
-            pointers, // Before the streams change.
+            pointers,
+            copies, // Before the streams change.
             streams,
             transactions,
             groups,
@@ -403,5 +405,9 @@ public final class Invariants {
     /** The member that was elected for a term. */
     public long leaderOf(final long term) {
         return elections.leaderOf(term);
+    }
+
+    public CopiesAreNeeded copies() {
+        return copies;
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.sim.invariant;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.record.RecordKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,25 +33,60 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
     /** By the identity of a stream's row, which successive tables share until it changes. */
     private static final Map<byte[], Decoded> DECODED_ROWS = Collections.synchronizedMap(new WeakHashMap<>());
 
+    private record Pointer(long index, String id) {
+        Message resolve(final LongFunction<ObservedEntry> log) {
+            return Message.allOf(log.apply(index)).stream()
+                    .filter(message -> message.id().equals(id))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new BrokenInvariant("PointersResolve", "entry " + index + " lacks the message " + id));
+        }
+    }
+
     private record Decoded(List<byte[]> levels, ObservedStream stream) {}
 
     /** Each message has one field, whose name is the MAXLEN or MINID of its XADD, and whose value is unique. */
     public record Message(String stream, String id, String trimming, String value, long index) {
         /** Every state of a stream repeats its messages, so a backlog would otherwise take quadratic memory in payloads. */
-        private static final Map<ObservedEntry, Message> DECODED = Collections.synchronizedMap(new WeakHashMap<>());
+        private static final Map<ObservedEntry, List<Message>> DECODED =
+                Collections.synchronizedMap(new WeakHashMap<>());
 
+        /** The first message of an entry. */
         static Message of(final ObservedEntry entry) {
+            return allOf(entry).get(0);
+        }
+
+        static List<Message> allOf(final ObservedEntry entry) {
             return DECODED.computeIfAbsent(entry, Message::decode);
         }
 
-        private static Message decode(final ObservedEntry entry) {
+        private static List<Message> decode(final ObservedEntry entry) {
             final ByteBuffer payload =
                     ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
-            final String id = payload.getLong() + "-" + payload.getLong();
-            final int nameLength = payload.getShort() & Short.MAX_VALUE;
-            final String rest = US_ASCII.decode(payload).toString();
-            final String[] lines = rest.substring(nameLength).split("\r\n", -1);
-            if (rest.startsWith(DeliveryIsAtLeastOnce.DEAD_LETTERS + "*")) {
+            final long ms = payload.getLong();
+            final long sequence = payload.getLong();
+            final String name = text(payload, payload.getShort() & Short.MAX_VALUE);
+            if (entry.kind() != RecordKind.PACK) {
+                return List.of(decode(entry, name, ms + "-" + sequence, text(payload, payload.remaining())));
+            }
+            final List<Message> packed = new ArrayList<>();
+            while (payload.hasRemaining()) {
+                final String id = (ms + next(payload)) + "-" + next(payload);
+                packed.add(decode(entry, name, id, text(payload, (int) next(payload))));
+            }
+            return packed;
+        }
+
+        private static String text(final ByteBuffer payload, final int length) {
+            final byte[] bytes = new byte[length];
+            payload.get(bytes);
+            return new String(bytes, US_ASCII);
+        }
+
+        private static Message decode(
+                final ObservedEntry entry, final String name, final String id, final String fields) {
+            final String[] lines = fields.split("\r\n", -1);
+            if (name.equals(DeliveryIsAtLeastOnce.DEAD_LETTERS)) {
                 // Its value stands for all further fields, so that it differs from the original's.
                 return new Message(
                         DeliveryIsAtLeastOnce.DEAD_LETTERS,
@@ -61,7 +97,7 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
                                 .collect(Collectors.joining(" ")),
                         entry.index());
             }
-            return new Message(rest.substring(0, nameLength), id, lines[2], lines[4], entry.index());
+            return new Message(name, id, lines[2], lines[4], entry.index());
         }
 
         Message at(final long otherIndex) {
@@ -98,11 +134,12 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         return new ObservedStream(message.id(), all, expiresAtMs);
     }
 
-    ObservedStream movedTo(final Message copy) {
+    ObservedStream movedTo(final List<Message> copies) {
+        final Map<String, Message> byId = copies.stream().collect(Collectors.toMap(Message::id, copy -> copy));
         return new ObservedStream(
                 lastId,
                 messages.stream()
-                        .map(each -> each.id().equals(copy.id()) ? copy : each)
+                        .map(each -> byId.getOrDefault(each.id(), each))
                         .toList(),
                 expiresAtMs);
     }
@@ -150,36 +187,39 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         if (known != null && known.levels().equals(levels)) {
             return known.stream();
         }
-        final List<Long> indexes = new ArrayList<>();
+        final List<Pointer> found = new ArrayList<>();
         long trimmed = fields[6];
         for (final byte[] level : levels) {
-            trimmed = flatten(ByteBuffer.wrap(level), trimmed, log, indexes);
+            trimmed = flatten(ByteBuffer.wrap(level), trimmed, log, found);
         }
         if (next(row) > 0) { // The number of pointers, and the last one's ID and index, and the list's length.
             next(row);
             next(row);
             next(row);
             final int length = (int) next(row);
-            flatten(row.slice(row.position(), length), trimmed, log, indexes);
+            flatten(row.slice(row.position(), length), trimmed, log, found);
         }
         final List<Message> live =
-                indexes.stream().map(index -> Message.of(log.apply(index))).toList();
+                found.stream().map(pointer -> pointer.resolve(log)).toList();
         final ObservedStream stream = new ObservedStream(fields[1] + "-" + fields[2], live, fields[10]);
         DECODED_ROWS.put(value, new Decoded(levels, stream));
         return stream;
     }
 
-    /** Adds the indexes of the messages after the trimmed ones. Returns how many of those are still to come. */
+    /** Adds the pointers to the messages after the trimmed ones. Returns how many of those are still to come. */
     private static long flatten(
             final ByteBuffer pointers,
             final long trimmedBefore,
             final LongFunction<ObservedEntry> log,
-            final List<Long> indexes) {
+            final List<Pointer> found) {
+        long ms = 0;
+        long sequence = 0;
         long index = 0;
         long trimmed = trimmedBefore;
         while (pointers.hasRemaining()) {
-            next(pointers);
-            next(pointers);
+            final long later = next(pointers);
+            ms += later;
+            sequence = next(pointers) + (later == 0 ? sequence : 0);
             final long distance = next(pointers);
             index += distance % 2 == 0 ? distance / 2 : -(distance + 1) / 2;
             final long count = next(pointers);
@@ -187,15 +227,19 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             if (count <= trimmed) {
                 trimmed -= count;
             } else if (count == 1) {
-                indexes.add(index);
+                found.add(new Pointer(index, ms + "-" + sequence));
             } else {
-                final int first = indexes.size();
-                flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), 0, log, indexes);
-                if (oldest != Collections.min(indexes.subList(first, indexes.size()))) {
+                final int first = found.size();
+                flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), 0, log, found);
+                if (oldest
+                        != found.subList(first, found.size()).stream()
+                                .mapToLong(Pointer::index)
+                                .min()
+                                .orElseThrow()) {
                     throw new BrokenInvariant(
                             "PointersResolve", "the oldest message of node " + index + " is not " + oldest);
                 }
-                indexes.subList(first, first + (int) trimmed).clear();
+                found.subList(first, first + (int) trimmed).clear();
                 trimmed = 0;
             }
         }

@@ -1,13 +1,12 @@
 package io.quorumlog.sim.invariant;
 
-import io.quorumlog.codec.record.RecordKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * In a ready table, every live pointer leads to an entry in the member's own files, even if the rows are not committed.
- * Only messages that a committed trim has passed are copied.
+ *
  */
 final class PointersResolve extends SimulationInvariant {
     private final CommittedLog committed;
@@ -19,24 +18,9 @@ final class PointersResolve extends SimulationInvariant {
     /** The lowest live index by the index and term of a log's end, which saves decoding the same streams for each member. */
     private final Map<List<Long>, Long> lowestIndexes = new HashMap<>();
 
-    private final StreamsAreLinearizable streams;
-
-    PointersResolve(final CommittedLog committed, final TableIsReplay tables, final StreamsAreLinearizable streams) {
+    PointersResolve(final CommittedLog committed, final TableIsReplay tables) {
         this.committed = committed;
         this.tables = tables;
-        this.streams = streams;
-    }
-
-    @Override
-    void onCommitted(final ObservedEntry entry) {
-        if (entry.kind() == RecordKind.COPY) {
-            final ObservedStream.Message copy = ObservedStream.Message.of(entry);
-            final long trimmed = committed.trimmedBefore(committed.lastIndex());
-            if (streams.stream(streams.now(), copy.stream()).messages().stream()
-                    .noneMatch(each -> each.at(copy.index()).equals(copy) && each.index() < trimmed)) {
-                throw broken(copy + " is not a copy of a live message before " + trimmed);
-            }
-        }
     }
 
     void onReadyTable(final ObservedMember member, final long baseIndex) {

@@ -151,10 +151,10 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.put(message.stream(), before.with(message));
             states.add(next);
-        } else if (entry.kind() == RecordKind.COPY) {
-            final Message copy = Message.of(entry);
+        } else if (RecordKind.isCopy(entry.kind())) {
+            final List<Message> copies = Message.allOf(entry);
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
-            next.computeIfPresent(copy.stream(), (name, stream) -> stream.movedTo(copy));
+            next.computeIfPresent(copies.get(0).stream(), (name, stream) -> stream.movedTo(copies));
             states.add(next);
         } else if ((!added.isEmpty() || isUsed || !changes.isEmpty())
                 && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
