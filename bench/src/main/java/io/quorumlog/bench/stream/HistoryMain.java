@@ -12,7 +12,6 @@ import io.quorumlog.client.internal.Access;
 import io.quorumlog.store.os.AdvisedFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,11 +31,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scripts/bench history",
         description =
-                "Eight clients read whole random streams, with all files in the page cache (warm), and with none beside a writer (cold). The row restart kills all nodes.",
+                "Eight clients read whole random streams, with all files in the page cache (warm), and with none beside a writer (cold). Before that, it waits until the messages are gathered, beside a client in the row writer. The row restart kills all nodes, and compaction frees the originals.",
         sortOptions = false)
 final class HistoryMain implements Callable<Integer> {
-    private static final List<String> ROWS = List.of("warm", "cold", "restart");
+    private static final List<String> ROWS = List.of("writer", "warm", "cold", "restart", "compaction");
     private static final int READERS = 8;
+    private static final int PACK_MESSAGES = 16;
+    private static final int WRITER_TURNS = 3;
     private static final int FILL_PIPELINE = 2000;
 
     @Mixin
@@ -47,6 +48,11 @@ final class HistoryMain implements Callable<Integer> {
 
     @Option(names = "--messages", paramLabel = "N", description = "per stream; default: ${DEFAULT-VALUE}")
     private int messages = 100;
+
+    @Option(
+            names = "--slowly",
+            description = "waits for gathering after every 16 messages per stream, so that packs lie apart")
+    private boolean isSlow;
 
     private HistoryMain() {}
 
@@ -74,25 +80,67 @@ final class HistoryMain implements Callable<Integer> {
             for (int i = 0; i < clusters.size() && options.hasRow("restart"); i++) {
                 restart(clusters.get(i));
             }
+            for (int i = 0; i < clusters.size() && options.hasRow("compaction"); i++) {
+                final GatheringWatch watch = new GatheringWatch(clusters.get(i));
+                watch.compact();
+                watch.printBytes("after compaction", (long) streams * messages);
+            }
         }
         return 0;
     }
 
-    private void fill(final Contender system) throws IOException {
-        final InetSocketAddress address = system.prepare().address();
+    private void fill(final Contender system) throws IOException, InterruptedException {
         final long total = (long) streams * messages;
-        try (NodeQuery query = new NodeQuery(address)) {
-            for (long first = 0; first < total; first += FILL_PIPELINE) {
-                query.ask(LongStream.range(first, Math.min(total, first + FILL_PIPELINE))
+        if (!(system instanceof ClusterContender cluster)) {
+            add(system, 0, total);
+            return;
+        }
+        final GatheringWatch watch = new GatheringWatch(cluster);
+        final long step = isSlow && watch.gathers() ? (long) PACK_MESSAGES * streams : total;
+        double seconds = 0;
+        for (long first = 0; first < total; first += step) {
+            add(system, first, Math.min(total, first + step));
+            if (step == total) {
+                watch.printBytes("as written", total);
+            }
+            if (watch.gathers() && first == 0 && options.hasRow("writer")) {
+                writeBeside(watch, system.prepare());
+            }
+            seconds += watch.gathers() ? watch.awaitEnd() : 0;
+        }
+        if (watch.gathers()) {
+            watch.printBytes(String.format(Locale.ROOT, "after %.0f s of gathering", seconds), total);
+        }
+    }
+
+    private void add(final Contender system, final long from, final long to) throws IOException {
+        try (NodeQuery query = new NodeQuery(system.prepare().address())) {
+            for (long first = from; first < to; first += FILL_PIPELINE) {
+                query.ask(LongStream.range(first, Math.min(to, first + FILL_PIPELINE))
                         .mapToObj(i -> "XADD s" + i % streams + " * p " + StreamLoad.PAYLOAD)
                         .toList());
             }
         }
-        final String bytes = NodeQuery.status(address).get("log_bytes");
-        if (bytes != null) {
-            System.out.println(
-                    system.name() + ": " + Long.parseLong(bytes) / Math.max(1, total) + " bytes of disk per message");
+    }
+
+    /** The messages must still be too young to be gathered. */
+    private static void writeBeside(final GatheringWatch watch, final Contender.Target target)
+            throws IOException, InterruptedException {
+        final String alone = writersMedians(target);
+        watch.awaitStart();
+        System.out.println(
+                "  a writer's p50 in ms: " + alone + " before gathering, and " + writersMedians(target) + " beside it");
+    }
+
+    private static String writersMedians(final Contender.Target target) throws IOException, InterruptedException {
+        final List<String> medians = new ArrayList<>();
+        while (medians.size() < WRITER_TURNS) {
+            medians.add(String.format(
+                    Locale.ROOT,
+                    "%.2f",
+                    median(write(target, TimeUnit.SECONDS.toNanos(1)).latenciesMs())));
         }
+        return String.join(", ", medians);
     }
 
     private BlockingClients read(final Contender.Target target, final long turnNs) {
