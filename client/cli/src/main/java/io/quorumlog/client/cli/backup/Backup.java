@@ -184,7 +184,9 @@ public final class Backup {
             for (int i = 0; i < partial.segments().size(); i++) {
                 partial.checkSize(i);
             }
-            return partial.clusterId().equals(clusterId) ? partial : null;
+            // A single record may be a snapshot, whose checksum differs from that of the entry with its index.
+            boolean hasEntries = partial.segments().stream().anyMatch(part -> part.firstIndex() < partial.lastIndex());
+            return hasEntries && partial.clusterId().equals(clusterId) ? partial : null;
         } catch (IOException e) {
             return null;
         }
