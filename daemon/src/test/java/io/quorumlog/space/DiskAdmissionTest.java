@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
@@ -163,6 +164,47 @@ class DiskAdmissionTest {
         cluster.members.forEach(each -> each.disk.fill());
 
         find("QUEUED (\\*1 :1|-EXECABORT .*OOM)", leader.ask("MULTI", "DEL backlog", "EXEC"));
+    }
+
+    /** Other programs take a member's disk, and so much of its reserve that it refuses messages. */
+    private static void exhaust(final Member member) {
+        member.disk.fill();
+        member.disk.otherBytes += FakeDisk.RESERVE_BYTES / 2;
+    }
+
+    @Test
+    void writeThatWaitsForAFullFollowerIsEnded() {
+        start("off", 2048, 2048, 2048);
+        write(1, BACKLOG);
+        cluster.cutOff(cluster.members.get(2));
+        exhaust(cluster.members.get(1));
+
+        leader.client.send(BACKLOG);
+        cluster.run(9 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+        assertFalse(leader.client.session.isFinished());
+        cluster.run(3 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+
+        assertTrue(leader.client.session.isFinished());
+        assertTrue(leader.replica.isLeader());
+    }
+
+    @Test
+    void fullFollowerKeepsItsReserveUnlessTheMajorityWaitsForIt() {
+        start("off", 2048, 2048, 2048);
+        write(1, BACKLOG);
+        final Member full = cluster.members.get(2);
+        exhaust(full);
+        cluster.cutOff(cluster.members.get(1));
+        write(1, "DEL backlog");
+        cluster.heal();
+        cluster.awaitAllFollow();
+        final long stored = full.log.lastIndex();
+
+        for (int i = 0; i < 50; i++) {
+            write(1, "XGROUP CREATE jobs g" + i + " 0 MKSTREAM");
+        }
+
+        assertEquals(stored, full.log.lastIndex());
     }
 
     @ParameterizedTest
