@@ -1,33 +1,61 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.CommittedLog;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.table.TableLimits;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Once clients are done, gathering comes to rest, and has left no scattered messages. */
+/** Once clients are done, gathering comes to rest, and has packed a stream that was written among others. */
 final class GatheringLiveness {
     private static final Set<String> FINAL_STATES = Set.of("idle", "paused");
+
+    private static final String SCATTERED = "scattered";
+    private static final int MESSAGES_BETWEEN = 4;
 
     private GatheringLiveness() {}
 
     static void check(final Simulation simulation) {
         final TableLimits limits = simulation.writerPlan().limits();
+        final boolean writes =
+                !simulation.plan().disks.isFinite() && simulation.leader().log().level() >= Level.VERSION_0_5;
+        final CommittedLog committed = simulation.invariants().committed();
+        final long before = committed.lastIndex();
+        if (writes) {
+            writeScattered(simulation, 2 * limits.fanOut());
+        }
         // Each slice takes bounded time, but their number depends on the streams.
         while (!FINAL_STATES.contains(status(simulation).state())) {
-            final NodeStatus.Gathering before = status(simulation);
+            final NodeStatus.Gathering earlier = status(simulation);
             simulation.pass(TimeUnit.MILLISECONDS.toNanos(limits.gatherAfterMs()));
             simulation.await(
-                    "gathering is stuck at " + before,
+                    "gathering is stuck at " + earlier,
                     () -> FINAL_STATES.contains(status(simulation).state())
-                            || status(simulation).bytes() > before.bytes());
+                            || status(simulation).bytes() > earlier.bytes());
         }
         simulation.comeToRest();
         if (simulation.invariants().copies().gathered() > 0) {
             simulation.reached(Outcome.MESSAGES_GATHERED);
         }
-        if (status(simulation).state().equals("idle")) {
-            simulation.invariants().copies().checkNoneIsScattered(limits.fanOut());
+        final String pausedBy = status(simulation).pausedBy();
+        if (pausedBy.contains("has not reported") && writes) {
+            throw new BrokenInvariant("Liveness", "gathering stays paused, because " + pausedBy);
+        }
+        // A trim may move one of two messages, and leave the other one alone.
+        if (writes && pausedBy.isEmpty() && committed.trimmedBefore(committed.lastIndex()) <= before) {
+            simulation.invariants().copies().checkPacked(SCATTERED);
+        }
+    }
+
+    private static void writeScattered(final Simulation simulation, final int messages) {
+        final SimStreamClient client = simulation.streamClientAt(simulation.leader());
+        for (int i = 0; i < messages * (1 + MESSAGES_BETWEEN); i++) {
+            final int before = client.successes();
+            final boolean isBetween = i % (1 + MESSAGES_BETWEEN) > 0;
+            client.add(isBetween ? "between" : SCATTERED, null, isBetween ? "1" : "24", 0);
+            simulation.await("an XADD does not succeed", () -> client.successes() > before);
         }
     }
 

@@ -24,6 +24,7 @@ final class SimBackup {
     private final SimCaller holder;
     private final ByteArrayOutputStream chain = new ByteArrayOutputStream();
     private Batches batches = new Batches(0);
+    private long firstIndex;
     private long lastIndex;
     private int lastChecksum;
     /** The commit index that this backup must reach. */
@@ -83,11 +84,19 @@ final class SimBackup {
             return;
         }
         endIndex = commitIndex;
-        batches = new Batches(lastIndex);
+        resume();
         if (random.percent(25)) {
             beginChain();
         }
         hold("START");
+    }
+
+    /** Like the CLI, it does not continue a chain that has only a snapshot, which other members have as an entry. */
+    private void resume() {
+        batches = new Batches(lastIndex);
+        if (lastIndex == firstIndex) {
+            beginChain();
+        }
     }
 
     private void beginChain() {
@@ -118,13 +127,14 @@ final class SimBackup {
                 throw new BrokenInvariant("BackupsRestore", "RECORDS " + from + ": " + e.getMessage());
             }
             source.hangUp();
-            batches = new Batches(lastIndex);
+            resume();
         }
     }
 
     /** The last entry of the chain is read once more, which shows that the history is the same. */
     private void copyBatch() {
         if (batches.lastIndex() != lastIndex) {
+            firstIndex = lastIndex == 0 ? batches.firstIndex() : firstIndex;
             chain.write(batches.array(), batches.offset(), batches.length());
             lastIndex = batches.lastIndex();
             lastChecksum = batches.lastChecksum();

@@ -902,7 +902,9 @@ final class SimNode implements ReplicaEnvironment {
             simulation.faults().onSuspendedTransaction(this);
         } else {
             watch.onTable(replica.table());
-            progressNs = replica.table().isBusy() ? simulation.queue().nowNs() : progressNs;
+            progressNs = replica.table().isLoading() && !disk.hangs()
+                    ? simulation.queue().nowNs()
+                    : progressNs;
         }
         watch.onMembership(log.membership(), directory().settled());
         refuseOldMembers();

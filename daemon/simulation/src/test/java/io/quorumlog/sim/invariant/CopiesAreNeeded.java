@@ -7,14 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Only live messages are copied. Unless a committed trim has passed them, they are gathered: only if that is turned on, only
  * once, and only when they are old.
  */
 public final class CopiesAreNeeded extends SimulationInvariant {
-    private static final int SMALL_BYTES = 1_000;
 
     private final CommittedLog committed;
     private final StreamsAreLinearizable streams;
@@ -85,24 +83,13 @@ public final class CopiesAreNeeded extends SimulationInvariant {
         }
     }
 
-    /** No stream is left most of whose messages are small and far apart. Some may be, such as the only one under a node. */
-    public void checkNoneIsScattered(final int fanOut) {
-        for (final String name : streams.names()) {
-            final List<Message> messages = streams.stream(streams.now(), name).messages();
-            final long scattered = IntStream.range(1, messages.size())
-                    .filter(i -> isSmallOriginal(messages.get(i - 1))
-                            && isSmallOriginal(messages.get(i))
-                            && messages.get(i).index() - messages.get(i - 1).index() > fanOut)
-                    .count();
-            if (scattered > fanOut && 4 * scattered > 3L * messages.size()) {
-                throw broken("gathering is idle, but " + name + " is still scattered: " + messages);
+    /** Checks that all messages of a stream are in packs. */
+    public void checkPacked(final String name) {
+        for (final Message message : streams.stream(streams.now(), name).messages()) {
+            if (committed.entry(message.index()).kind() != RecordKind.PACK) {
+                throw broken("gathering is idle, but has left " + message);
             }
         }
-    }
-
-    private boolean isSmallOriginal(final Message message) {
-        final ObservedEntry entry = committed.entry(message.index());
-        return entry.kind() == RecordKind.MESSAGE && entry.payload().length < SMALL_BYTES;
     }
 
     private long writtenNs(final ObservedEntry entry) {

@@ -6,7 +6,6 @@ import java.util.Map;
 
 /**
  * In a ready table, every live pointer leads to an entry in the member's own files, even if the rows are not committed.
- *
  */
 final class PointersResolve extends SimulationInvariant {
     private final CommittedLog committed;
