@@ -84,7 +84,7 @@ class WriterHistoryTest {
     @Test
     void trimDeletesFilesAndOnlyTheAnswersThatWereInThem() {
         final List<Fate> fates = appendBursts(300, new Random(1));
-        final long first = member.log.lastIndex() / 2;
+        final long first = member.log.nextClientIndex(member.log.lastIndex() / 2);
         member.number("TRIM " + first);
         member.idle(2);
         assertTrue(member.stream.firstFile() > 1, "no file was deleted");
