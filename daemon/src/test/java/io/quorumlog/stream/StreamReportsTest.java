@@ -101,11 +101,9 @@ class StreamReportsTest {
 
     @Test
     void verifyReportsAPackThatDoesNotMatch() {
-        fill(6, "a");
-        member.number("TRIM " + (member.replica.commitIndex() + 1));
-        while (member.copies() < 6) {
-            member.iterate();
-        }
+        fill(12, "a", "b", "c", "d", "e", "f");
+        member.idle(40);
+        assertTrue(member.count(RecordKind.PACK) > 0);
 
         assertFinding("does not have", RecordKind.PACK, payload -> payload.putLong(Long.BYTES, 77, LITTLE_ENDIAN));
         assertFinding(
