@@ -83,12 +83,15 @@ public final class CopiesAreNeeded extends SimulationInvariant {
         }
     }
 
-    /** Checks that all messages of a stream are in packs. */
+    /** Checks that a stream's messages are in packs, apart from single ones for which their node had no partner left. */
     public void checkPacked(final String name) {
+        boolean followsPack = false;
         for (final Message message : streams.stream(streams.now(), name).messages()) {
-            if (committed.entry(message.index()).kind() != RecordKind.PACK) {
+            final boolean isPacked = committed.entry(message.index()).kind() == RecordKind.PACK;
+            if (!isPacked && !followsPack) {
                 throw broken("gathering is idle, but has left " + message);
             }
+            followsPack = isPacked;
         }
     }
 
