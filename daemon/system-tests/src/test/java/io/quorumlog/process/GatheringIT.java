@@ -51,7 +51,7 @@ final class GatheringIT {
         arguments.addAll(List.of("--restore", backup));
         ToolRun.run(restored, Version.TODAY.script("node", arguments), "").expect(0, STREAMS * MESSAGES + " messages");
         ToolRun.offline(restored, 1, "--verify").expect(0, found);
-        final long packed = ToolRun.offline(restored, 1, "--dump")
+        final long packed = ToolRun.offline(restored, 1, "--dump", "1", "999999999")
                 .output()
                 .lines()
                 .filter(line -> line.contains("Z pack "))
