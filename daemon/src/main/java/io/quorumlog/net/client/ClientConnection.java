@@ -186,7 +186,12 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     private void read(final long nowNs) throws IOException {
-        int budget = clients.readBytes();
+        // The share limits how many requests run. A large request is only one, and would wait for dozens of shares.
+        int budget = session.bytesNeeded() > NetLimits.SHARED_INPUT_BYTES
+                ? Math.max(
+                        clients.readBytes(),
+                        Math.min(NetLimits.CLIENT_READ_BYTES_PER_ITERATION, session.bytesNeeded() - length()))
+                : clients.readBytes();
         while (budget > 0 && mayRead()) {
             final Chunk target = chunkToRead();
             if (target == null) {
