@@ -4,6 +4,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.ScheduleFigures;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,8 @@ public final class MetricsText {
 
     /** The same for the five further series per group. */
     private static final int DETAIL_LABEL_BYTES = 2048;
+
+    private static final int WAITING_LABEL_BYTES = 1024;
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
     private String name; // of the metric whose samples are being written
@@ -86,6 +89,9 @@ public final class MetricsText {
         streams(replica, status.table());
         if (replica.groups() != null) {
             groups(replica.groups());
+        }
+        if (replica.schedules() != null) {
+            schedules(replica.schedules());
         }
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
@@ -239,6 +245,7 @@ public final class MetricsText {
                 GAUGE,
                 "On the leader: of all existing groups.",
                 all.trouble().removedPending());
+        waiting(all.waiting());
         final List<GroupLags.Group> groups = all.largest();
         final List<String> labels = labelsThatFit(groups, GROUP_LABEL_BYTES);
         if (labels.isEmpty()) {
@@ -267,11 +274,59 @@ public final class MetricsText {
         samples.accept(GroupLags.Group::removedPending);
     }
 
+    private void waiting(final GroupLags.Waiting all) {
+        single(
+                "groups_waiting_messages",
+                GAUGE,
+                "On the leader: messages that wait for their ORDERBY key.",
+                all.messages());
+        single("groups_held_up", GAUGE, "On the leader: groups that one key keeps at MAXPENDING.", all.heldUpGroups());
+        final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
+        int bytes = 0;
+        for (final GroupLags.WaitingGroup group : all.groups()) {
+            bytes += escaped(group.stream() + group.name() + group.key()).getBytes(StandardCharsets.UTF_8).length;
+            if (bytes <= WAITING_LABEL_BYTES) {
+                groups.add(group);
+            }
+        }
+        if (!groups.isEmpty()) {
+            metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
+            groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
+        }
+        groups.removeIf(group -> group.keyMessages() == 0);
+        if (!groups.isEmpty()) {
+            metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
+            groups.forEach(group -> sample(
+                    labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"",
+                    group.keyMessages()));
+        }
+    }
+
+    private void schedules(final ScheduleFigures all) {
+        single("scheduled_messages", GAUGE, "On the leader: messages that wait for their time.", all.messages());
+        single("scheduled_limit_messages", GAUGE, "On the leader: the most that table-bytes allows.", all.limit());
+        single(
+                "scheduled_errors",
+                GAUGE,
+                "On the leader: messages with an invalid time, or too big to move.",
+                all.errors());
+        metric("scheduled_overdue_seconds", GAUGE, "On the leader: how late the most overdue message is.");
+        sample(all.overdueMs() / MS_PER_SECOND);
+        if (all.overdueMs() >= MS_PER_SECOND) {
+            metric("stream_overdue_seconds", GAUGE, "On the leader: the same, with that message's stream.");
+            sample("stream=\"" + escaped(all.overdueStream()) + "\"", all.overdueMs() / 1000);
+        }
+    }
+
+    private static String labels(final String stream, final String group) {
+        return "stream=\"" + escaped(stream) + "\",group=\"" + escaped(group) + "\"";
+    }
+
     private static List<String> labelsThatFit(final List<GroupLags.Group> groups, final int maxBytes) {
         final List<String> labels = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.Group group : groups) {
-            final String both = "stream=\"" + escaped(group.stream()) + "\",group=\"" + escaped(group.name()) + "\"";
+            final String both = labels(group.stream(), group.name());
             bytes += both.getBytes(StandardCharsets.UTF_8).length;
             if (bytes > maxBytes) {
                 break;

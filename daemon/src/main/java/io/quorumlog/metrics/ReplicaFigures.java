@@ -2,6 +2,7 @@ package io.quorumlog.metrics;
 
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.ScheduleFigures;
 
 /**
  * What a member's replica knows at one moment.
@@ -28,5 +29,6 @@ public record ReplicaFigures(
         long messagesTotal,
         long blockedClients,
         GroupLags groups,
+        ScheduleFigures schedules,
         Histogram.Copy commits,
         Histogram.Copy[] acknowledgements) {}

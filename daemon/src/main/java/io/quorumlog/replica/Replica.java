@@ -37,6 +37,7 @@ import io.quorumlog.stream.DeliveryTimeWriter;
 import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.LossWarnings;
 import io.quorumlog.stream.OutageTracker;
+import io.quorumlog.stream.Scheduler;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
@@ -222,7 +223,15 @@ public final class Replica implements ReplicaPort {
         log.listen(LogListener.both(table, forwarding.logListener()));
         final LagCollector lags = new LagCollector(
                 raft, log, table.rows(), streams, new LossWarnings(streams, surroundings::onGroupWarning));
-        measures = new ReplicaMetrics(config, raft, lags);
+        final Scheduler scheduler = new Scheduler(
+                raft,
+                table.rows(),
+                proposer,
+                streams,
+                now -> space.trustedNowMs(now, streams.nowMs()),
+                () -> space.refusal(DiskUse.MESSAGES, 0),
+                surroundings::onGroupWarning);
+        measures = new ReplicaMetrics(config, raft, lags, scheduler);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
         marks = new MarkTimer(log);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
@@ -231,7 +240,7 @@ public final class Replica implements ReplicaPort {
         final BooleanSupplier hasRoom = () -> space.refusal(DiskUse.UPDATES, 0) == null;
         outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::update);
-        final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags);
+        final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler);
         tasks = surroundings.isReadOnly()
                 ? all.readOnly()
                 : all.of(outages, deliveryTimes, levels, membershipChanges, surroundings::onGroupWarning);

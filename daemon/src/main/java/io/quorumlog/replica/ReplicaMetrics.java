@@ -8,6 +8,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.Scheduler;
 
 /** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */
 final class ReplicaMetrics {
@@ -15,11 +16,13 @@ final class ReplicaMetrics {
     private final int memberId;
     private final CommitTimes times;
     private final LagCollector lags;
+    private final Scheduler scheduler;
     private Membership members;
     private int lastLeaderId = Raft.NONE;
     private long leaderChangesTotal;
 
-    ReplicaMetrics(final ReplicaConfig config, final Raft raft, final LagCollector lags) {
+    ReplicaMetrics(final ReplicaConfig config, final Raft raft, final LagCollector lags, final Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.raft = raft;
         this.lags = lags;
         memberId = config.memberId();
@@ -63,6 +66,7 @@ final class ReplicaMetrics {
                 sessions.messagesTotal(),
                 sessions.blockedCount(),
                 lags.result(),
+                scheduler.result(),
                 times.commits(),
                 times.acknowledgements());
     }

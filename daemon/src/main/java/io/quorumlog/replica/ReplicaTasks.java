@@ -12,6 +12,7 @@ import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.OutageTracker;
 import io.quorumlog.stream.PolicySweeper;
+import io.quorumlog.stream.Scheduler;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
@@ -30,7 +31,8 @@ record ReplicaTasks(
         Proposer proposer,
         Streams streams,
         SpaceManager space,
-        LagCollector lags) {
+        LagCollector lags,
+        Scheduler scheduler) {
     List<BackgroundTask> of(
             final OutageTracker outages,
             final DeliveryTimeWriter deliveryTimes,
@@ -51,6 +53,7 @@ record ReplicaTasks(
                         space.ageLimit(),
                         () -> space.refusal(DiskUse.MESSAGES, 0),
                         groupWarnings)),
+                reading(scheduler),
                 space,
                 reading(lags),
                 now -> levels.onIteration(raft, space, now),

@@ -53,6 +53,7 @@ public enum Keyword {
     MAXDELETEDID,
     MAXDELIVER,
     MAXLEN,
+    MAXPENDING,
     MINID,
     MKSTREAM,
     NOACK,
@@ -63,11 +64,13 @@ public enum Keyword {
     OFFSET,
     ON,
     OPTIN,
+    ORDERBY,
     QUORUMLOG,
     REDELIVER,
     REDIRECT,
     REPLICAS,
     RETRYCOUNT,
+    SCHEDULE,
     SENTINELS,
 
     SETNAME,
@@ -80,8 +83,10 @@ public enum Keyword {
     SYNC,
     TIME,
     TIMEOUT,
+    TRIMACKED,
     TYPE,
     USER,
+    WAITING,
     XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.

@@ -224,6 +224,11 @@ public final class SpaceManager implements BackgroundTask {
         return retention.trustsClock(nowNs, wallMs);
     }
 
+    /** The time up to which scheduled messages are due. */
+    public long trustedNowMs(final long nowNs, final long wallMs) {
+        return retention.trustedNowMs(nowNs, wallMs);
+    }
+
     public PolicySweeper.AgeLimit ageLimit() {
         return retention.ageLimit();
     }

@@ -11,14 +11,29 @@ import java.util.List;
  * @param pending of all groups together
  * @param largest at most {@link #MAX_LISTED} groups with the largest backlog, in descending order
  */
-public record GroupLags(int groups, long lag, long pending, Trouble trouble, List<Group> largest) {
+public record GroupLags(int groups, long lag, long pending, Trouble trouble, List<Group> largest, Waiting waiting) {
+    /**
+     * The messages that wait for their ORDERBY key.
+     *
+     * @param heldUpGroups the groups that are at MAXPENDING, with a tenth of that under one key
+     * @param groups at most {@link #MAX_WAITING_LISTED}; those that are held up come first
+     */
+    public record Waiting(long messages, int heldUpGroups, List<WaitingGroup> groups) {
+        public static final Waiting NONE = new Waiting(0, 0, List.of());
+    }
+
+    /** The key is that which holds the group up, if {@code keyMessages} wait for it; that number is otherwise 0. */
+    public record WaitingGroup(String stream, String name, long messages, String key, long keyMessages) {}
+
+    public static final int MAX_WAITING_LISTED = 10;
+
     /** Of all groups, so that alerts also cover those that are not listed. */
     public record Trouble(long oldestPendingMs, long deadLetters, long removedUnread, long removedPending) {
         public static final Trouble NONE = new Trouble(0, 0, 0, 0);
     }
 
     public static final int MAX_LISTED = 50;
-    public static final GroupLags NONE = new GroupLags(0, 0, 0, Trouble.NONE, List.of());
+    public static final GroupLags NONE = new GroupLags(0, 0, 0, Trouble.NONE, List.of(), Waiting.NONE);
 
     /** The names are those of {@link #text}. */
     public record Group(

@@ -105,18 +105,22 @@ public final class Claim {
     }
 
     private boolean reserve() {
-        hasChanged = hasChanged || writer.reserve(GroupWriter.changeBytes(candidates.size() - examined));
+        hasChanged = hasChanged || writer.reserve(writer.changeBytes(candidates.size() - examined));
         return hasChanged;
     }
 
     private Action decide(final StreamId id, final StreamTree tree) {
+        final Policy policy = groups.row().policy();
         if (!writer.isPending(id)) {
-            return isForced && tree.contains(id) ? Action.ASSIGN : Action.NONE;
+            return isForced && !policy.isOrdered() && tree.contains(id) ? Action.ASSIGN : Action.NONE;
+        }
+        if (policy.isOrdered() && writer.consumerOfPending() == PendingCursor.RELEASED) {
+            return Action.NONE;
         }
         if (!tree.contains(id)) {
-            return Action.DROP;
+            // Its consumer may still work on it, so it keeps its place until XACK or its timeout.
+            return policy.isLimited() ? Action.NONE : Action.DROP;
         }
-        final Policy policy = groups.row().policy();
         if (mayRenew
                 && !policy.equals(Policy.OFF)
                 && writer.consumerOfPending() == groups.consumer().number()) {

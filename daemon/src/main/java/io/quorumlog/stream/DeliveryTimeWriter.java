@@ -2,7 +2,6 @@ package io.quorumlog.stream;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.group.GroupKey;
-import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.Policy;
@@ -138,7 +137,8 @@ public final class DeliveryTimeWriter implements BackgroundTask {
             return true;
         }
         nextId.set(pending.id());
-        if (pending.deliveredMs() > groups.nowMs() && groups.writer().reserve(GroupWriter.changeBytes(1))) {
+        if (pending.deliveredMs() > groups.nowMs()
+                && groups.writer().reserve(groups.writer().changeBytes(1))) {
             groups.writer().setTimeOfRun(nextId, groups.nowMs());
             hasChangedTimes = true;
             rowsLeft -= ROWS_PER_CHANGE;

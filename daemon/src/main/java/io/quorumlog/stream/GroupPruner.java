@@ -179,7 +179,9 @@ public final class GroupPruner implements BackgroundTask {
         final PendingCursor pending = groups.pending();
         final StreamTree tree = streams.tree();
         final IdList deleted = new IdList();
-        boolean has = streams.row().entriesAdded != streams.row().length
+        // Under MAXPENDING, a deleted message keeps its place until XACK or its timeout.
+        boolean has = !groups.row().policy().isLimited()
+                && streams.row().entriesAdded != streams.row().length
                 && pending.seek(nextId, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (boolean mayGoOn = has;
                 mayGoOn;

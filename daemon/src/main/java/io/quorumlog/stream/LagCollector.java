@@ -45,6 +45,8 @@ public final class LagCollector implements BackgroundTask {
 
     private LagRanking current = new LagRanking();
     private LagRanking complete = new LagRanking();
+    private final WaitingSurvey survey = new WaitingSurvey();
+    private GroupLags.Waiting waiting = GroupLags.Waiting.NONE;
 
     /** The number of the last visited stream, if it may have more groups. */
     private long unfinishedStream = NONE;
@@ -82,7 +84,7 @@ public final class LagCollector implements BackgroundTask {
         if (streams.groups().total() == 0) {
             return GroupLags.NONE;
         }
-        return completeTerm == raft.term() ? complete.result() : null;
+        return completeTerm == raft.term() ? complete.result(waiting) : null;
     }
 
     private boolean isLeading() {
@@ -121,6 +123,7 @@ public final class LagCollector implements BackgroundTask {
         scan.start();
         unfinishedStream = NONE;
         current.clear();
+        survey.take();
     }
 
     private void endPass() {
@@ -128,6 +131,7 @@ public final class LagCollector implements BackgroundTask {
         complete = current;
         current = previous;
         completeTerm = term;
+        waiting = survey.take();
     }
 
     /** Returns false if the pass is over. */
@@ -178,7 +182,12 @@ public final class LagCollector implements BackgroundTask {
                 rowsLeft -= ROWS_PER_COUNT;
             }
             losses.check(group, sliceNs);
-            current.add(streams.row(), group, group.lag(streams.tree()), oldestPendingMs());
+            final long lag = group.lag(streams.tree());
+            if (group.waiting > 0 && streams.groups().select(group)) {
+                survey.add(streams);
+                rowsLeft -= group.room() > 0 ? 0 : (int) (group.queued / ROWS_PER_COUNT);
+            }
+            current.add(streams.row(), group, lag, oldestPendingMs());
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;

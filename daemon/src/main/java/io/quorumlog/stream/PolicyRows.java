@@ -7,17 +7,22 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lists the streams that the {@link PolicySweeper} must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. The sweeper
- * deletes the rows that are no longer needed.
+ * Lists the streams that the {@link PolicySweeper} must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with TRIMACKED also has {@code 'a' | stream number (8) → messages to keep (8)}.
+ * The sweeper deletes the rows that are no longer needed.
  */
 public final class PolicyRows {
     /** An ID from before September 2001 is a counter, and not a time. */
     public static final long FIRST_TIME_MS = 1_000_000_000_000L;
 
+    /** TRIMACKED is off. */
+    public static final long KEEPS_ALL = -1;
+
     public static final byte TYPE = 'p';
+    private static final byte TRIM_ACKED_TYPE = 'a';
     public static final int KEY_LENGTH = 1 + Long.BYTES;
     static final int EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + Long.BYTES + MessageEntry.MAX_NAME_LENGTH;
@@ -46,6 +51,38 @@ public final class PolicyRows {
 
     void put(final long maxAgeMs) {
         proposer.put(buffer, KEY_LENGTH, encode(stream, maxAgeMs, buffer));
+    }
+
+    /** The selected stream's TRIMACKED, or {@link #KEEPS_ALL}. */
+    public long keptAcknowledged() {
+        return findTrimAcked(stream.number)
+                ? row.buffer().getLong(row.valueOffset(), ByteOrder.LITTLE_ENDIAN)
+                : KEEPS_ALL;
+    }
+
+    /** Leaves the key in the buffer. */
+    private boolean findTrimAcked(final long number) {
+        buffer.putByte(0, TRIM_ACKED_TYPE);
+        buffer.putLong(1, number, ByteOrder.LITTLE_ENDIAN);
+        return rows.count(TRIM_ACKED_TYPE) > 0 && rows.find(buffer, 0, KEY_LENGTH, row);
+    }
+
+    void putKeptAcknowledged(final long messages) {
+        findTrimAcked(stream.number);
+        buffer.putLong(KEY_LENGTH, messages, ByteOrder.LITTLE_ENDIAN);
+        if (messages == KEEPS_ALL) {
+            proposer.delete(buffer, KEY_LENGTH);
+        } else {
+            proposer.put(buffer, KEY_LENGTH, Long.BYTES);
+        }
+    }
+
+    /** Deletes the row with this key, and its stream's TRIMACKED. */
+    void delete(final DirectBuffer key) {
+        if (findTrimAcked(key.getLong(1, ByteOrder.LITTLE_ENDIAN))) {
+            proposer.delete(buffer, KEY_LENGTH);
+        }
+        proposer.delete(key, KEY_LENGTH);
     }
 
     /** Returns the value's length. */

@@ -22,7 +22,7 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a leader enforce MAXAGE and move dead letters. It visits only the streams in {@link PolicyRows}, a slice per iteration. */
+/** Makes a leader enforce MAXAGE and TRIMACKED, and move dead letters. It visits only the streams in {@link PolicyRows}, a slice per iteration. */
 public final class PolicySweeper implements BackgroundTask {
     /** Retention's safeguards against a wrong clock. */
     public interface AgeLimit {
@@ -42,6 +42,9 @@ public final class PolicySweeper implements BackgroundTask {
 
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
+    /** TRIMACKED trims a stream at most once in this time. */
+    private static final long TRIM_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_AGE_WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -60,10 +63,7 @@ public final class PolicySweeper implements BackgroundTask {
 
     private final Map<String, Long> warnedNs = new HashMap<>();
 
-    /** The numbers of the streams that were named since {@link #maxAgeWarnedNs}. */
-    private final LongHashSet maxAgeWarned = new LongHashSet();
-
-    private long maxAgeWarnedNs;
+    private final WarningLimit maxAgeWarnings = new WarningLimit(MAX_AGE_WARNING_PAUSE_NS);
 
     /** The group at which the stream that the scan has passed last continues. */
     private @Nullable UnsafeBuffer group;
@@ -149,15 +149,21 @@ public final class PolicySweeper implements BackgroundTask {
         }
         final boolean exists = PolicyRows.select(scan.row(), streams);
         final long maxAgeMs = exists ? PolicyRows.maxAgeMs(scan.row()) : 0;
-        final long expired = maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0;
+        final long kept = exists ? streams.policies().keptAcknowledged() : PolicyRows.KEEPS_ALL;
+        final long expired = Math.max(
+                maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0,
+                kept == PolicyRows.KEEPS_ALL ? 0 : countAcknowledged(kept));
         scan.pass();
         if (expired > 0
                 && (raft.acceptsProposals() || expired >= Math.min(MIN_TRIM_WHEN_FULL, streams.row().length / 2))) {
             streams.operations().trim(expired);
         }
         enter(exists && groups.first());
-        if (group == null && maxAgeMs == 0 && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
-            proposer.delete(scan.key(), scan.keyLength());
+        if (group == null
+                && maxAgeMs == 0
+                && kept == PolicyRows.KEEPS_ALL
+                && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
+            streams.policies().delete(scan.key());
         }
         return true;
     }
@@ -169,6 +175,19 @@ public final class PolicySweeper implements BackgroundTask {
             notBeforeNs += PAUSE_NS_PER_STEP;
         }
         group = has ? new UnsafeBuffer(groups.row().name()) : null;
+    }
+
+    /** A stream without groups keeps everything. */
+    private long countAcknowledged(final long kept) {
+        if (Math.floorDiv(passNs, TRIM_ROUND_NS) == Math.floorDiv(previousNs, TRIM_ROUND_NS)
+                || streams.row().length <= kept
+                || !groups.first()) {
+            return 0;
+        }
+        final Removal removal = new Removal(streams, Removal.Mode.ACKED);
+        removal.trimPrefix(streams.row().length - kept, Long.MAX_VALUE);
+        notBeforeNs += PAUSE_NS_PER_STEP * groups.count();
+        return removal.messages();
     }
 
     private long countExpired(final long maxAgeMs) {
@@ -206,13 +225,8 @@ public final class PolicySweeper implements BackgroundTask {
         }
     }
 
-    /** Each stream has its own pause, so that the first does not hide the others. */
     private boolean mayWarnOfMaxAge() {
-        if (passNs - maxAgeWarnedNs >= MAX_AGE_WARNING_PAUSE_NS) {
-            maxAgeWarnedNs = passNs;
-            maxAgeWarned.clear();
-        }
-        return maxAgeWarned.size() < MAX_NAMED && maxAgeWarned.add(streams.row().number);
+        return maxAgeWarnings.allows(streams.row().number, passNs);
     }
 
     /** Returns whether the group is done for this pass. */
@@ -221,7 +235,8 @@ public final class PolicySweeper implements BackgroundTask {
                 .find(
                         groups.nowMs(),
                         MOVES_PER_STEP,
-                        id -> tooBig.isEmpty() || !tooBig.contains(hash(DeadLetter.indexOf(id, streams), id)));
+                        id -> tooBig.isEmpty()
+                                || !tooBig.contains(hash(streams.tree().indexOf(id), id)));
         if (found == null) {
             return false;
         }
@@ -245,18 +260,18 @@ public final class PolicySweeper implements BackgroundTask {
             warn(due.id(), "the disks are full");
             return false;
         }
-        final long index = DeadLetter.indexOf(due.id(), streams);
+        final long index = streams.tree().indexOf(due.id());
         if (index == 0) {
             final IdList deleted = new IdList();
             deleted.add(due.id());
             return streams.operations().dropRemoved(deleted.cursor()) > 0;
         }
-        final DeadLetter.Obstacle obstacle = new DeadLetter(streams).move(due.id(), index, due.deliveries());
-        if (obstacle != null && obstacle != DeadLetter.Obstacle.NOT_ACCEPTED) {
+        final MessageCopy.Obstacle obstacle = new DeadLetter(streams).move(due.id(), index, due.deliveries());
+        if (obstacle != null && obstacle != MessageCopy.Obstacle.NOT_ACCEPTED) {
             warn(due.id(), obstacle.text);
         }
         return obstacle == null
-                || (obstacle == DeadLetter.Obstacle.TOO_BIG
+                || (obstacle == MessageCopy.Obstacle.TOO_BIG
                         && tooBig.size() < MAX_TOO_BIG
                         && tooBig.add(hash(index, due.id())));
     }
@@ -268,7 +283,7 @@ public final class PolicySweeper implements BackgroundTask {
 
     private void warn(final StreamId id, final String reason) {
         // A message that is too big is tried only once.
-        if (mayWarn(reason) || (reason.equals(DeadLetter.Obstacle.TOO_BIG.text) && tooBig.size() < MAX_NAMED)) {
+        if (mayWarn(reason) || (reason.equals(MessageCopy.Obstacle.TOO_BIG.text) && tooBig.size() < MAX_NAMED)) {
             final byte[] name = groups.row().name();
             warnings.accept(describe(id) + " stays pending in group '" + GroupLags.text(name, name.length)
                     + "', and is not dead-lettered: " + reason);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** One delivery to the selected consumer under a policy or CLAIM: pending messages that are due, and then new ones. */
 public final class Redelivery {
@@ -45,6 +46,9 @@ public final class Redelivery {
     private final List<DueIndex.Due> exhausted = new ArrayList<>();
 
     private int fresh;
+    /** Under MAXPENDING, it chooses the new messages. */
+    private @Nullable Intake intake;
+
     private boolean hasGuessed;
     private boolean takesTurns;
 
@@ -61,6 +65,12 @@ public final class Redelivery {
         final List<DueIndex.Due> found = new ArrayList<>();
         if (!streams.hasRoom(false)) {
             nextDueMs = groups.nowMs() + 1000;
+            if (policy.isLimited()) {
+                return true;
+            }
+        } else if (groups.row().hasUnqueued()) {
+            intake = new Intake(streams).planUnqueued();
+            return true;
         } else if ((claimMs != NO_CLAIM
                         && !find(
                                 DueOrder.IDLE,
@@ -77,11 +87,13 @@ public final class Redelivery {
         if (!allExist(found, tree) && !find(DueOrder.REDELIVERY, 0, most + DELETED_PER_STEP, unused -> true, found)) {
             return false;
         }
-        if (takesNew && claimMs == NO_CLAIM) {
+        if (takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
             // After XGROUP SETID, these are about to be delivered as new.
             found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
-        final long lag = takesNew ? groups.row().lag(tree) : 0;
+        final long lag = takesNew && groups.row().room() > 0
+                ? Math.min(groups.row().room(), groups.row().lag(tree))
+                : 0;
         // Redeliveries and new messages take turns, so that messages which keep failing starve no others.
         takesTurns = claimMs == NO_CLAIM && lag > 0;
         final long room = takesTurns && groups.row().prefersNew ? Math.max(0, most - lag) : most;
@@ -94,15 +106,23 @@ public final class Redelivery {
         if (claimMs == NO_CLAIM) {
             again.sort(Comparator.comparing(DueIndex.Due::id, StreamId::compare));
         }
-        fresh = isLast ? 0 : (int) Math.min(most - again.size(), lag);
+        planNew(isLast ? 0 : (int) Math.min(most - again.size(), lag), mayBeLast, tree);
+        return true;
+    }
+
+    private void planNew(final int wanted, final boolean mayBeLast, final StreamTree tree) {
+        fresh = wanted;
         if (fresh > 0 && policy.isExhausted(1)) {
             isLast = mayBeLast;
             fresh = isLast ? 1 : 0;
         }
-        if (fresh > 0) {
+        if (fresh > 0 && policy.isLimited()) {
+            intake = new Intake(streams).planNew(fresh);
+            fresh = intake.deliveries();
+            isLast &= fresh > 0;
+        } else if (fresh > 0) {
             tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
         }
-        return true;
     }
 
     /** The search continues past a node that needs the disk, so that many are read at once. */
@@ -160,13 +180,17 @@ public final class Redelivery {
 
     /** Whether it only takes messages out of the way, after which others may be due. */
     public boolean onlyCleansUp() {
-        return size() == 0 && deleted.size() + exhausted.size() > 0;
+        return size() == 0 && changes() > 0;
+    }
+
+    private long changes() {
+        return (long) again.size() + (intake == null ? fresh : intake.size()) + deleted.size() + exhausted.size();
     }
 
     /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
     public boolean apply(final boolean isTracked) {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(GroupWriter.changeBytes((long) size() + deleted.size() + exhausted.size()))) {
+        if (!writer.reserve(writer.changeBytes(changes()))) {
             return false;
         }
         writer.activateConsumer(groups.nowMs());
@@ -183,8 +207,8 @@ public final class Redelivery {
         groups.row().deliveries += ids.size();
         final int redelivered = ids.size();
         deliverNew(isTracked);
-        if (ids.size() > 0) {
-            groups.row().prefersNew = takesTurns && ids.size() == redelivered;
+        if (ids.size() > 0 || intake != null) {
+            groups.row().prefersNew = takesTurns && intake == null && ids.size() == redelivered && hasRetries();
         }
         for (int i = 0; i < deleted.size() && writer.mayAssign(); i++) {
             writer.dropRemoved(deleted.get(i).id());
@@ -199,18 +223,25 @@ public final class Redelivery {
         return true;
     }
 
-    private void deliverNew(final boolean isTracked) {
-        if (fresh == 0) {
-            return;
-        }
-        final boolean wasDeferring = streams.reader().reads().defer(false);
+    /** A message that has only waited for its key starves no others. */
+    private boolean hasRetries() {
+        return !policy.isOrdered() || again.stream().anyMatch(due -> due.deliveries() > 0);
+    }
 
-        final StreamTree tree = streams.tree();
-        final long first = tree.rankAfter(groups.row().lastId());
-        final int count = groups.writer().deliver(tree, fresh, isTracked, groups.nowMs());
-        for (int i = 0; i < count; i++) {
-            tree.iterate(first + i);
-            ids.add(tree.id());
+    private void deliverNew(final boolean isTracked) {
+        final boolean wasDeferring = streams.reader().reads().defer(false);
+        if (intake != null) {
+            intake.apply(isTracked, ids);
+        } else if (fresh > 0) {
+            final StreamTree tree = streams.tree();
+            final long first = tree.rankAfter(groups.row().lastId());
+            final int count = groups.writer().deliver(tree, fresh, isTracked, groups.nowMs());
+            for (int i = 0; i < count; i++) {
+                tree.iterate(first + i);
+                ids.add(tree.id());
+            }
+        }
+        while (history.size() < ids.size()) {
             history.add(new StreamId());
         }
         streams.reader().reads().defer(wasDeferring);

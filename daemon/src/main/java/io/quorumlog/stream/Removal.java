@@ -2,7 +2,6 @@ package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.stream.group.DeletionMarks;
-import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
@@ -100,6 +99,9 @@ public final class Removal {
             return UNFINISHED;
         }
         if (group != null) {
+            if (mode == Mode.DELREF) {
+                groups.select(group);
+            }
             acknowledge(group, id);
         }
         if (mode == Mode.ACKED && isNeeded(id)) {
@@ -122,6 +124,12 @@ public final class Removal {
         if (most <= 0 || endRank == tree.first()) {
             return true;
         }
+        final long end = trimPrefix(most, endRank);
+        return trimEach(most, Math.max(tree.first() + oldest, tree.rankAfter(skipped)), end, skipped);
+    }
+
+    /** Plans only the part of a trim before the first message that a group needs. Returns the rank at which the trim must end. */
+    long trimPrefix(final long most, final long endRank) {
         tree.find(tree.first());
         final StreamId firstId = tree.id().copy();
         final StreamId delivered = streams.row().lastId().copy();
@@ -138,8 +146,7 @@ public final class Removal {
         }
         final long end = Math.min(endRank, tree.rankAfter(delivered));
         oldest = Math.min(most, Math.min(end, firstPending == null ? end : tree.rankFrom(firstPending)) - tree.first());
-        final long from = Math.max(tree.first() + oldest, tree.rankAfter(skipped));
-        return trimEach(most, from, end, skipped);
+        return end;
     }
 
     private boolean trimEach(final long most, final long from, final long end, final StreamId skipped) {
@@ -208,9 +215,11 @@ public final class Removal {
         return true;
     }
 
+    /** The group is selected. */
     private void acknowledge(final UnsafeBuffer group, final StreamId id) {
         final IdList ids = acknowledged.computeIfAbsent(group, unused -> new IdList());
-        pendingBytes += GroupWriter.acknowledgeBytes(1) - (ids.size() == 0 ? 0 : GroupWriter.acknowledgeBytes(0));
+        pendingBytes += groups.writer().acknowledgeBytes(1)
+                - (ids.size() == 0 ? 0 : groups.writer().acknowledgeBytes(0));
         ids.add(id);
     }
 

@@ -4,11 +4,15 @@ import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,6 +27,7 @@ public final class RowAudit {
     private final PendingCursor pending;
     private final GroupKey key;
     private final GroupKey probe;
+    private final KeyQueues queues;
     private long visitedRows;
     private long groups;
     private long pendingMessages;
@@ -34,11 +39,13 @@ public final class RowAudit {
         pending = new PendingCursor(rows, group);
         key = new GroupKey(rows);
         probe = new GroupKey(rows);
+        queues = new KeyQueues(rows, group);
     }
 
     public static RowAudit of(final RowMap rows) {
         final RowAudit audit = new RowAudit(rows);
         audit.checkStreams();
+        ScheduleRows.audit(rows);
         return audit;
     }
 
@@ -70,6 +77,9 @@ public final class RowAudit {
             group.decodeValue();
             checkConsumers(countPending());
             visitedRows += group.policy().maxDeliveries() > 0 ? 2 : 1;
+            if (group.policy().isOrdered()) {
+                checkQueues();
+            }
             groups++;
             pendingMessages += group.pending;
         }
@@ -109,6 +119,35 @@ public final class RowAudit {
         counts.remove(PendingCursor.RELEASED);
         check(counts.isEmpty(), "has pending messages without a consumer");
         visitedRows += 2 * consumers;
+    }
+
+    /** A queue without a head would never move. */
+    private void checkQueues() {
+        final List<KeyQueues.Queue> all = new ArrayList<>();
+        queues.forEach(all::add);
+        long queued = 0;
+        for (final KeyQueues.Queue queue : all) {
+            final IdList ids = new IdList();
+            for (StreamId id = queues.first(queue.hash()); id != null; id = queues.next(queue.hash())) {
+                ids.add(id);
+            }
+            int heads = 0;
+            for (int i = 0; i < ids.size(); i++) {
+                final StreamId id = ids.get(i);
+                check(
+                        queues.contains(id) && queues.foundHash() == queue.hash(),
+                        "has a message in the queue of another key");
+                check(
+                        pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                                && pending.id().compare(id) == 0,
+                        "has a queued message that is not pending");
+                heads += group.isWaiting(pending.deliveredMs()) ? 0 : 1;
+            }
+            check(heads == 1, "has a key with " + heads + " messages that may be delivered");
+            queued += ids.size();
+        }
+        check(queued == group.queued && queued - all.size() == group.waiting, "has a wrong number of waiting messages");
+        visitedRows += 1 + 2 * queued;
     }
 
     /** Only its slot makes an ID expire, so each must have exactly one. */

@@ -8,6 +8,8 @@ import io.quorumlog.stream.index.IdCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamOperations {
     public static final int NOT_ACCEPTED = -1;
+
+    private static final byte[] NO_NAME = {};
 
     /** The parts of a new message that only its command knows. */
     public interface NewMessage {
@@ -106,15 +110,31 @@ public final class StreamOperations {
         return true;
     }
 
-    public boolean configure(final int seconds, final int maxIds, final long maxAgeMs) {
-        if (!writer.reserve(IdmpRows.EFFECT_BYTES + PolicyRows.EFFECT_BYTES + Watches.MARK_BYTES)) {
+    /** Replaces the settings that {@link StreamSettings#of} has just read. Creates the stream if it does not exist. */
+    public boolean configure(final StreamSettings old, final StreamSettings next) {
+        final boolean isNew = streams.row().number == 0;
+        final boolean changesSchedule = !Objects.equals(old.schedule(), next.schedule());
+        if (!writer.reserve(IdmpRows.EFFECT_BYTES
+                + 2 * PolicyRows.EFFECT_BYTES
+                + Watches.MARK_BYTES
+                + (changesSchedule ? ScheduleRows.CONFIGURE_BYTES + writer.changeBytes() : 0))) {
             return false;
         }
-        if (seconds != streams.idmp().seconds() || maxIds != streams.idmp().maxIds()) {
-            streams.idmp().configure(seconds, maxIds);
+        if (isNew) {
+            groupWriter.createStream();
+            writer.store();
         }
-        if (maxAgeMs != streams.policies().maxAgeMs()) {
-            streams.policies().put(maxAgeMs);
+        if (!next.hasIdmpOf(old)) {
+            streams.idmp().configure(next.idmpSeconds(), next.idmpMaxIds());
+        }
+        if (next.maxAgeMs() != old.maxAgeMs() || next.keptAcknowledged() != old.keptAcknowledged()) {
+            streams.policies().put(next.maxAgeMs());
+        }
+        if (next.keptAcknowledged() != old.keptAcknowledged()) {
+            streams.policies().putKeptAcknowledged(next.keptAcknowledged());
+        }
+        if (changesSchedule) {
+            streams.schedules().configure(next.schedule());
         }
         streams.watches().onChange();
         return true;
@@ -178,7 +198,7 @@ public final class StreamOperations {
     }
 
     public boolean moveGroup(final StreamId lastId, final long entriesRead) {
-        if (!groupWriter.reserve(GroupWriter.changeBytes(0))) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
             return false;
         }
         groupWriter.moveTo(lastId, entriesRead);
@@ -187,12 +207,17 @@ public final class StreamOperations {
         return true;
     }
 
-    public boolean setPolicy(final Policy policy, final byte[] deadLetterStream) {
-        if (!writer.reserve(GroupWriter.changeBytes(0) + PolicyRows.EFFECT_BYTES)) {
+    public boolean setPolicy(
+            final Policy policy, final byte @Nullable [] deadLetterStream, final byte @Nullable [] orderField) {
+        if (!writer.reserve(GroupWriter.policyBytes() + PolicyRows.EFFECT_BYTES)) {
             return false;
         }
-        groupWriter.useReserved(GroupWriter.changeBytes(0));
-        groupWriter.setPolicy(policy, deadLetterStream);
+        groupWriter.useReserved(GroupWriter.policyBytes());
+        groupWriter.setPolicy(
+                policy,
+                Objects.requireNonNullElse(deadLetterStream, NO_NAME),
+                Objects.requireNonNullElse(orderField, NO_NAME),
+                Arrays.equals(orderField, groups.orderField()));
         groupWriter.store();
         if (policy.maxDeliveries() > 0) {
             streams.policies().put(streams.policies().maxAgeMs());
@@ -201,7 +226,7 @@ public final class StreamOperations {
     }
 
     public boolean destroyGroup() {
-        if (!groupWriter.reserve(GroupWriter.changeBytes(0))) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
             return false;
         }
         groupWriter.destroy();
@@ -234,7 +259,7 @@ public final class StreamOperations {
         while (ids.remaining() > 0 && groupWriter.maySearch() && (count == 0 || groupWriter.mayAcknowledge())) {
             final StreamId id = ids.id();
             if (groupWriter.isPending(id)) {
-                if (count++ == 0 && !groupWriter.reserve(GroupWriter.acknowledgeBytes(ids.remaining() + 1L))) {
+                if (count++ == 0 && !groupWriter.reserve(groupWriter.acknowledgeBytes(ids.remaining() + 1L))) {
                     return NOT_ACCEPTED;
                 }
                 if (areRemoved) {
@@ -257,7 +282,7 @@ public final class StreamOperations {
      * @param isTracked whether they become pending
      */
     public int deliver(final int most, final boolean isTracked) {
-        if (!groupWriter.reserve(GroupWriter.changeBytes(isTracked ? most : 0))) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(isTracked ? most : 0))) {
             return NOT_ACCEPTED;
         }
         groupWriter.activateConsumer(groups.nowMs());
@@ -271,7 +296,7 @@ public final class StreamOperations {
 
     /** Releases pending messages that have had their last delivery, so that they are dead-lettered. Takes as many as fit a batch. */
     public boolean releaseExhausted(final IdList ids) {
-        if (!groupWriter.reserve(GroupWriter.changeBytes(ids.size()))) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(ids.size()))) {
             return false;
         }
         for (int i = 0; i < ids.size() && groupWriter.mayAssign(); i++) {
@@ -285,7 +310,7 @@ public final class StreamOperations {
 
     /** Like {@link #deliver}, for the first of the consumer's pending messages. */
     public int redeliver(final IdList ids, final int most) {
-        if (!groupWriter.reserve(GroupWriter.changeBytes(most))) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(most))) {
             return NOT_ACCEPTED;
         }
         groupWriter.activateConsumer(groups.nowMs());

@@ -40,6 +40,7 @@ public final class Streams {
     private final Watches watches;
     private final IdmpRows idmp;
     private final PolicyRows policies;
+    private final ScheduleRows schedules;
     private final TrimmedPending trimmedPending;
     private final Row row = new Row();
 
@@ -69,6 +70,7 @@ public final class Streams {
         groups = new Groups(
                 log, rows, proposer, stream, Math.max(2, table.limits().streamSeeks()));
         policies = new PolicyRows(rows, proposer, stream);
+        schedules = new ScheduleRows(rows, proposer, this);
         watches = new Watches(log, table, proposer, stream);
         table.observe(watches);
         idmp = new IdmpRows(rows, proposer, stream);
@@ -287,6 +289,10 @@ public final class Streams {
 
     public PolicyRows policies() {
         return policies;
+    }
+
+    public ScheduleRows schedules() {
+        return schedules;
     }
 
     public IdmpRows idmp() {

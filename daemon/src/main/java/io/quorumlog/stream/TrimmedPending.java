@@ -33,7 +33,7 @@ public final class TrimmedPending {
         }
         findLastGone();
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(GroupWriter.changeBytes(0))) {
+        if (!writer.reserve(writer.changeBytes(0))) {
             return false;
         }
         if (group.hasStartedCounting()) {

@@ -24,6 +24,12 @@ public final class OfflineChanges {
         appendIfFull();
     }
 
+    /** Deletes all rows whose key starts with these bytes. */
+    public void clear(final DirectBuffer prefix, final int length) {
+        entry.add(TableEntry.CLEAR, prefix, 0, length, 0);
+        appendIfFull();
+    }
+
     private void appendIfFull() {
         if (entry.length() > TableEntry.MAX_LENGTH / 2) {
             append();

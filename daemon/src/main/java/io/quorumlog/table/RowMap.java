@@ -23,6 +23,9 @@ public final class RowMap {
         void onAllRows();
     }
 
+    /** What a row counts in {@link #bytes} beside its key and value. */
+    public static final int ROW_OVERHEAD = Page.ROW_OVERHEAD;
+
     private static final int HINT_BITS = 14;
     /** A hint is a page number followed by a slot. Even the smallest rows leave a page with fewer slots than this allows. */
     private static final int SLOT_BITS = 10;
@@ -406,6 +409,13 @@ public final class RowMap {
     /** Sets what runs at intervals while rows are scanned. It must not use the map. */
     public void duringScans(final Runnable action) {
         onProgress = action;
+    }
+
+    /** Tells the listener of a row as if it had changed. */
+    public void announce(final DirectBuffer rowKey) {
+        if (listener != null) {
+            listener.onRow(TableEntry.PATCH, rowKey, 0);
+        }
     }
 
     public void listen(final @Nullable Listener newListener) {

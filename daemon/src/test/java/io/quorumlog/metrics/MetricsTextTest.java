@@ -9,6 +9,7 @@ import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.ScheduleFigures;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -115,10 +116,19 @@ class MetricsTextTest {
                 900,
                 80,
                 GroupLags.Trouble.NONE,
-                List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0, 0)));
+                List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0, 0)),
+                new GroupLags.Waiting(
+                        12,
+                        1,
+                        List.of(
+                                new GroupLags.WaitingGroup("s", "g", 7, "a\"b", 6),
+                                new GroupLags.WaitingGroup("s", "h", 5, "", 0))));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));
+        assertEquals("5", samples.get("quorumlog_group_waiting_messages{stream=\"s\",group=\"h\"}"));
+        assertEquals("6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",key=\"a\\\"b\"}"));
+        assertEquals("2", samples.get("quorumlog_stream_overdue_seconds{stream=\"later\"}"));
         assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
         assertEquals("80", samples.get("quorumlog_groups_pending_messages"));
         final String labels = "{stream=\"a\\\"} 1\",group=\"\\\\xff\"}";
@@ -150,8 +160,11 @@ class MetricsTextTest {
                         1,
                         1))
                 .toList();
-        final String text =
-                text("leader", MembersEntry.MAX_MEMBERS, 0, new GroupLags(99, 1, 1, GroupLags.Trouble.NONE, groups));
+        final String text = text(
+                "leader",
+                MembersEntry.MAX_MEMBERS,
+                0,
+                new GroupLags(99, 1, 1, GroupLags.Trouble.NONE, groups, GroupLags.Waiting.NONE));
         assertTrue(text.length() < 2 * ReplyOutput.MAX_CLAIM_BYTES, text.length() + " bytes");
         return samples(text).keySet().stream()
                 .filter(sample -> sample.startsWith("quorumlog_group_lag_messages"))
@@ -244,6 +257,7 @@ class MetricsTextTest {
                 15,
                 16,
                 groups,
+                groups == null ? null : new ScheduleFigures(3, 400, 1, 2500, "later"),
                 times(4),
                 acknowledgements);
         return new String(

@@ -40,7 +40,8 @@ class LagSurveyTest {
                         GroupLags.Trouble.NONE,
                         all.largest().stream()
                                 .map(each -> group(each.stream(), each.name(), each.lag(), each.pending()))
-                                .toList());
+                                .toList(),
+                        all.waiting());
     }
 
     /** {@link PolicyTest} covers the other figures. */
@@ -93,12 +94,13 @@ class LagSurveyTest {
                         34,
                         43,
                         GroupLags.Trouble.NONE,
-                        List.of(group("s", "careless", 0, 40), group("s", "slow", 34, 3), idle)),
+                        List.of(group("s", "careless", 0, 40), group("s", "slow", 34, 3), idle),
+                        GroupLags.Waiting.NONE),
                 lags());
 
         member.ask("DEL s");
         member.idle(2);
-        assertEquals(new GroupLags(1, 0, 0, GroupLags.Trouble.NONE, List.of(idle)), lags());
+        assertEquals(new GroupLags(1, 0, 0, GroupLags.Trouble.NONE, List.of(idle), GroupLags.Waiting.NONE), lags());
         member.ask("XGROUP DESTROY t idle");
         assertEquals(GroupLags.NONE, lags());
     }
@@ -119,7 +121,9 @@ class LagSurveyTest {
         final List<Group> largest = IntStream.range(0, GroupLags.MAX_LISTED)
                 .mapToObj(i -> group("z", "at" + i, 60 - i, 0))
                 .toList();
-        assertEquals(new GroupLags(MANY + 60, 60 * 61 / 2, 0, GroupLags.Trouble.NONE, largest), lags());
+        assertEquals(
+                new GroupLags(MANY + 60, 60 * 61 / 2, 0, GroupLags.Trouble.NONE, largest, GroupLags.Waiting.NONE),
+                lags());
     }
 
     @ParameterizedTest

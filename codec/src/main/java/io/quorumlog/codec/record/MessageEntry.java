@@ -84,6 +84,11 @@ public final class MessageEntry {
         return nameField(entry.buffer(), LogRecord.HEADER_LENGTH) & ~IMPLIES_ROW;
     }
 
+    /** Within a payload that starts at offset 0. */
+    public static int fieldsOffset(final DirectBuffer payload) {
+        return NAME_OFFSET + (nameField(payload, 0) & ~IMPLIES_ROW);
+    }
+
     /** Within the record. The fields extend to its end. */
     public static int fieldsOffset(final LogRecord entry) {
         return LogRecord.HEADER_LENGTH + NAME_OFFSET + nameLength(entry);

@@ -52,6 +52,7 @@ final class StatusReport {
             report.key("redis_version").append(HelloCommand.REDIS_VERSION);
             report.key("arch_bits").append(Long.SIZE);
             report.key("redis_mode").append(redisMode);
+            report.key("read_only").append(context.node().isReadOnly ? "yes" : "no");
         }
         if (isWanted(request, ascii("CLIENTS"))) {
             report.line().append("# Clients");

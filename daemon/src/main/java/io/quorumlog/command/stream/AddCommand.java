@@ -136,9 +136,12 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         final boolean exists = Lookups.select(request, 1, streams);
         final int length = streams.writer().fieldsOffset() + fieldsLength();
         final int maxLength = streams.writer().maxMessageBytes();
-        if (length > maxLength) {
-            final String tooBig = "TOOBIG the message takes " + length + " bytes with its name and framing, but"
-                    + " max-entry-bytes allows " + maxLength;
+        final int growth = length > maxLength - MessageEntry.MAX_NAME_LENGTH
+                ? streams.schedules().growth()
+                : 0;
+        if (length + growth > maxLength) {
+            final String tooBig = "TOOBIG the message takes " + (length + growth)
+                    + " bytes with its name and framing, but" + " max-entry-bytes allows " + maxLength;
             return result.error(CommandError.limit(tooBig)).atOnce();
         }
         if (!exists && !mayCreate) {
@@ -212,6 +215,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     private @Nullable CommandError tableError(final Streams streams, final boolean exists) {
         if (idmpAt > 0 && !streams.hasRoom(true)) {
             return ConfigCommand.noRoom(streams);
+        }
+        if (exists && streams.schedules().isFull()) {
+            return ConfigCommand.scheduleIsFull(streams);
         }
         return streams.hasRoom(!exists)
                 ? null

@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -10,20 +11,30 @@ import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
-import io.quorumlog.stream.IdmpRows;
+import io.quorumlog.stream.MessageCopy;
+import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.Schedule;
+import io.quorumlog.stream.StreamSettings;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.MessageFields;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XCFGSET. An instance holds the arguments; 0 means that one is not given. */
 public final class ConfigCommand implements Handler {
     private static final int MAX_SECONDS = 86_400;
     private static final int MAX_IDS = 10_000;
+    private static final long NOT_GIVEN = Long.MIN_VALUE;
 
     private long seconds;
     private long maxIds;
 
     /** -1 if it is not given, because 0 removes the limit. */
     private long maxAgeMs = -1;
+
+    private long keptAcknowledged = NOT_GIVEN;
+    private boolean setsSchedule;
+    private @Nullable Schedule schedule;
 
     private @Nullable String error;
 
@@ -37,11 +48,35 @@ public final class ConfigCommand implements Handler {
                 maxIds = value(arguments, "IDMP-MAXSIZE", maxIds, MAX_IDS, "entries");
             } else if (maxAgeMs < 0 && arguments.accept(Keyword.MAXAGE, 1)) {
                 maxAgeMs = arguments.number("MAXAGE", 0, PolicyOptions.MAX_MS);
+            } else if (keptAcknowledged == NOT_GIVEN && arguments.accept(Keyword.TRIMACKED, 1)) {
+                keptAcknowledged = arguments.accept(Keyword.OFF)
+                        ? PolicyRows.KEEPS_ALL
+                        : arguments.number("TRIMACKED", 0, Long.MAX_VALUE);
+            } else if (!setsSchedule && arguments.accept(Keyword.SCHEDULE, 1)) {
+                parseSchedule(arguments);
             } else {
                 arguments.fail(Errors.SYNTAX);
             }
         }
         error = arguments.deferError();
+    }
+
+    private void parseSchedule(final ArgumentCursor arguments) {
+        setsSchedule = true;
+        if (arguments.accept(Keyword.OFF)) {
+            return;
+        }
+        arguments.require(
+                arguments.remaining() >= 2, "ERR syntax error, expected SCHEDULE field target or SCHEDULE OFF");
+        if (arguments.hasNext()) {
+            arguments.checkName("stream", 1, MessageEntry.MAX_NAME_LENGTH);
+            arguments.checkName("field", arguments.position(), MessageFields.MAX_NAME_LENGTH);
+            arguments.checkName("stream", arguments.position() + 1, MessageEntry.MAX_NAME_LENGTH);
+            final Request request = arguments.request();
+            schedule = new Schedule(
+                    new UnsafeBuffer(request.argumentBytes(arguments.skip())),
+                    new UnsafeBuffer(request.argumentBytes(arguments.skip())));
+        }
     }
 
     private static long value(
@@ -60,29 +95,69 @@ public final class ConfigCommand implements Handler {
     public Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
         error = error == null && maxAgeMs > 0 ? call.levelError("MAXAGE", Level.VERSION_0_4) : error;
+        error = error == null && keptAcknowledged >= 0 ? call.levelError("TRIMACKED", Level.VERSION_0_5) : error;
+        error = error == null && schedule != null ? call.levelError("SCHEDULE", Level.VERSION_0_5) : error;
         // Redis looks for the stream before it checks the options.
-        final String refusal = Lookups.select(request, 1, streams) ? error : Errors.NO_SUCH_KEY;
+        final String refusal =
+                Lookups.select(request, 1, streams) || schedule != null || (setsSchedule && error != null)
+                        ? error
+                        : Errors.NO_SUCH_KEY;
         if (refusal != null) {
             return result.error(refusal);
         }
-        final IdmpRows rows = streams.idmp();
-        final boolean hasRow = rows.readSettings();
-        final int newSeconds = seconds == 0 ? rows.seconds() : (int) seconds;
-        final int newMaxIds = maxIds == 0 ? rows.maxIds() : (int) maxIds;
-        final long oldAgeMs = streams.policies().maxAgeMs();
-        final long newAgeMs = maxAgeMs < 0 ? oldAgeMs : maxAgeMs;
-        final boolean keepsIds = newSeconds == rows.seconds() && newMaxIds == rows.maxIds();
-        if (keepsIds && newAgeMs == oldAgeMs) {
+        final StreamSettings old = StreamSettings.of(streams);
+        final StreamSettings next = new StreamSettings(
+                seconds == 0 ? old.idmpSeconds() : (int) seconds,
+                maxIds == 0 ? old.idmpMaxIds() : (int) maxIds,
+                maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs,
+                keptAcknowledged == NOT_GIVEN ? old.keptAcknowledged() : keptAcknowledged,
+                setsSchedule ? schedule : old.schedule());
+        if (next.equals(old)) {
             return result.ok();
         }
-        final CommandError full = oldAgeMs == 0 && newAgeMs > 0 ? Lookups.tableError(streams, false) : null;
-        if (full != null) {
-            return result.error(full);
+        CommandError obstacle = roomError(old, next, streams);
+        if (obstacle == null && schedule != null && !schedule.equals(old.schedule())) {
+            obstacle = scheduleError(schedule, old.schedule(), streams);
         }
-        if (!keepsIds && !hasRow && !streams.hasRoom(true)) {
-            return result.error(noRoom(streams));
+        return obstacle != null
+                ? result.error(obstacle)
+                : result.ok().changed(streams.operations().configure(old, next));
+    }
+
+    private static @Nullable CommandError roomError(
+            final StreamSettings old, final StreamSettings next, final Streams streams) {
+        final boolean addsRow = (old.maxAgeMs() == 0 && next.maxAgeMs() > 0)
+                || (old.keptAcknowledged() < 0 && next.keptAcknowledged() >= 0);
+        final CommandError full = addsRow ? Lookups.tableError(streams, false) : null;
+        return full == null && !next.hasIdmpOf(old) && !streams.idmp().readSettings() && !streams.hasRoom(true)
+                ? noRoom(streams)
+                : full;
+    }
+
+    private static @Nullable CommandError scheduleError(
+            final Schedule wanted, final @Nullable Schedule old, final Streams streams) {
+        if (streams.groups().first()) {
+            return CommandError.of(
+                    "ERR this stream has groups, which would get its messages early; set SCHEDULE on another stream, with this one as its target");
         }
-        return result.ok().changed(streams.operations().configure(newSeconds, newMaxIds, newAgeMs));
+        if (old == null && streams.row().length() >= streams.schedules().room()) {
+            return scheduleIsFull(streams);
+        }
+        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
+        final boolean isCycle = MessageCopy.leadsTo(wanted.target(), name, streams);
+        streams.find(name);
+        return isCycle
+                ? CommandError.of("ERR this SCHEDULE would form a cycle: its messages could return to the same stream")
+                : null;
+    }
+
+    static CommandError scheduleIsFull(final Streams streams) {
+        final CommandError full = Lookups.tableError(streams, true);
+        return full != null
+                ? full
+                : CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText() + " allows "
+                        + streams.schedules().limit()
+                        + " scheduled messages; cancel some with XDEL, or raise the setting on all members");
     }
 
     static CommandError noRoom(final Streams streams) {
@@ -98,11 +173,23 @@ public final class ConfigCommand implements Handler {
                     ? PolicyOptions.describe(streams.groups(), result)
                     : result.error(Lookups.noGroup(request));
         }
-        streams.idmp().readSettings();
-        plan.replies.mapHeader(3);
-        plan.replies.field("maxage", streams.policies().maxAgeMs());
-        plan.replies.field("idmp-duration", streams.idmp().seconds());
-        plan.replies.field("idmp-maxsize", streams.idmp().maxIds());
+        final StreamSettings settings = StreamSettings.of(streams);
+        final Schedule schedule = settings.schedule();
+        final boolean trims = settings.keptAcknowledged() != PolicyRows.KEEPS_ALL;
+        // As in a policy, settings that 0.4 lacks appear only if they are on.
+        plan.replies.mapHeader(3 + (trims ? 1 : 0) + (schedule == null ? 0 : 2));
+        plan.replies.field("maxage", settings.maxAgeMs());
+        plan.replies.field("idmp-duration", settings.idmpSeconds());
+        plan.replies.field("idmp-maxsize", settings.idmpMaxIds());
+        if (trims) {
+            plan.replies.field("trimacked", settings.keptAcknowledged());
+        }
+        if (schedule != null) {
+            plan.replies.bulk("schedule-field");
+            plan.replies.bulk(schedule.field().byteArray());
+            plan.replies.bulk("schedule-target");
+            plan.replies.bulk(schedule.target().byteArray());
+        }
         return result.plan(plan);
     }
 }

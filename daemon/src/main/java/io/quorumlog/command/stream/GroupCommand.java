@@ -33,7 +33,7 @@ public final class GroupCommand implements Handler {
                 Adds a consumer, as its first read would.
             XGROUP DELCONSUMER key group consumer
                 Deletes a consumer. Its pending messages are delivered again only under a policy with REDELIVER.
-            XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms]] [MAXDELIVER n DEADLETTER key]]
+            XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n] [ORDERBY field]] [MAXDELIVER n DEADLETTER key]]
                 Returns or replaces the policy for messages that are not acknowledged.
             """;
 
@@ -152,6 +152,10 @@ public final class GroupCommand implements Handler {
     }
 
     private Result create(final Request request, final boolean hasStream, final Streams streams, final Result result) {
+        if (hasStream && streams.schedules().isOn()) {
+            return result.error(
+                    "ERR a group would get this stream's scheduled messages early; create it on the target of SCHEDULE");
+        }
         final CommandError error = Lookups.tableError(streams, true);
         final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(GROUP));
         return error != null

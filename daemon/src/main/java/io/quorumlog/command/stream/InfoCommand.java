@@ -32,6 +32,8 @@ public final class InfoCommand implements Handler {
                 Lists a group's consumers.
             XINFO CONFIG key [group]
                 Returns a stream's settings from XCFGSET, or a group's policy.
+            XINFO WAITING key [group]
+                Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
             """;
 
     @Override
@@ -47,6 +49,8 @@ public final class InfoCommand implements Handler {
         }
         if (Keyword.STREAM.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             firstId(streams.tree());
+        } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
+            WaitingInfo.describe(request, streams, call.newPlan());
         }
         return true;
     }
@@ -69,6 +73,11 @@ public final class InfoCommand implements Handler {
         }
         if (Keyword.CONFIG.isAt(request, 1)) {
             return ConfigCommand.describe(request, streams, plan, result);
+        }
+        if (Keyword.WAITING.isAt(request, 1)) {
+            return WaitingInfo.describe(request, streams, plan)
+                    ? result.plan(plan)
+                    : result.error(Lookups.noGroup(request));
         }
         if (Keyword.GROUPS.isAt(request, 1)) {
             return new GroupInfo(streams, plan).groups().asListing(result);

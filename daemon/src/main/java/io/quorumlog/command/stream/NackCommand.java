@@ -35,6 +35,7 @@ public final class NackCommand implements Handler {
     private int end;
     private int next;
     private long deadLetterIndex;
+
     private @Nullable String error;
 
     @Override
@@ -69,6 +70,7 @@ public final class NackCommand implements Handler {
         final Streams streams = call.streams();
         final int position = call.parts().position();
         next = end;
+
         if (!Lookups.selectWithGroup(request, 1, streams)) {
             error = position > 0 ? null : Lookups.noStreamOrGroup(request);
             return true;
@@ -92,14 +94,16 @@ public final class NackCommand implements Handler {
         next = Math.min(end, rest.position() + (isDeadLetter ? 1 : IDS_PER_PART));
         while (rest.position() < next) {
             final StreamId id = rest.id();
-            if (streams.groups().writer().isPending(id)
-                    || (isForced && streams.tree().contains(id))) {
+            final GroupWriter writer = streams.groups().writer();
+            if (writer.isPending(id)
+                    ? isForced || !streams.groups().row().isWaiting(writer.deliveredMs())
+                    : isForced && streams.tree().contains(id)) {
                 ids.add(id);
             }
         }
         final long index =
                 isDeadLetter && ids.size() > 0 && streams.groups().writer().isPending(ids.get(0))
-                        ? DeadLetter.indexOf(ids.get(0), streams)
+                        ? streams.tree().indexOf(ids.get(0))
                         : 0;
         // Otherwise it is released, and the leader moves it when it can.
         if (index > 0
@@ -140,10 +144,13 @@ public final class NackCommand implements Handler {
 
     private boolean release(final Groups groups) {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(GroupWriter.changeBytes(ids.size()))) {
+        if (!writer.reserve(writer.changeBytes(ids.size()))) {
             return false;
         }
         for (int i = 0; i < ids.size(); i++) {
+            if (writer.isPending(ids.get(i)) && groups.row().isWaiting(writer.deliveredMs())) {
+                continue; // It must keep waiting for its key.
+            }
             final long before = writer.isPending(ids.get(i)) ? writer.deliveries() : 0;
             if (!isSilent
                     && !isFatal

@@ -8,10 +8,12 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
-import io.quorumlog.stream.DeadLetter;
+import io.quorumlog.stream.MessageCopy;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
+import io.quorumlog.stream.index.MessageFields;
+import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +23,17 @@ final class PolicyOptions {
     static final long MAX_MS = 36_500 * 86_400_000L;
 
     private static final int FIRST = 4;
+    private static final int DEFAULT_ORDERED_PENDING = 10_000;
 
     private final Policy policy;
     private byte @Nullable [] target;
+    private byte @Nullable [] orderField;
 
     PolicyOptions(final ArgumentCursor arguments) {
         long redeliverMs = 0;
         long backoffMs = 0;
         long maxDeliveries = 0;
+        long maxPending = 0;
         if (arguments.at(FIRST).remaining() == 1) {
             arguments.accept(Keyword.OFF);
         }
@@ -42,9 +47,15 @@ final class PolicyOptions {
             } else if (target == null && arguments.accept(Keyword.DEADLETTER, 1)) {
                 arguments.checkName("stream", arguments.position(), MessageEntry.MAX_NAME_LENGTH);
                 target = arguments.request().argumentBytes(arguments.skip());
+            } else if (maxPending == 0 && arguments.accept(Keyword.MAXPENDING, 1)) {
+                maxPending = arguments.number("MAXPENDING", 1, Integer.MAX_VALUE);
+            } else if (orderField == null && arguments.accept(Keyword.ORDERBY, 1)) {
+                arguments.checkName("field", arguments.position(), MessageFields.MAX_NAME_LENGTH);
+                orderField = arguments.request().argumentBytes(arguments.skip());
             } else {
                 arguments.fail(
-                        "ERR syntax error, expected OFF or [REDELIVER ms [BACKOFF max-ms]] [MAXDELIVER n DEADLETTER key]");
+                        "ERR syntax error, expected OFF or [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n] [ORDERBY field]]"
+                                + " [MAXDELIVER n DEADLETTER key]");
             }
         }
         arguments.require(
@@ -52,7 +63,19 @@ final class PolicyOptions {
                 "ERR BACKOFF is the longest wait, and needs a REDELIVER that is not above it");
         arguments.require(
                 (maxDeliveries > 0) == (target != null), "ERR MAXDELIVER and DEADLETTER must be given together");
-        policy = new Policy(redeliverMs, backoffMs, maxDeliveries);
+        final boolean isOrdered = orderField != null;
+        policy = new Policy(
+                redeliverMs,
+                backoffMs,
+                maxDeliveries,
+                maxPending == 0 && isOrdered ? DEFAULT_ORDERED_PENDING : maxPending,
+                isOrdered);
+        arguments.require(
+                redeliverMs > 0 || !policy.isLimited(),
+                "ERR MAXPENDING and ORDERBY need REDELIVER, or a consumer that dies would stop the group");
+        arguments.require(
+                !isOrdered || maxPending <= Groups.GUARANTEED_PENDING,
+                "ERR with ORDERBY, MAXPENDING can be at most " + Groups.GUARANTEED_PENDING);
     }
 
     /** The group is selected. */
@@ -61,28 +84,44 @@ final class PolicyOptions {
         if (request.argumentCount() == FIRST) {
             return describe(streams.groups(), result);
         }
-        final String tooLow = call.levelError("XGROUP POLICY", Level.VERSION_0_4);
-        final CommandError error = tooLow != null
-                ? CommandError.of(tooLow)
-                : policy.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
+        final String tooLow = policy.isLimited()
+                ? call.levelError(policy.isOrdered() ? "ORDERBY" : "MAXPENDING", Level.VERSION_0_5)
+                : call.levelError("XGROUP POLICY", Level.VERSION_0_4);
+        if (tooLow != null) {
+            return result.error(tooLow);
+        }
+        final Groups groups = streams.groups();
+        final Policy old = groups.row().policy();
+        if (policy.equals(old)
+                && Arrays.equals(target, groups.deadLetterStream())
+                && Arrays.equals(orderField, groups.orderField())) {
+            return result.ok();
+        }
+        if (old.isOrdered() && policy.redeliverMs() == 0 && groups.row().pending() > 0) {
+            return result.error(
+                    "ERR without REDELIVER, the messages that wait for their key would never be delivered; remove only ORDERBY first, and let the group catch up");
+        }
+        final CommandError error = policy.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
         if (error != null) {
             return result.error(error);
         }
         final byte[] key = request.argumentBytes(2);
-        if (target != null && DeadLetter.leadsTo(target, key, streams)) {
+        if (target != null && MessageCopy.leadsTo(new UnsafeBuffer(target), new UnsafeBuffer(key), streams)) {
             return result.error("ERR this DEADLETTER would form a cycle: its messages could return to the same stream");
         }
         streams.find(new UnsafeBuffer(key));
         Lookups.selectGroup(request, 3, streams);
         call.wakeReaders(key);
-        return result.ok().changed(streams.operations().setPolicy(policy, target == null ? new byte[0] : target));
+        return result.ok().changed(streams.operations().setPolicy(policy, target, orderField));
     }
 
     static Result describe(final Groups groups, final Result result) {
         final Policy current = groups.row().policy();
         final byte[] name = groups.deadLetterStream();
+        final byte[] field = groups.orderField();
         return result.reply(replies -> {
-            replies.mapHeader(4);
+            // Options that 0.4 lacks appear only if they are set, so its programs get the replies that they know.
+            replies.mapHeader(4 + (current.isLimited() ? 1 : 0) + (field == null ? 0 : 1));
             replies.field("redeliver", current.redeliverMs());
             replies.field("backoff", current.backoffMs());
             replies.field("maxdeliver", current.maxDeliveries());
@@ -91,6 +130,13 @@ final class PolicyOptions {
                 replies.nullBulk();
             } else {
                 replies.bulk(name);
+            }
+            if (current.isLimited()) {
+                replies.field("maxpending", current.maxPending());
+            }
+            if (field != null) {
+                replies.bulk("orderby");
+                replies.bulk(field);
             }
         });
     }

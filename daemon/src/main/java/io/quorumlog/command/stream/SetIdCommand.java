@@ -38,6 +38,9 @@ public final class SetIdCommand implements Handler {
         if (!Lookups.select(request, 1, streams)) {
             return result.error(Errors.NO_SUCH_KEY);
         }
+        if (streams.schedules().isOn()) {
+            return result.error("ERR XSETID could hide messages from SCHEDULE; first run XCFGSET key SCHEDULE OFF");
+        }
         if (streams.tree().hasAfter(last)) {
             return result.error("ERR The ID specified in XSETID is smaller than the target stream top item");
         }

@@ -263,6 +263,13 @@ public final class XReadGroup extends StreamsRead {
                     + " in XREADGROUP with GROUP option");
         }
         CommandError error = source.error() == null ? null : CommandError.of(source.error());
+        if (error == null
+                && isNoAck
+                && source.after() == null
+                && groups.row().policy().isOrdered()) {
+            error = CommandError.of(
+                    "ERR NOACK can't be used with ORDERBY, because only XACK frees a key for its next message");
+        }
         if (error == null && !streams.hasRoom(true) && !consumer.select()) {
             error = Lookups.tableError(streams, true);
         }
@@ -282,7 +289,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private boolean hasNew() {
-        return streams.tree().hasAfter(groups.row().lastId());
+        return groups.row().room() > 0 && streams.tree().hasAfter(groups.row().lastId());
     }
 
     /** Returns false if the stream or the group was deleted after an earlier part. */

@@ -71,7 +71,7 @@ public final class OfflineFlags {
                 .description("with " + RESTORE + ": stop before an index, an ISO 8601 time, or a time ago such as 10m")
                 .build());
         spec.addOption(OptionSpec.builder(NO_EXPIRY)
-                .description("with " + RESTORE + ": clear all expiry times and MAXAGE limits")
+                .description("with " + RESTORE + ": clear all expiry times, MAXAGE and SCHEDULE")
                 .build());
         spec.addOption(OptionSpec.builder(LIST)
                 .description("with " + RESTORE + ": only list the possible points, and where streams were deleted")

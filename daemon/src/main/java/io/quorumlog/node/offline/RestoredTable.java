@@ -4,8 +4,10 @@ import static io.quorumlog.node.offline.OfflineTask.line;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.OfflineChanges;
@@ -34,6 +36,7 @@ final class RestoredTable {
     private final List<String> losses = new ArrayList<>();
     private final RowMap rows;
     private final UnsafeBuffer policy = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final List<String> schedules = new ArrayList<>();
     private long expired;
     private long messages;
 
@@ -61,6 +64,9 @@ final class RestoredTable {
         for (final String loss : restored.losses) {
             line(report, "expired", loss);
         }
+        for (final String schedule : restored.schedules) {
+            line(report, "schedule", schedule);
+        }
         if (restored.expired > 0) {
             line(
                     report,
@@ -70,9 +76,30 @@ final class RestoredTable {
         }
     }
 
+    private void visitSchedule() {
+        final Row found = new Row();
+        if (!rows.find(ScheduleRows.key(stream.number, policy), 0, ScheduleRows.SETTINGS_KEY_LENGTH, found)) {
+            return;
+        }
+        final byte[] target = ScheduleRows.settings(found).target().byteArray();
+        if (clearsExpiry) {
+            changes.clear(policy, ScheduleRows.SETTINGS_KEY_LENGTH);
+        }
+        if (schedules.size() < MAX_NAMED) {
+            schedules.add(BackupList.name(stream) + " has " + stream.length + " messages for '"
+                    + GroupLags.text(target, target.length)
+                    + (clearsExpiry
+                            ? "', which stay until you set SCHEDULE again"
+                            : "'; those that are due move at the start"));
+        } else if (schedules.size() == MAX_NAMED) {
+            schedules.add("the same holds for further streams");
+        }
+    }
+
     private void visit(final Row row) {
         stream.decode(row);
         messages += stream.length;
+        visitSchedule();
         final Row found = new Row();
         final int length = PolicyRows.encode(stream, 0, policy);
         final long maxAgeMs = rows.find(policy, 0, PolicyRows.KEY_LENGTH, found) ? PolicyRows.maxAgeMs(found) : 0;

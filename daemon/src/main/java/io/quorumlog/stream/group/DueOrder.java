@@ -9,6 +9,9 @@ public enum DueOrder {
 
     /** For a pending message of the selected group. */
     long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
+        if (groups.row().isWaiting(deliveredMs)) {
+            return Policy.NEVER;
+        }
         final Policy policy = groups.row().policy();
         final boolean isExhausted = policy.isExhausted(deliveries);
         return switch (this) {

@@ -3,6 +3,7 @@ package io.quorumlog.stream.group;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
@@ -18,6 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  'G' | stream number (8) | group number (8) | 'n' | number (8)   {@link ConsumerRow}
  *  'G' | stream number (8) | group number (8) | 'p' | ID (16)      {@link PendingCursor}
  * 'G' | stream number (8) | group number (8) | 'd'                 the name of the dead-letter stream
+ *  'G' | stream number (8) | group number (8) | 'f'                the name of the ORDERBY field
+ *  'G' | stream number (8) | group number (8) | 'k' or 'o' | ...   {@link KeyQueues}
  * </pre>
  */
 public final class GroupKey {
@@ -28,6 +31,9 @@ public final class GroupKey {
     static final byte CONSUMER = 'n';
     static final byte PENDING = 'p';
     static final byte DEAD_LETTER = 'd';
+    static final byte ORDER_FIELD = 'f';
+    static final byte KEY_QUEUE = 'k';
+    static final byte KEY_OF_MESSAGE = 'o';
 
     // The lengths of the prefixes.
     static final int OF_STREAM = 1 + Long.BYTES;
@@ -78,6 +84,10 @@ public final class GroupKey {
         buffer.putLong(length, Long.reverseBytes(number), LITTLE_ENDIAN);
         length += Long.BYTES;
         return this;
+    }
+
+    GroupKey add(final StreamId id) {
+        return add(id.ms()).add(id.sequence());
     }
 
     /** Reads a number that {@link #add(long)} has written. */

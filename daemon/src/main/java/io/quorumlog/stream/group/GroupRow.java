@@ -16,12 +16,14 @@ public final class GroupRow {
 
     private static final int PENDING_FIELD = 4;
     private static final int VALUE_LENGTH = 17 * Long.BYTES;
+    /** With MAXPENDING, which needs level 7. */
+    private static final int LIMITED_LENGTH = 23 * Long.BYTES;
 
     /** If all later fields are 0. No earlier version writes this length. */
     private static final int SHORT_LENGTH = 10 * Long.BYTES;
 
     static final int MAX_EFFECT_BYTES =
-            TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM + Groups.MAX_NAME_LENGTH + VALUE_LENGTH;
+            TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM + Groups.MAX_NAME_LENGTH + LIMITED_LENGTH;
 
     /** Identifies the group's other rows. */
     public long number;
@@ -51,6 +53,13 @@ public final class GroupRow {
 
     /** Whether the last redelivery left no room for new messages, which therefore come first now. */
     public boolean prefersNew;
+
+    /** Under ORDERBY, the pending messages that are in the {@link KeyQueues}. */
+    public long queued;
+    /** Those of them that wait for another message with their key. */
+    public long waiting;
+    /** No pending message below this ID has yet to join its queue. */
+    public final StreamId unqueuedFrom = new StreamId();
 
     public final GroupKey key;
     public long streamNumber;
@@ -97,19 +106,43 @@ public final class GroupRow {
         deliveries = optional(7);
         passed = optional(8);
         deadLetters = optional(9);
-        if (policy.redeliverMs() != optional(10)
-                || policy.backoffMs() != optional(11)
-                || policy.maxDeliveries() != optional(12)) {
-            policy = optional(10) + optional(12) == 0
-                    ? Policy.OFF
-                    : new Policy(optional(10), optional(11), optional(12));
-        }
+        decodePolicy();
         removedPending = optional(13);
         countedUpTo.set(optional(14), optional(15));
         prefersNew = optional(16) != 0;
+        queued = optional(19);
+        waiting = optional(20);
+        unqueuedFrom.set(optional(21), optional(22));
         if (pending > 0 && key.row.valueLength() < VALUE_LENGTH && key.row.valueLength() != SHORT_LENGTH) {
             countedUpTo.set(StreamId.MAX, StreamId.MAX);
         }
+    }
+
+    private void decodePolicy() {
+        if (policy.redeliverMs() != optional(10)
+                || policy.backoffMs() != optional(11)
+                || policy.maxDeliveries() != optional(12)
+                || policy.maxPending() != optional(17)
+                || policy.isOrdered() != (optional(18) != 0)) {
+            policy = optional(10) + optional(12) == 0
+                    ? Policy.OFF
+                    : new Policy(optional(10), optional(11), optional(12), optional(17), optional(18) != 0);
+        }
+    }
+
+    /** How many further messages MAXPENDING allows. */
+    public long room() {
+        return policy.isLimited() ? Math.max(0, policy.maxPending() - pending) : Long.MAX_VALUE;
+    }
+
+    /** Whether pending messages must join their {@link KeyQueues} before anything is delivered. */
+    public boolean hasUnqueued() {
+        return policy.isOrdered() && queued < pending;
+    }
+
+    /** Whether a pending message with this time waits for another one with its key. */
+    public boolean isWaiting(final long deliveredMs) {
+        return deliveredMs == PendingCursor.WAITING && policy.isOrdered();
     }
 
     /** False until the leader has examined pending messages that an earlier version has left, which did not mark its deletions. */
@@ -158,6 +191,15 @@ public final class GroupRow {
         key.setField(14, countedUpTo.ms());
         key.setField(15, countedUpTo.sequence());
         key.setField(16, prefersNew ? 1 : 0);
+        if (policy.isLimited()) {
+            key.setField(17, policy.maxPending());
+            key.setField(18, policy.isOrdered() ? 1 : 0);
+            key.setField(19, queued);
+            key.setField(20, waiting);
+            key.setField(21, unqueuedFrom.ms());
+            key.setField(22, unqueuedFrom.sequence());
+            return LIMITED_LENGTH;
+        }
         return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() ? SHORT_LENGTH : VALUE_LENGTH;
     }
 }

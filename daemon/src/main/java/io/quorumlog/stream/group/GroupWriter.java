@@ -8,6 +8,7 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
@@ -28,6 +29,9 @@ public final class GroupWriter {
     private static final int FIXED_BYTES = STORE_BYTES + ConsumerRow.MAX_CREATE_BYTES;
     private static final int ASSIGN_BYTES = PendingEditor.MAX_SET_BYTES + ConsumerRow.STORE_BYTES;
     private static final int ACKNOWLEDGE_BYTES = PendingEditor.MAX_REMOVE_BYTES + ConsumerRow.STORE_BYTES;
+
+    /** What a message takes in addition under ORDERBY: its rows, and the release of its successor. */
+    private static final int QUEUE_BYTES = KeyQueues.EFFECT_BYTES + PendingEditor.MAX_SET_BYTES;
 
     /** Searches in the table that take about a millisecond. */
     private static final int MAX_LOADS = 2048;
@@ -56,6 +60,8 @@ public final class GroupWriter {
     private final StreamId position = new StreamId();
     private final DueIndexes due;
     private final DeletionMarks marks;
+    private final KeyQueues queues;
+    private final LongSupplier clock;
     private final StreamId lastReleased = new StreamId();
 
     /** The numbers of the groups whose count of removed pending messages has risen since it was logged. */
@@ -66,6 +72,9 @@ public final class GroupWriter {
 
     private long releaseOrder;
     private boolean isConsumerActive;
+    /** Whether the change has made room under MAXPENDING. */
+    private boolean hasMadeRoom;
+
     private long numberedIndex;
     private long numbersAtIndex;
 
@@ -77,7 +86,10 @@ public final class GroupWriter {
             final GroupRow group,
             final ConsumerRow consumer,
             final DueIndexes due,
-            final DeletionMarks marks) {
+            final DeletionMarks marks,
+            final LongSupplier clock) {
+        this.clock = clock;
+        queues = new KeyQueues(rows, group);
         this.due = due;
         this.marks = marks;
         this.log = log;
@@ -104,13 +116,22 @@ public final class GroupWriter {
     }
 
     /** For any change to the group and one consumer, and for delivering, assigning or acknowledging this many messages. */
-    public static int changeBytes(final long messages) {
-        return bytes(FIXED_BYTES, messages, ASSIGN_BYTES);
+    public int changeBytes(final long messages) {
+        return bytes(FIXED_BYTES, messages, ASSIGN_BYTES + queueBytes());
     }
 
     /** For acknowledging this many messages. */
-    public static int acknowledgeBytes(final long messages) {
-        return bytes(STORE_BYTES, messages, ACKNOWLEDGE_BYTES);
+    public int acknowledgeBytes(final long messages) {
+        return bytes(STORE_BYTES, messages, ACKNOWLEDGE_BYTES + queueBytes());
+    }
+
+    /** For {@link #setPolicy}. */
+    public static int policyBytes() {
+        return FIXED_BYTES + TableEntry.MAX_ROW_BYTES;
+    }
+
+    private int queueBytes() {
+        return group.policy.isOrdered() ? QUEUE_BYTES : 0;
     }
 
     /** For deleting a consumer with this many pending messages. */
@@ -134,12 +155,12 @@ public final class GroupWriter {
 
     /** Whether the reservation covers {@link #activateConsumer}, and another {@link #assign} or {@link #acknowledge}. */
     public boolean mayAssign() {
-        return hasRoom(ASSIGN_BYTES + (isConsumerActive ? 0 : ConsumerRow.MAX_CREATE_BYTES));
+        return hasRoom(ASSIGN_BYTES + queueBytes() + (isConsumerActive ? 0 : ConsumerRow.MAX_CREATE_BYTES));
     }
 
     /** Whether the reservation covers another {@link #acknowledge}. */
     public boolean mayAcknowledge() {
-        return hasRoom(ACKNOWLEDGE_BYTES);
+        return hasRoom(ACKNOWLEDGE_BYTES + queueBytes());
     }
 
     private boolean hasRoom(final int bytes) {
@@ -183,6 +204,8 @@ public final class GroupWriter {
         group.removedPending = 0;
         group.countedUpTo.set(0, 0);
         group.prefersNew = false;
+        group.queued = 0;
+        group.waiting = 0;
     }
 
     /** Starts to count the messages that are removed unread. */
@@ -190,13 +213,23 @@ public final class GroupWriter {
         group.passed = 1 + stream.entriesAdded - lag;
     }
 
-    public void setPolicy(final Policy policy, final byte[] deadLetterStream) {
+    /** With another ORDERBY field or none, the messages leave their queues. */
+    public void setPolicy(
+            final Policy policy, final byte[] deadLetterStream, final byte[] orderField, final boolean keepsOrder) {
+        if (!keepsOrder) {
+            queues.clear(effects);
+            setName(GroupKey.ORDER_FIELD, orderField, policy.isOrdered());
+        }
         hasEnabledPolicy |= group.pending > 0 && group.policy.equals(Policy.OFF);
         group.policy = policy;
         due.forget();
-        key.begin(group, GroupKey.DEAD_LETTER).buffer.putBytes(key.length, deadLetterStream);
-        if (policy.maxDeliveries() > 0) {
-            effects.put(key, deadLetterStream.length);
+        setName(GroupKey.DEAD_LETTER, deadLetterStream, policy.maxDeliveries() > 0);
+    }
+
+    private void setName(final byte kind, final byte[] name, final boolean exists) {
+        key.begin(group, kind).buffer.putBytes(key.length, name);
+        if (exists) {
+            effects.put(key, name.length);
         } else {
             effects.delete(key);
         }
@@ -238,7 +271,14 @@ public final class GroupWriter {
             consumer.store(effects);
             isConsumerActive = false;
         }
+        if (!group.hasUnqueued()) {
+            group.unqueuedFrom.set(StreamId.MAX, StreamId.MAX);
+        }
         effects.put(group.key, group.encodeValue());
+        if (hasMadeRoom) {
+            hasMadeRoom = false;
+            rows.announce(stream.buffer); // Wakes blocked consumers.
+        }
     }
 
     // Consumers. These methods concern the one that was selected by its name.
@@ -315,18 +355,35 @@ public final class GroupWriter {
         final long first = tree.rankAfter(group.lastId);
         int count = 0;
         for (; count < most && (!isTracked || mayAssign()); count++) {
-            tree.iterate(first + count);
-            moveTo(tree.id(), entriesReadWith(tree.id(), first + count == tree.first()));
+            pass(tree, first + count);
             if (isTracked) {
                 assign(tree.id(), nowMs, 1);
             }
         }
-        if (group.passed == 0) {
-            setLag(tree.end() - first);
-        }
-        group.passed += count;
         group.deliveries += count;
         return count;
+    }
+
+    /** Moves the group past its next new message, which has this rank. The ID is then in the tree. */
+    public void pass(final StreamTree tree, final long rank) {
+        tree.iterate(rank);
+        moveTo(tree.id(), entriesReadWith(tree.id(), rank == tree.first()));
+        if (group.passed == 0) {
+            setLag(tree.end() - rank);
+        }
+        group.passed++;
+    }
+
+    /** Adds a message to the queue of its key. Unless it is the head, it becomes pending without a consumer, and waits. */
+    public void enqueue(final StreamId id, final long hash, final boolean isHead) {
+        queues.add(hash, id, effects);
+        final boolean isPending = isPending(id);
+        if (!isHead) {
+            setPending(id, PendingCursor.RELEASED, PendingCursor.WAITING, isPending ? deliveries() : 0);
+            group.waiting++;
+        } else if (isPending && group.isWaiting(deliveredMs())) {
+            release(id, clock.getAsLong(), deliveries());
+        }
     }
 
     /** As in Redis, the count is unknown while a deleted message may lie ahead, until the group reaches the end. */
@@ -370,6 +427,9 @@ public final class GroupWriter {
         if (previous == PendingEditor.NOBODY && id.compare(group.countedUpTo) <= 0 && group.hasStartedCounting()) {
             group.countedUpTo.set(id).decrement();
         }
+        if (previous == PendingEditor.NOBODY && id.compare(group.unqueuedFrom) < 0) {
+            group.unqueuedFrom.set(id);
+        }
         takeFrom(previous);
         editor.set(id, owner, timeMs, deliveries);
         group.pending++;
@@ -409,7 +469,23 @@ public final class GroupWriter {
     /** Removes a message that is pending. */
     public void acknowledge(final StreamId id) {
         takeFrom(editor.find(id));
+        final boolean wasWaiting = group.isWaiting(deliveredMs());
         editor.remove();
+        hasMadeRoom |= group.policy.isLimited();
+        if (group.policy.isOrdered() && queues.contains(id)) {
+            dequeue(id, queues.foundHash(), wasWaiting);
+        }
+    }
+
+    private void dequeue(final StreamId id, final long hash, final boolean wasWaiting) {
+        queues.remove(hash, id, effects);
+        final StreamId successor = wasWaiting ? null : queues.first(hash);
+        group.waiting -= wasWaiting || successor != null ? 1 : 0;
+        if (successor != null) {
+            Invariant.check(
+                    isPending(successor), "a queued message is not pending (group, ms)", group.number, successor.ms());
+            release(successor, clock.getAsLong(), deliveries());
+        }
     }
 
     private void takeFrom(final long owner) {

@@ -33,6 +33,7 @@ public final class Groups {
     private final DueIndexes due;
     private final Outages outages = new Outages();
     private final DeletionMarks marks;
+    private final KeyQueues queues;
     private Runnable beforeSearch = () -> {};
     private long wallMs;
 
@@ -49,7 +50,8 @@ public final class Groups {
         pending = new PendingCursor(rows, group);
         due = new DueIndexes(this, log, proposer.staged(), rangeRuns);
         marks = new DeletionMarks(rows, proposer, stream);
-        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks);
+        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks, this::nowMs);
+        queues = new KeyQueues(rows, group);
         probe = new GroupKey(rows);
     }
 
@@ -103,8 +105,16 @@ public final class Groups {
 
     /** The selected group's dead-letter stream, or null. */
     public byte @Nullable [] deadLetterStream() {
-        if (group.policy().maxDeliveries() == 0
-                || !probe.begin(group, GroupKey.DEAD_LETTER).find()) {
+        return group.policy().maxDeliveries() == 0 ? null : name(GroupKey.DEAD_LETTER);
+    }
+
+    /** The selected group's ORDERBY field, or null. */
+    public byte @Nullable [] orderField() {
+        return group.policy().isOrdered() ? name(GroupKey.ORDER_FIELD) : null;
+    }
+
+    private byte @Nullable [] name(final byte kind) {
+        if (!probe.begin(group, kind).find()) {
             return null;
         }
         final byte[] name = new byte[probe.row.valueLength()];
@@ -177,6 +187,10 @@ public final class Groups {
                 && first()
                 && (writer.hasSeveralGroups()
                         || (writer.isPending(id) && writer.consumerOfPending() != PendingCursor.RELEASED));
+    }
+
+    public KeyQueues queues() {
+        return queues;
     }
 
     public DeletionMarks marks() {

@@ -95,13 +95,14 @@ public final class LagRanking {
         return Math.min(groups, GroupLags.MAX_LISTED);
     }
 
-    public GroupLags result() {
+    public GroupLags result(final GroupLags.Waiting waiting) {
         return new GroupLags(
                 groups,
                 totalLag,
                 totalPending,
                 new GroupLags.Trouble(maxPendingMs, deadLetters, removedUnread, removedPending),
-                Arrays.stream(places, 0, listed()).map(Place::toGroup).toList());
+                Arrays.stream(places, 0, listed()).map(Place::toGroup).toList(),
+                waiting);
     }
 
     public boolean hasPending() {

@@ -23,6 +23,9 @@ public final class PendingCursor {
 
     static final long FIRST_RELEASE = Long.MIN_VALUE / 2;
 
+    /** The time of a released message that waits in one of the {@link KeyQueues}. Without ORDERBY, it is due at once. */
+    static final long WAITING = -1;
+
     public static final LongPredicate ANY_TIME = unused -> true;
 
     public final GroupKey key;

@@ -1,8 +1,8 @@
 package io.quorumlog.stream.group;
 
-/** A group's delivery policy, without the name of its dead-letter stream. 0 turns a part off. */
-public record Policy(long redeliverMs, long backoffMs, long maxDeliveries) {
-    public static final Policy OFF = new Policy(0, 0, 0);
+/** A group's delivery policy, without the names of its dead-letter stream and its ORDERBY field. 0 turns a part off. */
+public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, long maxPending, boolean isOrdered) {
+    public static final Policy OFF = new Policy(0, 0, 0, 0, false);
     public static final long NEVER = Long.MAX_VALUE;
 
     /** The delivery count after XNACK FATAL. */
@@ -10,6 +10,10 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries) {
 
     public static long increment(final long deliveries) {
         return deliveries == FATAL ? FATAL : deliveries + 1;
+    }
+
+    public boolean isLimited() {
+        return maxPending > 0;
     }
 
     public boolean isExhausted(final long deliveries) {

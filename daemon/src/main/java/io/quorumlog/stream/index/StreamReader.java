@@ -1,6 +1,7 @@
 package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
@@ -11,6 +12,7 @@ import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.WorkBudget;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ public final class StreamReader {
     private final MessageCursor messageCursor = new MessageCursor();
     private final NodeCache cache = new NodeCache();
     private final Pointers stagedNode = new Pointers();
+    private final UnsafeBuffer fields = new UnsafeBuffer(0, 0);
 
     final DirtyNodes dirty = new DirtyNodes();
     private @Nullable RequestCache requestCache;
@@ -97,6 +100,20 @@ public final class StreamReader {
         log.reader().moveTo(messages, index);
         final LogRecord entry = log.reader().nextUpTo(messages, maxLength);
         return entry == null ? null : checkKind(entry, RecordKind.MESSAGE);
+    }
+
+    /** A message's fields as a RESP array, also if the running transaction has added it. Valid until the log is used again. */
+    public DirectBuffer fields(final long index, final StreamId id) {
+        if (index > log.lastIndex() && proposer.staged().isOpen()) {
+            final DirectBuffer payload = proposer.staged().payload(index);
+            final int from = MessageEntry.fieldsOffset(payload);
+            fields.wrap(payload, from, payload.capacity() - from);
+            return fields;
+        }
+        final LogRecord entry = message(index, true);
+        messageCursor.find(entry, id.ms(), id.sequence());
+        fields.wrap(entry.buffer(), messageCursor.from(), messageCursor.length());
+        return fields;
     }
 
     /** For finding a message in its entry. Its position holds only until the caller returns. */

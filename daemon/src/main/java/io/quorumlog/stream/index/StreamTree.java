@@ -270,6 +270,11 @@ public final class StreamTree {
         }
     }
 
+    /** The log index of the live message with this ID; 0 if there is none. */
+    public long indexOf(final StreamId wanted) {
+        return canFind(wanted) ? find(rankFrom(wanted)) : 0;
+    }
+
     /** The same for a caller that then needs the message's nodes, so a dry run assumes that it is absent. */
     public boolean canFind(final StreamId wanted) {
         try {

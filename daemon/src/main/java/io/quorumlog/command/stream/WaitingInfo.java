@@ -1,0 +1,99 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.stream.MessageKeys;
+import io.quorumlog.stream.ScheduleRows;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.KeyQueues;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.StreamId;
+import java.util.List;
+
+/** XINFO WAITING, for the selected stream. */
+final class WaitingInfo {
+    private static final int GROUP = 3;
+    private static final int MAX_KEYS = 10;
+    private static final int MAX_CANCELED = 64;
+
+    private WaitingInfo() {}
+
+    /** Returns false if the request names a group that does not exist. */
+    static boolean describe(final Request request, final Streams streams, final ReplyPlan plan) {
+        if (request.argumentCount() == GROUP) {
+            schedule(streams, plan.replies);
+            return true;
+        }
+        final boolean exists = Lookups.selectGroup(request, GROUP, streams);
+        if (exists) {
+            group(streams, plan.replies);
+        }
+        return exists;
+    }
+
+    private static void schedule(final Streams streams, final Replies replies) {
+        final ScheduleRows schedule = streams.schedules();
+        final long scheduled = schedule.isOn() ? streams.row().length() : 0;
+        ScheduleRows.Entry next = scheduled == 0 ? null : schedule.after(null);
+        for (int i = 0; i < MAX_CANCELED && next != null && !streams.tree().contains(next.id()); i++) {
+            next = schedule.after(next);
+        }
+        replies.mapHeader(4);
+        replies.field("scheduled", scheduled);
+        replies.bulk("next-time");
+        if (next == null) {
+            replies.nullBulk();
+        } else {
+            replies.integer(next.timeMs());
+        }
+        replies.field("overdue-ms", next == null ? 0 : next.overdueMs(streams.nowMs()));
+        replies.field("errors", schedule.errors());
+    }
+
+    private static void group(final Streams streams, final Replies replies) {
+        final Groups groups = streams.groups();
+        final List<KeyQueues.Queue> queues =
+                groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
+        replies.mapHeader(4);
+        replies.field("pending", groups.row().pending());
+        replies.field("maxpending", groups.row().policy().maxPending());
+        replies.field("waiting", groups.row().waiting);
+        replies.bulk("keys");
+        replies.arrayHeader(queues.size());
+        for (final KeyQueues.Queue queue : queues) {
+            key(queue, streams, replies);
+        }
+    }
+
+    private static void key(final KeyQueues.Queue queue, final Streams streams, final Replies replies) {
+        final byte[] key = new MessageKeys(streams).shown(queue);
+        replies.mapHeader(5);
+        replies.bulk("key");
+        if (key == null) {
+            replies.nullBulk();
+        } else {
+            replies.bulk(key);
+        }
+        replies.field("waiting", queue.length() - 1);
+        final PendingCursor head = head(queue, streams.groups());
+        replies.bulk("id");
+        replies.id(head.id());
+        replies.bulk("consumer");
+        new ConsumerNames(streams.groups()).write(head.consumer(), replies);
+        replies.field("deliveries", head.deliveries());
+    }
+
+    /** It is the first message, unless an older one was requeued. */
+    private static PendingCursor head(final KeyQueues.Queue queue, final Groups groups) {
+        final PendingCursor pending = groups.pending();
+        StreamId id = groups.queues().first(queue.hash());
+        while (id != null
+                && pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                && groups.row().isWaiting(pending.deliveredMs())) {
+            id = groups.queues().next(queue.hash());
+        }
+        return pending;
+    }
+}

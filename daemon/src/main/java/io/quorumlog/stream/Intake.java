@@ -1,0 +1,145 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that one step takes into the selected group under MAXPENDING. Under ORDERBY, each joins the queue of its key.
+ * Planning reads the log, and changes nothing.
+ */
+final class Intake {
+    private static final int MAX_EXAMINED = 512;
+    private static final int MAX_BYTES = 1 << 20;
+
+    private enum Action {
+        /** It is still pending, after XGROUP SETID. */
+        SKIP,
+        /** No other message has its key. */
+        LEAD,
+        WAIT
+    }
+
+    private record Step(StreamId id, long hash, Action action) {}
+
+    private final Streams streams;
+    private final Groups groups;
+    private final GroupRow group;
+    private final @Nullable MessageKeys keys;
+    private final List<Step> steps = new ArrayList<>();
+    private final LongHashSet seenKeys = new LongHashSet();
+    private boolean areNew;
+    private long firstRank;
+    private int deliveries;
+
+    Intake(final Streams streams) {
+        this.streams = streams;
+        groups = streams.groups();
+        group = groups.row();
+        keys = group.policy().isOrdered() ? new MessageKeys(streams) : null;
+    }
+
+    /** Takes pending messages that are in no queue: those from before ORDERBY was set, and those that were forced to be pending. */
+    Intake planUnqueued() {
+        final StreamTree tree = streams.tree();
+        final PendingCursor pending = groups.pending();
+        boolean has = pending.seek(group.unqueuedFrom, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        Invariant.check(has, "a group has too few queued messages (group, count)", group.number, group.queued);
+        try {
+            for (; has && mayExamine(); has = pending.next()) {
+                final StreamId id = pending.id().copy();
+                steps.add(groups.queues().contains(id) ? new Step(id, 0, Action.SKIP) : step(id, tree.indexOf(id)));
+            }
+        } catch (final ReadPending e) {
+            if (steps.isEmpty()) {
+                throw e;
+            }
+        }
+        return this;
+    }
+
+    /** Takes new messages, until this many can be delivered. */
+    Intake planNew(final int wanted) {
+        final StreamTree tree = streams.tree();
+        areNew = true;
+        firstRank = tree.rankAfter(group.lastId());
+        long room = group.room();
+        long rank = firstRank;
+        try {
+            for (; rank < tree.end() && deliveries < wanted && room > 0 && mayExamine(); rank++) {
+                final long index = tree.iterate(rank);
+                final StreamId id = tree.id().copy();
+                final Step step = groups.writer().isPending(id) ? new Step(id, 0, Action.SKIP) : step(id, index);
+                steps.add(step);
+                room -= step.action() == Action.SKIP ? 0 : 1;
+                deliveries += step.action() == Action.LEAD ? 1 : 0;
+            }
+        } catch (final ReadPending e) {
+            tree.lookAhead(rank, 1, Math.min(wanted, tree.end() - rank), DiskReads.LOOK_AHEAD);
+            if (steps.isEmpty()) {
+                throw e;
+            }
+        }
+        return this;
+    }
+
+    private boolean mayExamine() {
+        return keys == null
+                ? steps.size() < 2 * MAX_EXAMINED
+                : steps.size() < MAX_EXAMINED && keys.bytesRead() < MAX_BYTES;
+    }
+
+    private Step step(final StreamId id, final long index) {
+        if (keys == null) {
+            return new Step(id, 0, Action.LEAD);
+        }
+        final long hash = keys.hash(index, id);
+        return new Step(
+                id, hash, seenKeys.add(hash) && groups.queues().first(hash) == null ? Action.LEAD : Action.WAIT);
+    }
+
+    /** The messages that it changes or passes. */
+    int size() {
+        return steps.size();
+    }
+
+    /** Those of them that the consumer gets. */
+    int deliveries() {
+        return deliveries;
+    }
+
+    /** Does as much as the reservation covers, and adds the delivered messages to a list. */
+    void apply(final boolean isTracked, final IdList delivered) {
+        final GroupWriter writer = groups.writer();
+        final StreamTree tree = streams.tree();
+        for (int i = 0; i < steps.size() && writer.mayAssign(); i++) {
+            final Step step = steps.get(i);
+            if (areNew) {
+                writer.pass(tree, firstRank + i);
+            } else {
+                group.unqueuedFrom.set(step.id());
+            }
+            if (keys != null && step.action() != Action.SKIP) {
+                writer.enqueue(step.id(), step.hash(), step.action() == Action.LEAD);
+            }
+            if (areNew && step.action() == Action.LEAD) {
+                if (isTracked) {
+                    writer.assign(step.id(), groups.nowMs(), 1);
+                }
+                group.deliveries++;
+                delivered.add(step.id());
+            }
+        }
+    }
+}

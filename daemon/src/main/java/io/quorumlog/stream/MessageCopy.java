@@ -1,0 +1,107 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.stream.index.MessageFields;
+import io.quorumlog.stream.index.StreamId;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds a message of the selected stream to another stream, under a new ID. */
+public final class MessageCopy {
+    /** Why a message can't be copied now. */
+    public enum Obstacle {
+        NOT_ACCEPTED("the log takes no entries now"),
+        TOO_BIG("its copy would exceed max-entry-bytes"),
+        TABLE_FULL("table-bytes is used up"),
+        NO_ID("the target stream has used its last ID");
+
+        final String text;
+
+        Obstacle(final String text) {
+            this.text = text;
+        }
+    }
+
+    private final Streams streams;
+    private final DirectBuffer target;
+    private byte[] added = {};
+    private int addedWords;
+
+    MessageCopy(final Streams streams, final DirectBuffer target) {
+        this.streams = streams;
+        this.target = target;
+    }
+
+    /** Gives the copy further names and values, which are bulk strings. */
+    MessageCopy with(final byte[] encoded, final int words) {
+        added = encoded;
+        addedWords = words;
+        return this;
+    }
+
+    /**
+     * Returns null if it is done. Afterwards the target is selected.
+     *
+     * @param otherBytes reserved in the same batch, for the change of the source
+     */
+    @Nullable
+    Obstacle add(final StreamId id, final long index, final int otherBytes) {
+        if (!streams.hasRoom(!streams.select(target, 0, target.capacity()))) {
+            return Obstacle.TABLE_FULL;
+        }
+        final StreamId newId = new StreamId().set(streams.nowMs(), 0);
+        if (newId.compare(streams.row().lastId()) <= 0
+                && !newId.set(streams.row().lastId()).increment()) {
+            return Obstacle.NO_ID;
+        }
+        final DirectBuffer fields = streams.reader().fields(index, id);
+        final int words = MessageFields.words(fields) + addedWords;
+        final StreamWriter writer = streams.writer();
+        final int from = MessageFields.start(fields);
+        final int to = writer.fieldsOffset() + ReplyWriter.headerLength(words);
+        final int length = to + fields.capacity() - from + added.length;
+        if (length > writer.maxMessageBytes()) {
+            return Obstacle.TOO_BIG;
+        }
+        writer.chooseBuffer(length);
+        writer.message().putBytes(length - added.length, added);
+        writer.message().putBytes(to, fields, from, fields.capacity() - from);
+        ReplyWriter.arrayHeader(writer.message(), writer.fieldsOffset(), words);
+        if (!writer.reserveAdd(length, otherBytes)) {
+            return Obstacle.NOT_ACCEPTED;
+        }
+        writer.add(newId, length);
+        writer.store();
+        return null;
+    }
+
+    /** Whether dead letters and scheduled messages of one stream can reach another, or it is the same. Changes the selection. */
+    public static boolean leadsTo(final DirectBuffer from, final DirectBuffer to, final Streams streams) {
+        final Set<UnsafeBuffer> seen = new HashSet<>();
+        final ArrayDeque<UnsafeBuffer> unvisited = new ArrayDeque<>(List.of(new UnsafeBuffer(from)));
+        while (!unvisited.isEmpty()) {
+            final UnsafeBuffer name = unvisited.remove();
+            if (!seen.add(name) || !streams.find(name)) {
+                continue;
+            }
+            final Schedule schedule = streams.schedules().settings();
+            if (schedule != null) {
+                unvisited.add(schedule.target());
+            }
+            for (boolean has = streams.groups().first();
+                    has;
+                    has = streams.groups().next()) {
+                final byte[] next = streams.groups().deadLetterStream();
+                if (next != null) {
+                    unvisited.add(new UnsafeBuffer(next));
+                }
+            }
+        }
+        return seen.contains(new UnsafeBuffer(to));
+    }
+}

@@ -1,0 +1,255 @@
+package io.quorumlog.stream;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of the selected stream's SCHEDULE. The {@link Scheduler} adds one for each message that it has read. That of a
+ * canceled message stays until the scheduler finds it.
+ *
+ * <pre>
+ *  't' | stream number (8)                        last ID read (16) | rows (8) | errors (8) | last ID when it was set (16) | names
+ *  't' | stream number (8) | time (8) | ID (16)
+ * </pre>
+ *
+ * The names are those of the stream, the field and the target, each after its length (2). Times and IDs in keys are big-endian.
+ */
+public final class ScheduleRows {
+    public static final byte TYPE = 't';
+    public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
+    static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
+    static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
+    static final int CONFIGURE_BYTES = ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
+
+    private static final int STATE_LENGTH = 4 * Long.BYTES;
+    static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
+    private static final int NAMES_OFFSET = STATE_LENGTH + 2 * Long.BYTES;
+    private static final int NAME = 0;
+    private static final int FIELD = 1;
+    private static final int TARGET = 2;
+
+    /** The rows may take the table's size divided by this. */
+    private static final int TABLE_SHARE = 4;
+    /** Further from the limit than this, XADD does not look whether its stream has a schedule. */
+    private static final int MAX_UNREAD = 16_384;
+
+    /** A message's row. */
+    public record Entry(long timeMs, StreamId id) {
+        static final Entry LOWEST = new Entry(0, new StreamId());
+
+        /** Since its time, or since it was added if that was later. */
+        public long overdueMs(final long nowMs) {
+            final long sinceMs = Math.max(timeMs, id.ms() <= nowMs ? id.ms() : 0);
+            return sinceMs < PolicyRows.FIRST_TIME_MS ? 0 : Math.max(0, nowMs - sinceMs);
+        }
+    }
+
+    // The state that the last call of load has found.
+    final StreamId lastRead = new StreamId();
+    final StreamId lastAtStart = new StreamId();
+    long entries;
+    long errors;
+
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final Streams streams;
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final Row row = new Row();
+
+    ScheduleRows(final RowMap rows, final Proposer proposer, final Streams streams) {
+        this.rows = rows;
+        this.proposer = proposer;
+        this.streams = streams;
+    }
+
+    public boolean isOn() {
+        return rows.count(TYPE) > 0 && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
+    }
+
+    /** Writes the key of a stream's settings, with which all its rows start. */
+    public static UnsafeBuffer key(final long streamNumber, final UnsafeBuffer target) {
+        target.putByte(0, TYPE);
+        target.putLong(1, streamNumber, LITTLE_ENDIAN);
+        return target;
+    }
+
+    private UnsafeBuffer key() {
+        return key(streams.row().number, buffer);
+    }
+
+    private UnsafeBuffer key(final Entry entry) {
+        buffer.putLong(SETTINGS_KEY_LENGTH, entry.timeMs(), BIG_ENDIAN);
+        buffer.putLong(SETTINGS_KEY_LENGTH + Long.BYTES, entry.id().ms(), BIG_ENDIAN);
+        buffer.putLong(SETTINGS_KEY_LENGTH + 2 * Long.BYTES, entry.id().sequence(), BIG_ENDIAN);
+        return key();
+    }
+
+    /** Reads the state, and returns whether SCHEDULE is on. */
+    boolean load() {
+        if (!isOn()) {
+            return false;
+        }
+        lastRead.set(number(0), number(1));
+        entries = number(2);
+        errors = number(3);
+        lastAtStart.set(number(4), number(5));
+        return true;
+    }
+
+    private long number(final int position) {
+        return row.buffer().getLong(row.valueOffset() + position * Long.BYTES, LITTLE_ENDIAN);
+    }
+
+    /** Null if SCHEDULE is off. */
+    public @Nullable Schedule settings() {
+        return isOn() ? settings(row) : null;
+    }
+
+    public static Schedule settings(final Row found) {
+        return new Schedule(name(found, FIELD), name(found, TARGET));
+    }
+
+    private static UnsafeBuffer name(final Row found, final int position) {
+        int at = found.valueOffset() + NAMES_OFFSET;
+        for (int i = 0; i < position; i++) {
+            at += Short.BYTES + found.buffer().getShort(at, LITTLE_ENDIAN);
+        }
+        final byte[] name = new byte[found.buffer().getShort(at, LITTLE_ENDIAN)];
+        found.buffer().getBytes(at + Short.BYTES, name);
+        return new UnsafeBuffer(name);
+    }
+
+    /** Selects the stream of a row with settings, and returns whether that still exists. */
+    boolean select(final Row found) {
+        return streams.find(name(found, NAME))
+                && streams.row().number == found.buffer().getLong(found.keyOffset() + 1, LITTLE_ENDIAN)
+                && load();
+    }
+
+    /** How many messages had no valid time, or were too big for the target. */
+    public long errors() {
+        return load() ? errors : 0;
+    }
+
+    /** The first row after another one; null if there is none. */
+    public @Nullable Entry after(final @Nullable Entry previous) {
+        if (!rows.findAfter(key(previous == null ? Entry.LOWEST : previous), 0, KEY_LENGTH, row)
+                || row.buffer().getByte(row.keyOffset()) != TYPE
+                || row.buffer().getLong(row.keyOffset() + 1) != buffer.getLong(1)) {
+            return null;
+        }
+        final int at = row.keyOffset() + SETTINGS_KEY_LENGTH;
+        return new Entry(
+                row.buffer().getLong(at, BIG_ENDIAN),
+                new StreamId()
+                        .set(
+                                row.buffer().getLong(at + Long.BYTES, BIG_ENDIAN),
+                                row.buffer().getLong(at + 2 * Long.BYTES, BIG_ENDIAN)));
+    }
+
+    // Limits.
+
+    /** Of the scheduled messages of all streams together. */
+    public long limit() {
+        return streams.maxTableBytes() / TABLE_SHARE / (KEY_LENGTH + RowMap.ROW_OVERHEAD);
+    }
+
+    /** How many further messages may be scheduled. */
+    public long room() {
+        return streams.hasRoom(true) ? Math.max(0, limit() - rows.count(TYPE)) : 0;
+    }
+
+    /** Whether the selected stream has a schedule that can take no further message. */
+    public boolean isFull() {
+        return rows.count(TYPE) > 0
+                && room() <= MAX_UNREAD
+                && load()
+                && room() <= Math.max(0, streams.row().length - entries);
+    }
+
+    /** By how much a message of the selected stream grows when it moves, because it contains its stream's name. */
+    public int growth() {
+        final Schedule schedule = settings();
+        return schedule == null
+                ? 0
+                : Math.max(0, schedule.target().capacity() - streams.row().nameLength());
+    }
+
+    // Changes. The caller has reserved their effects.
+
+    /** The rows of the messages stay if only the target changes. */
+    void configure(final @Nullable Schedule schedule) {
+        final Schedule old = settings();
+        final boolean keepsRows = old != null && schedule != null && old.field().equals(schedule.field()) && load();
+        if (!keepsRows) {
+            if (old != null) {
+                proposer.clear(key(), SETTINGS_KEY_LENGTH);
+            }
+            lastRead.set(0, 0);
+            lastAtStart.set(streams.row().lastId());
+            entries = 0;
+            errors = 0;
+        }
+        if (schedule == null) {
+            return;
+        }
+        encodeState(SETTINGS_KEY_LENGTH);
+        buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH, lastAtStart.ms(), LITTLE_ENDIAN);
+        buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH + Long.BYTES, lastAtStart.sequence(), LITTLE_ENDIAN);
+        int at = SETTINGS_KEY_LENGTH + NAMES_OFFSET;
+        for (final UnsafeBuffer name :
+                List.of(new UnsafeBuffer(streams.row().name()), schedule.field(), schedule.target())) {
+            buffer.putShort(at, (short) name.capacity(), LITTLE_ENDIAN);
+            buffer.putBytes(at + Short.BYTES, name, 0, name.capacity());
+            at += Short.BYTES + name.capacity();
+        }
+        proposer.put(key(), SETTINGS_KEY_LENGTH, at - SETTINGS_KEY_LENGTH);
+    }
+
+    private void encodeState(final int offset) {
+        buffer.putLong(offset, lastRead.ms(), LITTLE_ENDIAN);
+        buffer.putLong(offset + Long.BYTES, lastRead.sequence(), LITTLE_ENDIAN);
+        buffer.putLong(offset + 2 * Long.BYTES, entries, LITTLE_ENDIAN);
+        buffer.putLong(offset + 3 * Long.BYTES, errors, LITTLE_ENDIAN);
+    }
+
+    void add(final Entry entry) {
+        proposer.put(key(entry), KEY_LENGTH, 0);
+        entries++;
+    }
+
+    void remove(final Entry entry) {
+        proposer.delete(key(entry), KEY_LENGTH);
+        entries--;
+    }
+
+    /** Must follow {@link #add} and {@link #remove} in the same batch. */
+    void store() {
+        Invariant.check(isOn(), "a schedule has no settings");
+        encodeState(0);
+        proposer.patch(row, buffer, STATE_LENGTH);
+    }
+
+    /** Checks offline that each schedule has as many rows as it says. */
+    static void audit(final RowMap rows) {
+        final long[] missing = {0};
+        rows.forEach(TYPE, found -> {
+            final boolean isSettings = found.keyLength() == SETTINGS_KEY_LENGTH;
+            Invariant.check(isSettings == (missing[0] == 0), "a schedule has a wrong number of messages");
+            missing[0] = isSettings
+                    ? found.buffer().getLong(found.valueOffset() + 2 * Long.BYTES, LITTLE_ENDIAN)
+                    : missing[0] - 1;
+        });
+        Invariant.check(missing[0] == 0, "a schedule has a wrong number of messages");
+    }
+}

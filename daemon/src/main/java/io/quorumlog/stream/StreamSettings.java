@@ -1,0 +1,31 @@
+package io.quorumlog.stream;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What XCFGSET sets.
+ *
+ * @param maxAgeMs 0 if there is no limit
+ * @param keptAcknowledged the value of TRIMACKED, or {@link PolicyRows#KEEPS_ALL}
+ */
+public record StreamSettings(
+        int idmpSeconds,
+        int idmpMaxIds,
+        long maxAgeMs,
+        long keptAcknowledged,
+        @Nullable Schedule schedule) {
+    /** Those of the selected stream, or the defaults if it does not exist. */
+    public static StreamSettings of(final Streams streams) {
+        streams.idmp().readSettings();
+        return new StreamSettings(
+                streams.idmp().seconds(),
+                streams.idmp().maxIds(),
+                streams.policies().maxAgeMs(),
+                streams.policies().keptAcknowledged(),
+                streams.schedules().settings());
+    }
+
+    public boolean hasIdmpOf(final StreamSettings other) {
+        return idmpSeconds == other.idmpSeconds && idmpMaxIds == other.idmpMaxIds;
+    }
+}

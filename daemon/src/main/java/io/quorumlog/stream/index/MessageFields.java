@@ -1,0 +1,61 @@
+package io.quorumlog.stream.index;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the result of {@link StreamReader#fields}. */
+public final class MessageFields {
+    /** The limit on the name of a field that a setting refers to. */
+    public static final int MAX_NAME_LENGTH = 256;
+
+    private static final int CR_LF_LENGTH = 2;
+
+    private MessageFields() {}
+
+    /** The number of names and values. */
+    public static int words(final DirectBuffer fields) {
+        return numberAt(fields, 0);
+    }
+
+    /** Where the first name starts. */
+    public static int start(final DirectBuffer fields) {
+        return afterLine(fields, 0);
+    }
+
+    /** A view of the value of the first field with this name; null if there is none. */
+    public static @Nullable DirectBuffer value(final DirectBuffer fields, final DirectBuffer name) {
+        final UnsafeBuffer word = new UnsafeBuffer(0, 0);
+        for (int at = start(fields); at < fields.capacity(); ) {
+            at = readWord(fields, at, word);
+            final boolean isWanted = word.compareTo(name) == 0;
+            at = readWord(fields, at, word);
+            if (isWanted) {
+                return word;
+            }
+        }
+        return null;
+    }
+
+    private static int readWord(final DirectBuffer fields, final int header, final UnsafeBuffer word) {
+        final int from = afterLine(fields, header);
+        word.wrap(fields, from, numberAt(fields, header));
+        return from + word.capacity() + CR_LF_LENGTH;
+    }
+
+    private static int numberAt(final DirectBuffer fields, final int header) {
+        int number = 0;
+        for (int at = header + 1; fields.getByte(at) != '\r'; at++) {
+            number = 10 * number + fields.getByte(at) - '0';
+        }
+        return number;
+    }
+
+    private static int afterLine(final DirectBuffer fields, final int from) {
+        int at = from;
+        while (fields.getByte(at) != '\r') {
+            at++;
+        }
+        return at + CR_LF_LENGTH;
+    }
+}

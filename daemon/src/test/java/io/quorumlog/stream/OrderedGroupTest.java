@@ -1,0 +1,248 @@
+package io.quorumlog.stream;
+
+import static io.quorumlog.replica.GroupReplies.ids;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.ReplicaClient;
+import io.quorumlog.replica.SingleMember;
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.TableLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** MAXPENDING and ORDERBY. */
+class OrderedGroupTest {
+    private static final String READ = "XREADGROUP GROUP g c STREAMS s >";
+    private static final String ORDERED = "REDELIVER 2500 ORDERBY k";
+
+    private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
+    private int lastId;
+
+    /** Adds a message for each letter, which is its key. The IDs count from 1. */
+    private void add(final String keys) {
+        member.ask(keys.chars()
+                .mapToObj(key -> "XADD s " + ++lastId + " f v k " + (char) key)
+                .toArray(String[]::new));
+    }
+
+    private void start(final String keys, final String policy) {
+        member.ask("XGROUP CREATE s g 0 MKSTREAM");
+        add(keys);
+        assertEquals("+OK", member.ask("XGROUP POLICY s g " + policy));
+    }
+
+    private List<Integer> read() {
+        return ids(member.ask(READ));
+    }
+
+    private List<Integer> readAfter(final String request) {
+        member.ask(request);
+        return read();
+    }
+
+    @AfterEach
+    void rowsAreConsistent() {
+        final ReplicatedTable table = new ReplicatedTable(member.log, TableLimits.DEFAULT, new ImpliedRows());
+        table.loadOffline();
+        assertTrue(RowAudit.of(table.rows()).groups() > 0);
+    }
+
+    @Test
+    void slowBatchesRunEachJobOnceUnderMaxPending() {
+        start("a".repeat(100), "REDELIVER 15000 MAXPENDING 10");
+        final List<Integer> runs = new ArrayList<>();
+        for (List<Integer> batch = read(); !batch.isEmpty(); batch = read()) {
+            for (final int id : batch) {
+                member.idle(1);
+                runs.add(id);
+                member.ask("XACK s g " + id);
+            }
+            assertEquals(10, batch.size());
+        }
+        assertEquals(IntStream.rangeClosed(1, 100).boxed().toList(), runs);
+    }
+
+    @Test
+    void limitOfOneKeepsTheOrderThroughTimeoutsAndAReset() {
+        start("abc", "REDELIVER 2500 MAXPENDING 1");
+        assertEquals(List.of(List.of(1), List.of()), List.of(read(), read()));
+        assertEquals(List.of(2), readAfter("XACK s g 1"));
+        assertEquals(List.of(), readAfter("XGROUP SETID s g 0"));
+        member.idle(3);
+        assertEquals(List.of(2), read());
+        assertEquals(List.of(1), readAfter("XACK s g 2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XACK s g 1",
+                "XACKDEL s g IDS 1 1",
+                "XDELEX s DELREF IDS 1 1",
+                "XNACK s g FATAL IDS 1 1",
+                "XNACK s g FAIL IDS 1 1 RETRYCOUNT 9",
+                "XTRIM s MAXLEN 1 DELREF"
+            })
+    void whateverEndsAMessageWakesTheWorkerOfTheNext(final String request) {
+        start("aa", "REDELIVER 99000 ORDERBY k MAXDELIVER 5 DEADLETTER dead");
+        assertEquals(List.of(1), read());
+        final ReplicaClient blocked = member.connect();
+        blocked.send("XREADGROUP GROUP g other BLOCK 0 STREAMS s >");
+        member.idle(1);
+        assertEquals("", blocked.replies());
+        member.ask(request);
+        member.idle(1);
+        assertEquals(List.of(2), ids(blocked.replies()));
+    }
+
+    @Test
+    void retryHoldsBackOnlyItsKeyAlsoAfterARestart() {
+        start("aabba", "REDELIVER 2500 BACKOFF 9000 ORDERBY k");
+        assertEquals(List.of(1, 3), read());
+        member.ask("XNACK s g FAIL IDS 1 1");
+        member.restart();
+        assertEquals(List.of(4), readAfter("XACK s g 3"));
+        assertEquals(List.of(), readAfter("XACK s g 4"));
+        assertEquals(
+                "*8 $7 pending :3 $10 maxpending :10000 $7 waiting :2 $4 keys *1 *10 $3 key $1 a $7 waiting :2 $2 id $3 1-0 $8 consumer $0 $10 deliveries :1",
+                member.ask("XINFO WAITING s g").replace("  ", " "));
+        member.idle(4);
+        assertEquals(List.of(1), read());
+        assertEquals(List.of(2), readAfter("XACK s g 1"));
+    }
+
+    @Test
+    void noCommandTakesAWaitingMessage() {
+        start("aaa", ORDERED);
+        assertEquals(List.of(1), ids(member.ask("XREADGROUP GROUP g c COUNT 2 STREAMS s >")));
+        add("a");
+        assertEquals("*0 :0", member.ask("XCLAIM s g d 0 2 3 4 FORCE JUSTID", "XNACK s g FAIL IDS 1 2"));
+        assertEquals("*3 $3 0-0 *1 $3 1-0 *0", member.ask("XAUTOCLAIM s g d 0 - JUSTID"));
+        assertEquals(List.of(1), ids(member.ask("XREADGROUP GROUP g c CLAIM 0 STREAMS s >")));
+        member.assertError("ERR NOACK", "XREADGROUP GROUP g c NOACK STREAMS s >");
+        assertEquals(List.of(1), readAfter("XGROUP DELCONSUMER s g c"));
+        assertEquals(List.of(3), readAfter("XACK s g 2 1"));
+    }
+
+    @Test
+    void removedMessageHoldsItsKeyUntilItsTimeout() {
+        start("aaa", ORDERED);
+        read();
+        member.ask("XTRIM s MAXLEN 1");
+        assertEquals(List.of(), readAfter("XAUTOCLAIM s g d 0 -"));
+        member.idle(3);
+        assertEquals(List.of(3), read());
+    }
+
+    @Test
+    void requeuedMessageWaitsForTheOneInFlight() {
+        start("aaa", ORDERED);
+        read();
+        assertEquals(List.of(2), readAfter("XACK s g 1"));
+        final String requeue = "XNACK s g FAIL IDS 1 1 RETRYCOUNT 0 FORCE";
+        assertEquals(List.of(), readAfter(requeue));
+        assertEquals(":1", member.ask(requeue));
+        assertTrue(member.ask("XINFO WAITING s g").contains("id $3 2-0 $8 consumer $1 c"));
+        assertEquals(List.of(1), readAfter("XACK s g 2"));
+    }
+
+    @Test
+    void orderCoversThousandsOfMessagesThatWereInFlightBefore() {
+        start("ab".repeat(1500), "OFF");
+        while (!read().isEmpty()) {
+            member.iterate();
+        }
+        add("ac");
+        assertEquals(List.of(3002), readAfter("XGROUP POLICY s g " + ORDERED));
+        assertEquals(
+                ":2998",
+                member.ask("XACK s g "
+                        + IntStream.rangeClosed(1, 2998)
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(" "))));
+        assertEquals(List.of(2999, 3000), read());
+    }
+
+    @Test
+    void changesOfThePolicyStrandNoMessage() {
+        start("aab", ORDERED);
+        read();
+        final long index = member.log.lastIndex();
+        assertEquals("+OK", member.ask("XGROUP POLICY s g " + ORDERED));
+        assertEquals(index, member.log.lastIndex());
+        assertEquals(List.of(), readAfter("XGROUP POLICY s g REDELIVER 9000 ORDERBY k MAXPENDING 7"));
+        assertTrue(member.ask("XINFO CONFIG s g").endsWith("$10 maxpending :7 $7 orderby $1 k"));
+        member.assertError("ERR without REDELIVER", "XGROUP POLICY s g OFF");
+        assertEquals(List.of(), readAfter("XGROUP POLICY s g REDELIVER 9000 ORDERBY missing"));
+        assertEquals(List.of(2, 3), readAfter("XGROUP POLICY s g REDELIVER 9000"));
+        for (final String options : List.of(
+                "MAXPENDING 1",
+                "ORDERBY k",
+                "REDELIVER 1 MAXPENDING 0",
+                ORDERED + " MAXPENDING 100001",
+                "REDELIVER 1 ORDERBY " + "x".repeat(257))) {
+            member.assertError("ERR", "XGROUP POLICY s g " + options);
+        }
+    }
+
+    @Test
+    void transactionOrdersItsOwnMessages() {
+        start("a", ORDERED);
+        final String reply = member.ask("MULTI", "XADD s 2 k a", "XADD s 3 k b", READ, "EXEC");
+        assertEquals(List.of(1, 3), ids(reply.substring(reply.indexOf("$1 s"))));
+    }
+
+    @Test
+    void metricsNameTheKeyThatHoldsUpAGroup() {
+        start("b" + "a".repeat(3000) + "c", ORDERED + " MAXPENDING 2000");
+        assertEquals(List.of(List.of(1, 2), List.of()), List.of(read(), read()));
+        member.idle(2);
+        assertEquals(
+                new GroupLags.Waiting(1998, 1, List.of(new GroupLags.WaitingGroup("s", "g", 1998, "a", 1998))),
+                member.replica.figures().groups().waiting());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void randomWorkersGetEachKeyInOrder(final long seed) {
+        final Random random = new Random(seed);
+        final String keys = random.ints(2000, 'A', 'A' + 9 * (int) seed)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        start(keys, "REDELIVER 999000 ORDERBY k MAXPENDING " + (seed == 1 ? 5 : 700));
+        final List<Integer> inFlight = new ArrayList<>();
+        final Map<Character, Integer> lastDone = new HashMap<>();
+        for (int done = 0; done < keys.length(); ) {
+            inFlight.addAll(ids(member.ask("XREADGROUP GROUP g c" + random.nextInt(3) + " COUNT "
+                    + (1 + random.nextInt(20)) + " STREAMS s >")));
+            assertFalse(inFlight.isEmpty(), "the group is stuck");
+            assertEquals(
+                    inFlight.size(),
+                    inFlight.stream().map(id -> keys.charAt(id - 1)).distinct().count());
+            for (int i = random.nextInt(inFlight.size()); i >= 0; i--) {
+                final int id = inFlight.remove(random.nextInt(inFlight.size()));
+                final char key = keys.charAt(id - 1);
+                assertEquals(id - 1, keys.indexOf(key, lastDone.getOrDefault(key, 0)));
+                final boolean fails = random.nextInt(10) == 0;
+                assertEquals(":1", member.ask((fails ? "XNACK s g FAIL IDS 1 " : "XACK s g ") + id));
+                if (!fails) {
+                    lastDone.put(key, id);
+                    done++;
+                }
+            }
+        }
+    }
+}
