@@ -31,6 +31,8 @@ enum Feature {
     LONG_OUTAGES(70),
     /** Scattered messages are copied into packs, at an age that runs reach. */
     GATHERING(150),
+    /** SCHEDULE, TRIMACKED, MAXPENDING and ORDERBY. */
+    QUEUES(70),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

@@ -24,7 +24,8 @@ record Mix(Set<Feature> features) {
             Feature.STREAMS,
             Feature.GROUPS,
             Feature.TRANSACTIONS,
-            Feature.PIPELINES);
+            Feature.PIPELINES,
+            Feature.QUEUES);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -103,7 +104,13 @@ record Mix(Set<Feature> features) {
 
     /** Whether any client uses streams. */
     boolean usesStreams() {
-        return Stream.of(Feature.STREAMS, Feature.GROUPS, Feature.TRANSACTIONS, Feature.PIPELINES, Feature.FINITE_DISKS)
+        return Stream.of(
+                        Feature.STREAMS,
+                        Feature.GROUPS,
+                        Feature.TRANSACTIONS,
+                        Feature.PIPELINES,
+                        Feature.FINITE_DISKS,
+                        Feature.QUEUES)
                 .anyMatch(this::has);
     }
 

@@ -156,6 +156,9 @@ enum Outcome {
     /** A request was answered by a node whose disk hangs. */
     ANSWERED_WITH_HUNG_DISK,
 
+    SCHEDULED_MESSAGE_MOVED,
+    MESSAGE_WAITED_FOR_ITS_KEY,
+    ACKNOWLEDGED_MESSAGE_TRIMMED,
     LEARNER_ADDED,
     LEARNER_PROMOTED,
     MEMBER_REMOVED,

@@ -194,7 +194,7 @@ final class SimGroupClient {
     }
 
     /** Other clients create the group too, and FLUSHALL deletes it. */
-    private static boolean isExpected(final Reply.Failure failure) {
+    static boolean isExpected(final Reply.Failure failure) {
         return failure.code().endsWith("GROUP")
                 || failure.text().equals("ERR no such key")
                 || failure.text().startsWith("ERR The XGROUP subcommand requires the key")

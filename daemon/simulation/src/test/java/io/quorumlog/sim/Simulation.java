@@ -67,6 +67,7 @@ final class Simulation {
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
     private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimGroupClient> groupClients = new ArrayList<>();
+    private final List<SimQueueClient> queueClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimSequenceClient> sequenceClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
@@ -150,6 +151,9 @@ final class Simulation {
         if (has(Feature.LONG_OUTAGES)) {
             new Outages(this, random.split()).start();
         }
+        while (has(Feature.QUEUES) && queueClients.size() < STREAM_CLIENTS) {
+            queueClients.add(new SimQueueClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -181,6 +185,7 @@ final class Simulation {
             freshReaders.forEach(reader -> queue.at(0, reader::step));
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
+            queueClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
@@ -214,6 +219,9 @@ final class Simulation {
             if (!othersAreAhead && (leader() != leader || leader.term() != term)) {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
+            }
+            if (has(Feature.QUEUES)) {
+                new QueueLiveness(this).check();
             }
             if (has(Feature.GATHERING)) {
                 GatheringLiveness.check(this);
@@ -561,7 +569,8 @@ final class Simulation {
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
         }
-        if (!groupClients.stream().allMatch(SimGroupClient::isAnswered)) {
+        if (!groupClients.stream().allMatch(SimGroupClient::isAnswered)
+                || !queueClients.stream().allMatch(SimQueueClient::isAnswered)) {
             return "a consumer is not answered";
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {

@@ -35,6 +35,7 @@ public final class Invariants {
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
+    private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -89,6 +90,7 @@ public final class Invariants {
             streams,
             transactions,
             groups,
+            queues,
             messages,
         };
     }
@@ -99,6 +101,10 @@ public final class Invariants {
 
     public DeliveryIsAtLeastOnce groups() {
         return groups;
+    }
+
+    public QueuesKeepTheirPromises queues() {
+        return queues;
     }
 
     public TransactionsAreAtomic transactions() {

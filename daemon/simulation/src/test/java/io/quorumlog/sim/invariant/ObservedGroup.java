@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * The consumer group {@code g} as the committed log describes it, decoded without the product's classes.
+ * A consumer group with a name of one letter, as the committed log describes it, decoded without the product's classes.
  *
  * @param number 0 if there is no group
  * @param pending the consumer of each pending message, by the message's ID
@@ -26,16 +28,24 @@ record ObservedGroup(
         Map<String, Long> deliveries,
         long redeliverMs,
         long maxDeliveries,
-        long removedPending) {
+        long removedPending,
+        Limits limits) {
+    /** What MAXPENDING and ORDERBY add. */
+    record Limits(long maxPending, boolean isOrdered, long queued, Set<String> waiting) {}
+
     static final String RELEASED = "";
     static final String TOTAL = "*";
 
-    /** A key starts with its type and the number of its stream, which has no other group. */
+    /** A key starts with its type and the number of its stream. */
     private static final int NAME_IN_KEY = 9;
 
     private static final int KIND_IN_KEY = 17;
 
     static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
+        return of(rows, 'g');
+    }
+
+    static ObservedGroup of(final SortedMap<byte[], byte[]> rows, final char group) {
         long number = 0;
         String lastId = "0-0";
         final SortedMap<String, String> pending = new TreeMap<>();
@@ -45,13 +55,21 @@ record ObservedGroup(
         long redeliverMs = 0;
         long maxDeliveries = 0;
         long removedPending = 0;
+        final Set<String> waiting = new TreeSet<>();
         final byte[] own = rows.keySet().stream()
-                .filter(key -> key[0] == 'g' && key.length == NAME_IN_KEY + 1 && key[NAME_IN_KEY] == 'g')
+                .filter(key -> key[0] == 'g' && key.length == NAME_IN_KEY + 1 && key[NAME_IN_KEY] == group)
                 .findFirst()
                 .orElse(null);
+        final ByteBuffer ownValue =
+                ByteBuffer.wrap(own == null ? new byte[0] : rows.get(own)).order(LITTLE_ENDIAN);
         for (final Map.Entry<byte[], byte[]> row : rows.entrySet()) {
             final byte[] key = row.getKey();
             if (own == null || key.length < NAME_IN_KEY || !Arrays.equals(key, 1, NAME_IN_KEY, own, 1, NAME_IN_KEY)) {
+                continue;
+            }
+            if (key[0] == 'G'
+                    ? !Arrays.equals(key, NAME_IN_KEY, KIND_IN_KEY, ownValue.array(), 0, Long.BYTES)
+                    : !Arrays.equals(key, own)) {
                 continue;
             }
             final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(LITTLE_ENDIAN);
@@ -69,12 +87,20 @@ record ObservedGroup(
                 names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
                 counts.put(name, count);
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {
-                addRun(value, names, pending, deliveries);
+                addRun(value, names, pending, deliveries, waiting);
             }
         }
         counts.values().removeIf(count -> count == 0);
         return new ObservedGroup(
-                number, lastId, pending, counts, deliveries, redeliverMs, maxDeliveries, removedPending);
+                number,
+                lastId,
+                pending,
+                counts,
+                deliveries,
+                redeliverMs,
+                maxDeliveries,
+                removedPending,
+                new Limits(optional(ownValue, 17), optional(ownValue, 18) != 0, optional(ownValue, 19), waiting));
     }
 
     boolean hasPolicy() {
@@ -89,9 +115,10 @@ record ObservedGroup(
             final ByteBuffer run,
             final Map<Long, String> names,
             final Map<String, String> pending,
-            final Map<String, Long> deliveries) {
+            final Map<String, Long> deliveries,
+            final Set<String> waiting) {
         final String consumer = names.getOrDefault(next(run), "nobody");
-        next(run);
+        final long timeMs = next(run);
         final long count = next(run);
         long ms = 0;
         long sequence = 0;
@@ -101,6 +128,9 @@ record ObservedGroup(
             sequence = next(run) + (later == 0 ? sequence : 0);
             pending.put(ms + "-" + sequence, consumer);
             deliveries.put(ms + "-" + sequence, count);
+            if (timeMs == -1) {
+                waiting.add(ms + "-" + sequence);
+            }
         }
     }
 

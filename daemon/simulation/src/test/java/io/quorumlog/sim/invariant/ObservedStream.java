@@ -86,13 +86,13 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         private static Message decode(
                 final ObservedEntry entry, final String name, final String id, final String fields) {
             final String[] lines = fields.split("\r\n", -1);
-            if (name.equals(DeliveryIsAtLeastOnce.DEAD_LETTERS)) {
+            if (name.equals(DeliveryIsAtLeastOnce.DEAD_LETTERS) || name.startsWith(QueuesKeepTheirPromises.PREFIX)) {
                 // Its value stands for all further fields, so that it differs from the original's.
                 return new Message(
-                        DeliveryIsAtLeastOnce.DEAD_LETTERS,
+                        name,
                         id,
                         lines[2],
-                        IntStream.rangeClosed(2, 10)
+                        IntStream.rangeClosed(2, Integer.parseInt(lines[0].substring(1)))
                                 .mapToObj(word -> lines[2 * word])
                                 .collect(Collectors.joining(" ")),
                         entry.index());

@@ -141,7 +141,9 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     void onCommitted(final ObservedEntry entry) {
         if (entry.kind() == RecordKind.MESSAGE) {
             final Message message = Message.of(entry);
-            if (added.put(message.value(), message) != null) {
+            // A message that moves between queues keeps its value. They have a rule of their own.
+            if (added.put(message.value(), message) != null
+                    && !message.stream().startsWith(QueuesKeepTheirPromises.PREFIX)) {
                 throw broken(message + " is committed twice");
             }
             terms.put(message.value(), entry.term());

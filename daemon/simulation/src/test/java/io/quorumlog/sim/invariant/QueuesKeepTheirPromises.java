@@ -1,0 +1,337 @@
+package io.quorumlog.sim.invariant;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.sim.invariant.ObservedStream.Message;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * With the committed log as the witness: a scheduled message moves exactly once and never early, unless it is canceled. A key has
+ * one message that may be delivered, and first deliveries are in order. No new message is passed beyond MAXPENDING. TRIMACKED
+ * removes only what no group needs.
+ *
+ * <p>A message's value is {@code text k key at time}.
+ */
+public final class QueuesKeepTheirPromises extends SimulationInvariant {
+    public static final String PREFIX = "q:";
+    public static final String LATER = PREFIX + "later";
+    public static final String QUEUE = PREFIX + "queue";
+    public static final String DEAD_LETTERS = PREFIX + "dead";
+    public static final char ORDERED = 'o';
+    public static final char LIMITED = 'l';
+    public static final List<Character> GROUPS = List.of(ORDERED, LIMITED);
+    public static final int KEPT = 2;
+
+    private static final int KEY_WORD = 2;
+    private static final int TIME_WORD = 4;
+    private static final int DEAD_ID_WORD = 8;
+    private static final int DEAD_GROUP_WORD = 10;
+    private static final int NAME_IN_KEY = 7;
+
+    /** A stream that was deleted and created again has another number. */
+    private record Queue(long number, List<Message> messages) {
+        List<String> ids() {
+            return messages.stream().map(Message::id).toList();
+        }
+    }
+
+    private record State(
+            Queue later, Queue queue, Map<Character, ObservedGroup> groups, SortedMap<byte[], byte[]> rows) {}
+
+    private final TableIsReplay tables;
+    private final StreamsAreLinearizable streams;
+    /** By their values: the messages of {@link #LATER} that have not moved or vanished. */
+    private final Map<String, Message> scheduled = new HashMap<>();
+
+    private final Map<String, Message> queuedById = new HashMap<>();
+    /** What clients have sent, and which dead letters exist: a kind, a stream or group, and an ID. */
+    private final Set<List<Object>> excuses = new HashSet<>();
+
+    private final List<String> movedInBatch = new ArrayList<>();
+    private final Set<Message> scheduledInBatch = new HashSet<>();
+    private State current;
+    private boolean isUsed;
+    private long nowMs;
+    private int moves;
+    private int waits;
+    private int trims;
+
+    QueuesKeepTheirPromises(final TableIsReplay tables, final StreamsAreLinearizable streams) {
+        this.tables = tables;
+        this.streams = streams;
+        current = state(new TreeMap<>(Arrays::compareUnsigned));
+    }
+
+    public void use() {
+        isUsed = true;
+        streams.exempt(name -> name.startsWith(PREFIX));
+    }
+
+    /** The owner is the stream of XDEL, or the group of XACK and of a forced XNACK */
+    public void onSent(final String command, final Object owner, final List<String> ids) {
+        ids.forEach(id -> excuses.add(List.of(command, owner, id)));
+    }
+
+    private boolean was(final String command, final Object owner, final String id) {
+        return excuses.contains(List.of(command, owner, id));
+    }
+
+    // What clients may know.
+
+    public long nowMs() {
+        return nowMs;
+    }
+
+    public int moves() {
+        return moves;
+    }
+
+    public int waits() {
+        return waits;
+    }
+
+    public int trims() {
+        return trims;
+    }
+
+    public List<String> ids(final String stream) {
+        return streams.stream(streams.now(), stream).messages().stream()
+                .map(Message::id)
+                .toList();
+    }
+
+    public boolean exists(final char group) {
+        return current.groups().get(group).number() != 0;
+    }
+
+    public boolean hasPolicy(final char group) {
+        return current.groups().get(group).hasPolicy();
+    }
+
+    /** Whether the table has a row of this type: 't' for SCHEDULE, 'a' for TRIMACKED. */
+    public boolean hasSetting(final char type) {
+        return current.rows().keySet().stream().anyMatch(key -> key[0] == type);
+    }
+
+    public List<String> pending(final char group) {
+        return List.copyOf(current.groups().get(group).pending().keySet());
+    }
+
+    /** The pending messages that some consumer has got. */
+    public List<String> delivered(final char group) {
+        return pending(group).stream()
+                .filter(id -> current.groups().get(group).deliveries().get(id) > 0)
+                .toList();
+    }
+
+    public boolean isDone(final char group) {
+        final String lastId = current.groups().get(group).lastId();
+        return pending(group).isEmpty()
+                && current.queue().messages().stream().allMatch(each -> each.compareTo(lastId) <= 0);
+    }
+
+    @Override
+    void onCommitted(final ObservedEntry entry) {
+        nowMs = entry.timestampMs();
+        if (isUsed && entry.kind() == RecordKind.MESSAGE) {
+            onMessage(Message.of(entry), entry);
+        }
+        if (isUsed && !entry.hasMore() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.MESSAGE)) {
+            final State before = current;
+            current = state(tables.rowsAfter(entry.index(), entry.term()));
+            final String fault = Stream.concat(
+                            Stream.of(scheduleFault(before), rowFault(), trimFault(before)),
+                            GROUPS.stream().map(group -> groupFault(group, before)))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+            if (fault != null) {
+                throw broken("after " + entry + ", " + fault + ": " + before.groups() + " became " + current.groups());
+            }
+        }
+    }
+
+    private static String word(final Message message, final int position) {
+        return message.value().split(" ", -1)[position];
+    }
+
+    private void onMessage(final Message message, final ObservedEntry entry) {
+        if (message.stream().equals(LATER)) {
+            scheduled.put(message.value(), message);
+            scheduledInBatch.add(message);
+        } else if (message.stream().equals(DEAD_LETTERS)) {
+            onSent("XACK", word(message, DEAD_GROUP_WORD).charAt(0), List.of(word(message, DEAD_ID_WORD)));
+        } else if (message.stream().equals(QUEUE)) {
+            queuedById.put(message.id(), message);
+            final String time = word(message, TIME_WORD);
+            if (time.equals("direct")) {
+                return;
+            }
+            if (scheduled.remove(message.value()) == null) {
+                throw broken(message + " moves twice, or after it was canceled");
+            }
+            if (!time.equals("invalid") && entry.timestampMs() < Long.parseLong(time)) {
+                throw broken(message + " moves early, at " + entry.timestampMs());
+            }
+            movedInBatch.add(message.value());
+            moves++;
+        }
+    }
+
+    private State state(final SortedMap<byte[], byte[]> rows) {
+        return new State(
+                queue(LATER, rows),
+                queue(QUEUE, rows),
+                Map.of(ORDERED, ObservedGroup.of(rows, ORDERED), LIMITED, ObservedGroup.of(rows, LIMITED)),
+                rows);
+    }
+
+    private Queue queue(final String name, final SortedMap<byte[], byte[]> rows) {
+        final long number = rows.entrySet().stream()
+                .filter(row -> row.getKey()[0] == 's'
+                        && name.equals(
+                                new String(row.getKey(), NAME_IN_KEY, row.getKey().length - NAME_IN_KEY, US_ASCII)))
+                .mapToLong(row -> ObservedStream.next(ByteBuffer.wrap(row.getValue())))
+                .findFirst()
+                .orElse(0);
+        return new Queue(number, streams.stream(streams.now(), name).messages());
+    }
+
+    private String scheduleFault(final State before) {
+        final Set<String> values =
+                current.later().messages().stream().map(Message::value).collect(Collectors.toSet());
+        final boolean isHalfMoved = movedInBatch.stream().anyMatch(values::contains);
+        final List<Message> gone = scheduled.values().stream()
+                .filter(each -> !values.contains(each.value()))
+                .toList();
+        final boolean isLost = gone.stream()
+                .anyMatch(each -> !was("XDEL", LATER, each.id())
+                        && (before.later().number() == current.later().number() || scheduledInBatch.contains(each)));
+        gone.forEach(each -> scheduled.remove(each.value()));
+        movedInBatch.clear();
+        scheduledInBatch.clear();
+        return isHalfMoved ? "a message is in both streams" : isLost ? "one of " + gone + " is lost" : null;
+    }
+
+    /** A message that the scheduler has read without giving it a row would never move. */
+    private String rowFault() {
+        final Set<String> withRows = new HashSet<>();
+        String lastRead = "0-0";
+        for (final Map.Entry<byte[], byte[]> row :
+                current.rows().subMap(new byte[] {'t'}, new byte[] {'t' + 1}).entrySet()) {
+            final ByteBuffer key = ByteBuffer.wrap(row.getKey()).position(1);
+            final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(ByteOrder.LITTLE_ENDIAN);
+            if (Long.reverseBytes(key.getLong()) != current.later().number()) {
+                continue;
+            }
+            if (key.hasRemaining()) {
+                withRows.add(key.position(key.position() + Long.BYTES).getLong() + "-" + key.getLong());
+            } else {
+                lastRead = value.getLong() + "-" + value.getLong();
+            }
+        }
+        for (final Message message : current.later().messages()) {
+            if (message.compareTo(lastRead) <= 0 && !withRows.contains(message.id())) {
+                return message + " was read, but has no row";
+            }
+        }
+        return null;
+    }
+
+    private String trimFault(final State before) {
+        final List<String> left = current.queue().ids();
+        final List<ObservedGroup> groups = current.groups().values().stream()
+                .filter(group -> group.number() != 0)
+                .toList();
+        for (final Message message : before.queue().number() == current.queue().number()
+                ? before.queue().messages()
+                : List.<Message>of()) {
+            if (left.contains(message.id()) || was("XDEL", QUEUE, message.id())) {
+                continue;
+            }
+            trims++;
+            if (left.size() < KEPT
+                    || groups.isEmpty()
+                    || groups.stream()
+                            .anyMatch(group -> group.pending().containsKey(message.id())
+                                    || message.compareTo(group.lastId()) > 0)) {
+                return message + " is trimmed, although it is needed";
+            }
+        }
+        return null;
+    }
+
+    private String groupFault(final char name, final State state) {
+        final ObservedGroup before = state.groups().get(name);
+        final ObservedGroup after = current.groups().get(name);
+        if (before.number() != after.number()) {
+            return null;
+        }
+        for (final Message message : current.queue().messages()) {
+            final String id = message.id();
+            final boolean isPassed = message.compareTo(before.lastId()) > 0 && message.compareTo(after.lastId()) <= 0;
+            if (!after.pending().containsKey(id)
+                    && (isPassed || (before.pending().containsKey(id) && !was("XACK", name, id)))) {
+                return id + " is neither pending nor acknowledged";
+            }
+        }
+        final long limit = after.limits().maxPending();
+        if (limit > 0
+                && limit == before.limits().maxPending()
+                && !before.lastId().equals(after.lastId())
+                && after.pending().size() > limit
+                && after.pending().keySet().stream()
+                        .noneMatch(id -> !before.pending().containsKey(id) && was("XNACK", name, id))) {
+            return "a message is passed beyond MAXPENDING";
+        }
+        return isQueued(after) ? orderFault(name, before, after) : null;
+    }
+
+    private static boolean isQueued(final ObservedGroup group) {
+        return group.limits().isOrdered()
+                && group.limits().queued() == group.pending().size();
+    }
+
+    private String orderFault(final char name, final ObservedGroup before, final ObservedGroup after) {
+        waits += after.limits().waiting().size();
+        final Map<String, List<Message>> byKey = after.pending().keySet().stream()
+                .map(queuedById::get)
+                .collect(Collectors.groupingBy(message -> word(message, KEY_WORD)));
+        for (final List<Message> messages : byKey.values()) {
+            if (!current.queue()
+                    .ids()
+                    .containsAll(messages.stream().map(Message::id).toList())) {
+                continue; // A message that was deleted before it joined a queue has no key.
+            }
+            final List<Message> heads = messages.stream()
+                    .filter(each -> !after.limits().waiting().contains(each.id()))
+                    .toList();
+            if (heads.size() != 1) {
+                return "the key of " + messages + " has the heads " + heads;
+            }
+            final Message head = heads.get(0);
+            if (isQueued(before)
+                    && before.deliveries().getOrDefault(head.id(), 0L) == 0
+                    && after.deliveries().get(head.id()) > 0
+                    && messages.stream()
+                            .anyMatch(each -> each.compareTo(head.id()) < 0 && !was("XNACK", name, each.id()))) {
+                return head + " overtakes an earlier message with its key";
+            }
+        }
+        return null;
+    }
+}
