@@ -102,7 +102,19 @@ interface Group {
     lastDeliveredId: string;
     trouble: 'stuck' | 'behind' | 'dead-letters' | null;
     oldest?: Delivery;
-    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes};
+    /** The pending messages that wait for an earlier one with their key. */
+    waiting: number;
+    keys: WaitingKey[];
+    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes};
+}
+
+/** An ORDERBY key, and the message that its others wait for. */
+interface WaitingKey {
+    key?: Bytes;
+    waiting: number;
+    id: string;
+    consumer: Bytes;
+    deliveries: number;
 }
 
 interface GroupDetails extends Group {
@@ -115,6 +127,10 @@ interface GroupDetails extends Group {
 interface GroupPage {
     total: number;
     groups: Group[];
+    length: number;
+    maxAgeMs?: number;
+    trimAcked?: number;
+    schedule?: {field: Bytes; target: Bytes; nextMs: number; overdueMs: number; errors: number};
 }
 
 interface StreamPage {
@@ -125,6 +141,8 @@ interface StreamPage {
     streams: Stream[];
     totalInTrouble: number;
     inTrouble: Group[];
+    /** The streams whose scheduled messages are late. */
+    overdue: {name: Bytes; overdueMs: number}[];
 }
 
 interface Message {

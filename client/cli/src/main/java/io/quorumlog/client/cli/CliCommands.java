@@ -92,6 +92,15 @@ final class CliCommands {
                     .quotedAsStreams()
                     .formatAfter(3)
                     .runs(StreamDispatch::pending),
+            command("waiting")
+                    .help(
+                            "[STREAM [GROUP]] [--json]",
+                            "tell why messages wait: for their scheduled time, for",
+                            "MAXPENDING, or for an earlier message with their key")
+                    .options(JSON)
+                    .quotedAsStreams()
+                    .formatAfter(1)
+                    .runs(StreamDispatch::waiting),
             command("seek")
                     .help(
                             "STREAM GROUP FROM",
@@ -112,8 +121,13 @@ final class CliCommands {
                             "create STREAM GROUP ID [mkstream]",
                             "create a group after an ID (0: all messages; $: only new ones)")
                     .help(
-                            "policy STREAM GROUP [redeliver MS [backoff MS]] [maxdeliver N deadletter STREAM] [off]",
+                            "policy STREAM GROUP [redeliver MS [backoff MS] [maxpending N] [orderby FIELD]] [maxdeliver N deadletter STREAM] [off]",
                             "set or print a group's delivery policy; xgroup help lists further subcommands"),
+            command("xcfgset")
+                    .help(
+                            "STREAM [maxage MS] [trimacked N|off] [schedule FIELD TARGET|off]",
+                            "delete messages by age or once all groups have",
+                            "acknowledged them, or move each to TARGET at its time"),
             command("xack").help("STREAM GROUP ID ...", "acknowledge messages"),
             command("xpending")
                     .help(

@@ -129,7 +129,7 @@ final class JsonLine {
     }
 
     /** Text where the bytes are UTF-8, and Base64 under another name where they are not. */
-    private static void bytes(JsonGenerator json, String key, byte[] bytes) throws IOException {
+    static void bytes(JsonGenerator json, String key, byte[] bytes) throws IOException {
         if (PayloadText.isUtf8(bytes)) {
             json.writeFieldName(key);
             json.writeUTF8String(bytes, 0, bytes.length);

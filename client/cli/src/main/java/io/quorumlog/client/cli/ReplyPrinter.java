@@ -167,7 +167,10 @@ final class ReplyPrinter {
     }
 
     private static String inWords(GroupReader.Pending pending) {
-        return pending.id() + " with " + escaped(pending.consumer()) + " for " + duration(pending.idleMs())
+        return pending.id()
+                + (pending.idleMs() < 0
+                        ? " without a consumer"
+                        : " with " + escaped(pending.consumer()) + " for " + duration(pending.idleMs()))
                 + (pending.deliveries() > 1 ? ", delivered " + pending.deliveries() + " times" : "");
     }
 
@@ -210,7 +213,7 @@ final class ReplyPrinter {
         }
     }
 
-    private static String duration(long ms) {
+    static String duration(long ms) {
         long seconds = ms / 1000;
         return seconds < 120 ? seconds + " s" : seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }

@@ -31,7 +31,7 @@ final class StreamCommands {
     }
 
     /** Sorts each page, so that a short list is sorted and a long one takes no memory. */
-    private void scan(byte[] pattern, Consumer<byte[]> visitor) {
+    void scan(byte[] pattern, Consumer<byte[]> visitor) {
         StreamNames page = null;
         while (page == null || !page.isLast()) {
             page = StreamNames.scan(

@@ -63,6 +63,12 @@ final class StreamDispatch {
         group.pending(session.payload(words.get(2)), limit);
     }
 
+    static void waiting(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        checkCount(words, words.size() <= 3);
+        new WaitingCommand(session.client(), printer)
+                .run(words.stream().skip(1).map(session::payload).toList());
+    }
+
     static void seek(Session session, List<byte[]> words, ReplyPrinter printer) {
         GroupCommands group = group(session, words, printer);
         session.refuseForWriter(words);

@@ -38,7 +38,15 @@ public final class GroupReader {
 
     /** A delivery policy. 0 turns a part off. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, byte @Nullable [] deadLetters) {
+    public record Policy(
+            long redeliverMs,
+            long backoffMs,
+            long maxDeliveries,
+            byte @Nullable [] deadLetters,
+            long maxPending,
+            byte @Nullable [] orderBy) {
+        public static final Policy OFF = new Policy(0, 0, 0, null, 0, null);
+
         public boolean isOff() {
             return redeliverMs == 0 && maxDeliveries == 0;
         }
@@ -46,14 +54,16 @@ public final class GroupReader {
         /** Reads the reply to XINFO CONFIG. A node that does not know that command has no policies. */
         public static Policy of(Reply reply) {
             if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown")) {
-                return new Policy(0, 0, 0, null);
+                return OFF;
             }
             List<Reply> map = array(reply, 0);
             return new Policy(
                     number(value(map, "redeliver")),
                     number(value(map, "backoff")),
                     number(value(map, "maxdeliver")),
-                    value(map, "deadletter") instanceof Reply.Bulk name ? name.bytes() : null);
+                    value(map, "deadletter") instanceof Reply.Bulk name ? name.bytes() : null,
+                    StreamReplies.optional(map, "maxpending") instanceof Reply.Number most ? most.value() : 0,
+                    StreamReplies.optional(map, "orderby") instanceof Reply.Bulk field ? field.bytes() : null);
         }
     }
 

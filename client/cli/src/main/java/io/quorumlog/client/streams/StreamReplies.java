@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes replies apart. Each method throws a {@link StreamException} for an error or an unexpected reply. */
 public final class StreamReplies {
@@ -89,5 +90,15 @@ public final class StreamReplies {
         return Arrays.stream(parts)
                 .map(part -> part instanceof byte[] bytes ? bytes : StreamNames.word(part.toString()))
                 .toArray(byte[][]::new);
+    }
+
+    /** Like {@link #value}, but null if the map lacks the key. */
+    public static @Nullable Reply optional(final List<Reply> map, final String key) {
+        for (int i = 0; i + 1 < map.size(); i += 2) {
+            if (text(map.get(i)).equals(key)) {
+                return map.get(i + 1);
+            }
+        }
+        return null;
     }
 }

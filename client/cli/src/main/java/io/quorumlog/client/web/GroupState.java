@@ -3,6 +3,7 @@ package io.quorumlog.client.web;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.Waiting;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ final class GroupState {
     final byte[] stream;
     final GroupReader.Group group;
     final long atMs = System.currentTimeMillis();
-    GroupReader.Policy policy = new GroupReader.Policy(0, 0, 0, null);
+    GroupReader.Policy policy = GroupReader.Policy.OFF;
+    Waiting.Group waiting = Waiting.Group.NONE;
     long deadLetters;
 
     /** Of the oldest message that is pending or unread; 0 if that is unknown. */
@@ -66,7 +68,23 @@ final class GroupState {
             StreamJson.pending(json, oldest);
             json.writeEndObject();
         }
+        json.writeNumberField("waiting", waiting.messages());
+        StreamJson.objects(json, "keys", waiting.keys(), key -> {
+            final byte[] value = key.key();
+            if (value != null) {
+                StreamJson.name(json, "key", value);
+            }
+            json.writeNumberField("waiting", key.messages());
+            json.writeStringField("id", key.id().toString());
+            StreamJson.name(json, "consumer", key.consumer());
+            json.writeNumberField("deliveries", key.deliveries());
+        });
         json.writeObjectFieldStart("policy");
+        json.writeNumberField("maxPending", policy.maxPending());
+        final byte[] field = policy.orderBy();
+        if (field != null) {
+            StreamJson.name(json, "orderBy", field);
+        }
         json.writeNumberField("redeliverMs", policy.redeliverMs());
         json.writeNumberField("backoffMs", policy.backoffMs());
         json.writeNumberField("maxDeliveries", policy.maxDeliveries());

@@ -66,7 +66,10 @@ final class StreamEdits {
 
     private static String ifPending(long changed, String verb, Request request) throws Refusal {
         if (changed == 0) {
-            throw new Refusal(409, request.id("id") + " is no longer pending");
+            throw new Refusal(
+                    409,
+                    request.id("id") + " is no longer pending"
+                            + (verb.startsWith("Claimed") ? ", or ORDERBY holds it back" : ""));
         }
         return verb + request.id("id") + ".";
     }

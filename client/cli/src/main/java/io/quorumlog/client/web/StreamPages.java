@@ -83,6 +83,19 @@ final class StreamPages {
                 json.writeNumberField("pending", row.pending());
                 json.writeNumberField("ageMs", row.ageMs());
             });
+            StreamJson.objects(
+                    json,
+                    "overdue",
+                    page(
+                            all.streams().stream()
+                                    .filter(row -> row.schedule.isOverdue())
+                                    .toList(),
+                            StreamSurvey.Row::ageMs,
+                            0),
+                    row -> {
+                        StreamJson.name(json, "name", row.name);
+                        json.writeNumberField("overdueMs", row.schedule.overdueMs());
+                    });
             json.writeNumberField("totalInTrouble", all.inTrouble().size());
             StreamJson.objects(
                     json, "inTrouble", all.inTrouble().stream().limit(LENGTH).toList(), state -> state.write(json));
@@ -106,6 +119,7 @@ final class StreamPages {
             StreamSurvey.examine(client.get(), shown);
             shown.forEach(history::record);
             json.writeNumberField("total", all.size());
+            StreamSettingsJson.write(json, client.get(), stream);
             StreamJson.objects(json, "groups", shown, state -> state.write(json));
         });
     }

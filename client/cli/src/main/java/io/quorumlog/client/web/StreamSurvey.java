@@ -8,6 +8,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.client.streams.Waiting;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -35,6 +36,7 @@ final class StreamSurvey {
         final byte[] name;
         long length;
         List<GroupState> groups = List.of();
+        Waiting.Schedule schedule = Waiting.Schedule.NONE;
 
         Row(byte[] name) {
             this.name = name;
@@ -49,7 +51,10 @@ final class StreamSurvey {
         }
 
         long ageMs() {
-            return groups.stream().mapToLong(state -> state.ageMs).max().orElse(0);
+            return groups.stream()
+                    .mapToLong(state -> state.ageMs)
+                    .max()
+                    .orElse(schedule.isOverdue() ? schedule.overdueMs() : 0);
         }
     }
 
@@ -106,6 +111,14 @@ final class StreamSurvey {
                     (row, reply) -> row.groups = GroupReader.groupsOf(reply).stream()
                             .map(group -> new GroupState(row.name, group))
                             .toList());
+            ask(
+                    log,
+                    found.stream()
+                            .filter(row -> row.groups.isEmpty() && row.length > 0)
+                            .toList(),
+                    StreamNames.MAX_COUNT,
+                    row -> words("XINFO", "WAITING", row.name),
+                    (row, reply) -> row.schedule = Waiting.Schedule.of(reply));
             examine(log, found.stream().flatMap(row -> row.groups.stream()).toList());
             found.forEach(row -> rows.put(row.name, row));
             cursor = page.next();
@@ -143,6 +156,14 @@ final class StreamSurvey {
                 StreamNames.MAX_COUNT,
                 state -> words("XINFO", "CONFIG", state.stream, state.group.name()),
                 (state, reply) -> state.policy = GroupReader.Policy.of(reply));
+        ask(
+                log,
+                groups.stream()
+                        .filter(state -> state.policy.orderBy() != null && state.group.pending() > 1)
+                        .toList(),
+                READS_AT_ONCE,
+                state -> words("XINFO", "WAITING", state.stream, state.group.name()),
+                (state, reply) -> state.waiting = Waiting.Group.of(reply));
         ask(
                 log,
                 groups.stream()

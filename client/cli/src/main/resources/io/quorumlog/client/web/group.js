@@ -4,7 +4,7 @@ import {actionButton} from './actions.js';
 import {$, make} from './dom.js';
 import {duration} from './format.js';
 import {lagChart} from './lag-chart.js';
-import {diagnosis, holder, link, named, note, pager, render, streamLink, table} from './lists.js';
+import {counted, diagnosis, holder, keyInWords, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {idOf} from './place.js';
 import {Poll} from './poll.js';
@@ -56,7 +56,9 @@ export class GroupView {
         }
         const {members, deliveries} = page;
         render('group-state', diagnosis(page), make('p', {class: 'more'}, ...inWords(page.policy), ' ',
-            page.lag ? link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position') : ''));
+            page.lag ? link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position') : ''),
+        page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
+            ...page.keys.map(key => note(...keyInWords(key)))));
         render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
         render('consumer-list', members.length ? table(['Pending', 'Idle'], members.map(({name, pending, idleMs}) =>
             ({key: name, name: named(name), figures: [pending, duration(idleMs)]}))) : note('There are none.'), pager(page.consumers, 'consumers'));
@@ -80,8 +82,10 @@ export class GroupView {
 }
 
 /** @param {Group['policy']} policy */
-function inWords({redeliverMs, backoffMs, maxDeliveries, deadLetters}) {
+function inWords({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy}) {
     return [redeliverMs ? `Policy: redeliver after ${redeliverMs / 1000} s${backoffMs ? `, doubling up to ${backoffMs / 1000} s` : ''}.`
         : 'No redelivery policy: a pending message waits until a consumer claims or acknowledges it.',
+    ...orderBy ? [' Messages with the same ', named(orderBy), ' are delivered one at a time.'] : [],
+    maxPending ? ` At most ${counted(maxPending, 'message')} may be pending.` : '',
     ...deadLetters ? [` After delivery ${maxDeliveries}, move it to `, streamLink(deadLetters), '.'] : []];
 }

@@ -60,13 +60,20 @@ export function pager(total, what) {
 /** Who has a pending message. @param {Delivery} delivery */
 export function holder({consumer, idleMs, deliveries}) {
     const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
-    return idleMs < 0 ? [`released${times}`] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
+    return idleMs < 0 ? [deliveries ? `released${times}` : 'not delivered yet'] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
 }
 
 /** Why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({trouble, oldest, lag, pending, ageMs, consumers, deadLetters, policy}) {
+export function diagnosis({trouble, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys}) {
     const words = trouble === 'stuck' && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest)]
         : trouble === 'dead-letters' && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters)]
             : [`${counted(lag + pending, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '' : ', and no consumer'];
-    return trouble && make('p', {class: 'diagnosis'}, ...words, '.');
+    const limit = policy.maxPending > 0 && pending >= policy.maxPending ? [` MAXPENDING ${whole.format(policy.maxPending)} holds back all new messages.`] : [];
+    return trouble && make('p', {class: 'diagnosis'}, ...words, '.', ...limit, ...keys.length ? [' ', ...keyInWords(keys[0])] : []);
+}
+
+/** @param {WaitingKey} waitingKey */
+export function keyInWords({key, waiting, id, consumer, deliveries}) {
+    return [...key ? ['Key ', named(key)] : ['An unknown key'], ` has ${counted(waiting, 'message')} waiting for ${id}, which `,
+        ...consumer.bytes ? ['is with ', named(consumer)] : ['awaits a consumer or its retry'], deliveries > 1 ? ` and was delivered ${deliveries} times.` : '.'];
 }

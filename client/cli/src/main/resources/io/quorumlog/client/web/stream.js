@@ -3,7 +3,8 @@
 import {actionButton} from './actions.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
-import {age, diagnosis, groupLink, link, named, note, pager, render, table} from './lists.js';
+import {duration} from './format.js';
+import {age, counted, diagnosis, groupLink, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {idOf} from './place.js';
 import {Poll} from './poll.js';
@@ -39,7 +40,7 @@ export class StreamView {
     open() {
         const {stream = '', text = ''} = here();
         if (this.#stream !== stream) {
-            ['group-list', 'message-list'].forEach(id => render(id));
+            ['stream-state', 'group-list', 'message-list'].forEach(id => render(id));
         }
         this.#stream = stream;
         this.#typed.value = textOf(text);
@@ -97,8 +98,20 @@ export class StreamView {
     }
 }
 
+/** @param {GroupPage} page */
+function inWords({length, maxAgeMs, trimAcked, schedule}) {
+    const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
+        maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
+        trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
+        ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
+        schedule && schedule.nextMs > 0 ? ` The next is due at ${new Date(schedule.nextMs).toLocaleString()}.` : '');
+    return [state, !!schedule?.overdueMs && make('p', {class: 'diagnosis'}, `The next message is overdue by ${duration(schedule.overdueMs)}. The leader's log tells why.`),
+        !!schedule?.errors && make('p', {class: 'diagnosis'}, `${counted(schedule.errors, 'message')} had an invalid time or could not move. The leader's log tells which.`)];
+}
+
 /** @param {GroupPage | Problem} page */
 function showGroups(page) {
+    render('stream-state', ...'problem' in page ? [] : inWords(page));
     if ('problem' in page || page.total === 0) {
         render('group-list', note('problem' in page ? `Groups cannot be listed: ${page.problem}` : 'There are none.'));
         return;

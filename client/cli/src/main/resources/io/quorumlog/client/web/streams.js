@@ -56,12 +56,14 @@ function showSummary(page) {
         render('stream-summary', note(`Streams cannot be listed: ${page.problem}`));
         return;
     }
-    const {total, totalInTrouble, inTrouble, isComplete} = page;
+    const {total, totalInTrouble, inTrouble, overdue, isComplete} = page;
     $('first-steps').hidden = total > 0 || !isComplete;
     render('trouble', totalInTrouble > 0 && make('div', {class: 'trouble'}, make('h2', {}, `${counted(totalInTrouble, 'group')} in trouble`),
         make('ol', {}, ...inTrouble.map(group => make('li', {'data-key': `${group.stream.payload} ${group.name.payload}`},
             groupLink(group), ' of ', streamLink(group.stream), diagnosis(group) ?? ''))),
-        totalInTrouble > inTrouble.length ? link({view: 'streams', sort: 'age'}, 'All streams by age') : ''));
+        totalInTrouble > inTrouble.length ? link({view: 'streams', sort: 'age'}, 'All streams by age') : ''),
+    overdue.length > 0 && make('div', {class: 'trouble'}, make('h2', {}, 'Scheduled messages are overdue'),
+        make('ol', {}, ...overdue.map(({name, overdueMs}) => make('li', {'data-key': name.payload}, streamLink(name), ` by ${duration(overdueMs)}`)))));
     render('stream-summary', progress(page), rows(page.streams.slice(0, SUMMARY_ROWS)),
         total > SUMMARY_ROWS && make('p', {class: 'foot'}, link({view: 'streams'}, `All ${whole.format(total)} streams`)));
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One run of import or export, with ordinary commands. It only reads the source. */
@@ -46,7 +47,7 @@ public final class Migration {
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
     private long deletedStreams;
-    private long lostPolicies;
+    private final Findings lostSettings = new Findings();
     private long visited;
 
     // What the comparison has counted.
@@ -101,6 +102,10 @@ public final class Migration {
             }
             summary.add("copied " + visited + " new messages from " + source.name + " to " + target.name
                     + "; the state is in " + path);
+            if (finishes && !preflight.obstacles.isEmpty()) {
+                throw new StreamException("the messages are copied, but the copy can't be finished: "
+                        + preflight.obstacles.join(". Also, "));
+            }
             if (finishes) {
                 finish(state, summary);
             } else {
@@ -221,15 +226,30 @@ public final class Migration {
                     + replacedGroups.join(", "));
         }
         // Policies come last, because they change the target.
-        for (String name : source.clusterId == null ? Set.<String>of() : names) {
-            retry(() -> lostPolicies +=
-                    PolicyCopy.copy(copier(name).source(), copier(name).target(), prefix));
+        final Set<String> configured = source.clusterId == null ? Set.of() : names;
+        for (final String name : configured) {
+            retry(() -> configure(PolicyCopy.policies(copier(name).source(), prefix)));
         }
-        if (lostPolicies > 0) {
-            summary.add("not copied: " + lostPolicies + " group policies and age limits, which Redis does not have");
+        for (final String name : configured) {
+            retry(() -> configure(PolicyCopy.queueSettings(copier(name).source(), prefix)));
+        }
+        if (!lostSettings.isEmpty()) {
+            summary.add("not copied, because Redis does not have them: " + lostSettings.join(", "));
         }
         if (deleted > 0) {
             summary.add("not copied: " + deleted + " pending IDs of deleted messages");
+        }
+    }
+
+    private void configure(final List<List<Object>> commands) throws IOException {
+        for (final List<Object> words : commands) {
+            if (target.clusterId != null) {
+                target.call(words.toArray());
+            } else {
+                lostSettings.add(Server.shown(words.stream()
+                        .map(word -> word instanceof Reply.Bulk bulk ? Server.text(bulk) : word.toString())
+                        .collect(Collectors.joining(" "))));
+            }
         }
     }
 

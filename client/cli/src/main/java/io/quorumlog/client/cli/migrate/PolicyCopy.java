@@ -1,6 +1,7 @@
 package io.quorumlog.client.cli.migrate;
 
 import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.optional;
 import static io.quorumlog.client.streams.StreamReplies.value;
 
 import io.quorumlog.client.streams.StreamReplies;
@@ -9,51 +10,66 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Copies a stream's MAXAGE and the policies of its groups from another cluster. */
+/** Copies a stream's settings and the policies of its groups from another cluster. */
 final class PolicyCopy {
     private PolicyCopy() {}
 
-    /** Returns -1 if the stream is gone, or its cluster is too old for policies. */
-    static long maxAgeMs(RemoteStream source) throws IOException {
-        Reply settings = source.server().attempt("XINFO", "CONFIG", source.key());
+    /** Of XCFGSET. They are empty if the stream is gone, or its cluster is too old for policies. */
+    static List<Reply> settings(final RemoteStream source) throws IOException {
+        final Reply settings = source.server().attempt("XINFO", "CONFIG", source.key());
         if (StreamReplies.isNoStream(settings)
                 || (settings instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown"))) {
-            return -1;
+            return List.of();
         }
-        return number(value(StreamReplies.array(source.server().checked(settings, "XINFO"), 0), "maxage"));
+        return StreamReplies.array(source.server().checked(settings, "XINFO"), 0);
     }
 
-    /** Returns how many of them the target can't have. */
-    static int copy(RemoteStream source, RemoteStream target, String prefix) throws IOException {
-        long maxAgeMs = maxAgeMs(source);
-        if (maxAgeMs < 0) {
-            return 0;
+    static long maxAgeMs(final List<Reply> settings) {
+        return optional(settings, "maxage") instanceof Reply.Number age ? age.value() : 0;
+    }
+
+    /** Returns the commands that give the target the policies of the source's groups, and MAXAGE. */
+    static List<List<Object>> policies(final RemoteStream source, final String prefix) throws IOException {
+        final List<Reply> settings = settings(source);
+        final List<List<Object>> commands = new ArrayList<>();
+        if (maxAgeMs(settings) > 0) {
+            commands.add(List.of("XCFGSET", prefix + source.key(), "MAXAGE", maxAgeMs(settings)));
         }
-        List<List<Object>> commands = new ArrayList<>();
-        if (maxAgeMs > 0) {
-            commands.add(List.of("XCFGSET", target.key(), "MAXAGE", maxAgeMs));
-        }
-        for (RemoteStream.Group group : source.groups(0)) {
-            List<Reply> policy = source.server().list("XINFO", "CONFIG", source.key(), group.name());
-            List<Object> words = new ArrayList<>();
+        for (final RemoteStream.Group group : settings.isEmpty() ? List.<RemoteStream.Group>of() : source.groups(0)) {
+            final List<Reply> policy = source.server().list("XINFO", "CONFIG", source.key(), group.name());
+            final List<Object> words = new ArrayList<>();
             for (int i = 0; i < policy.size(); i += 2) {
                 if (policy.get(i + 1) instanceof Reply.Bulk name) {
-                    words.addAll(List.of(policy.get(i), prefix + Server.text(name)));
+                    words.addAll(List.of(
+                            policy.get(i),
+                            (Server.text(policy.get(i)).equals("deadletter") ? prefix : "") + Server.text(name)));
                 } else if (policy.get(i + 1) instanceof Reply.Number number && number.value() > 0) {
                     words.addAll(List.of(policy.get(i), number.value()));
                 }
             }
             if (!words.isEmpty()) {
-                words.addAll(0, List.of("XGROUP", "POLICY", target.key(), group.name()));
+                words.addAll(0, List.of("XGROUP", "POLICY", prefix + source.key(), group.name()));
                 commands.add(words);
             }
         }
-        if (target.server().clusterId == null) {
-            return commands.size();
+        return commands;
+    }
+
+    /** The same for TRIMACKED and SCHEDULE, which start to change the target at once. */
+    static List<List<Object>> queueSettings(final RemoteStream source, final String prefix) throws IOException {
+        final List<Reply> settings = settings(source);
+        final List<List<Object>> commands = new ArrayList<>();
+        if (optional(settings, "trimacked") instanceof Reply.Number kept) {
+            commands.add(List.of("XCFGSET", prefix + source.key(), "TRIMACKED", kept.value()));
         }
-        for (List<Object> words : commands) {
-            target.server().call(words.toArray());
+        if (optional(settings, "schedule-field") instanceof Reply.Bulk field) {
+            commands.add(List.of(
+                    "XCFGSET",
+                    prefix + source.key(),
+                    "SCHEDULE",
+                    field,
+                    prefix + Server.text(value(settings, "schedule-target"))));
         }
-        return 0;
+        return commands;
     }
 }

@@ -1,7 +1,9 @@
 package io.quorumlog.client.cli.migrate;
 
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -22,6 +24,9 @@ final class Preflight {
     /** While there are any, the copy can't be finished. */
     final Findings misfits = new Findings();
 
+    /** The same, but the source must change only for --finish. */
+    final Findings obstacles = new Findings();
+
     private final Findings losses = new Findings();
     private final Server target;
     private long tableBytes;
@@ -34,7 +39,9 @@ final class Preflight {
     boolean check(final RemoteStream source, final String key) throws IOException {
         final String stream = "stream " + Server.shown(source.key());
         if (source.server().clusterId != null) {
-            findLosses(source, stream);
+            final List<Reply> settings = PolicyCopy.settings(source);
+            findLosses(source, stream, settings);
+            findObstacles(source, stream, settings);
         }
         if (target.clusterId == null) {
             return true;
@@ -64,9 +71,10 @@ final class Preflight {
     }
 
     /** A read-only node with a restored backup has kept what the target's clock will delete. */
-    private void findLosses(final RemoteStream source, final String stream) throws IOException {
+    private void findLosses(final RemoteStream source, final String stream, final List<Reply> settings)
+            throws IOException {
         final long ttlMs = source.ttlMs();
-        final long maxAgeMs = target.clusterId == null ? 0 : PolicyCopy.maxAgeMs(source);
+        final long maxAgeMs = target.clusterId == null ? 0 : PolicyCopy.maxAgeMs(settings);
         if (ttlMs >= 0 && ttlMs < Migration.EXPIRY_SLACK_MS) {
             losses.add("all of " + stream + ", whose expiry time has come");
         } else if (maxAgeMs > 0) {
@@ -82,6 +90,40 @@ final class Preflight {
         }
     }
 
+    private void findObstacles(final RemoteStream source, final String stream, final List<Reply> settings)
+            throws IOException {
+        final boolean isScheduled = StreamReplies.optional(settings, "schedule-field") != null;
+        if (isScheduled && !source.server().isReadOnly()) {
+            obstacles.add(
+                    "the SCHEDULE of " + stream
+                            + " could move a message during the copy; run XCFGSET key SCHEDULE OFF on the source, and set it on the target afterwards");
+        }
+        boolean needsLevel = isScheduled || StreamReplies.optional(settings, "trimacked") != null;
+        for (final String group : settings.isEmpty() ? List.<String>of() : source.groupNames()) {
+            final GroupReader.Policy policy =
+                    GroupReader.Policy.of(source.server().call("XINFO", "CONFIG", source.key(), group));
+            needsLevel |= policy.maxPending() > 0;
+            if (target.clusterId == null && policy.orderBy() != null && hasUndelivered(source, group)) {
+                obstacles.add(
+                        "group " + Server.shown(group) + " of " + stream
+                                + " has messages that ORDERBY has held back, and Redis would never deliver them; stop its producers, and let its consumers catch up");
+            }
+        }
+        if (needsLevel && target.clusterId != null && target.figure("level") < Level.VERSION_0_5) {
+            obstacles.add(stream + " has settings that need LEVEL " + Level.VERSION_0_5 + " on " + target.name);
+        }
+    }
+
+    private static boolean hasUndelivered(final RemoteStream source, final String group) throws IOException {
+        final Pages rows = source.pending(group);
+        for (List<Reply> row = rows.next(); !row.isEmpty(); row = rows.next()) {
+            if (StreamReplies.number(row.get(2)) < 0 && StreamReplies.number(row.get(3)) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     List<String> warnings(final boolean finishes, final Path state) {
         final List<String> lines = new ArrayList<>();
         losses.lines()
@@ -92,6 +134,7 @@ final class Preflight {
                             ? "delete those streams on the target; then import them with --match and a new state file"
                             : "continue from that with --trust-source --state " + state));
         }
+        obstacles.lines().forEach(obstacle -> lines.add("--finish will be refused: " + obstacle));
         final long limit = target.figure("table_limit_bytes");
         if (!finishes && target.clusterId != null && limit > 0 && tableBytes > limit / 8 * 7) {
             lines.add("may not fit: the streams, groups and pending messages need up to " + tableBytes

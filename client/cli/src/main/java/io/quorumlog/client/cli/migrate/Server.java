@@ -158,6 +158,11 @@ public final class Server implements AutoCloseable {
         return isRedisWith("role", "slave") || hello.contains("replica");
     }
 
+    /** Whether it is a node that makes no changes of its own. */
+    boolean isReadOnly() {
+        return clusterId != null && "yes".equals(info.get("read_only"));
+    }
+
     boolean isShard() {
         return isRedisWith("cluster_enabled", "1") || hello.contains("cluster");
     }
