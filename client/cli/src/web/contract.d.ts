@@ -39,6 +39,8 @@ interface ClusterEvent {
     demo: boolean;
     /** Whether they could be, had the page been opened with its key. */
     needsKey?: true;
+    /** The user has the role streams. */
+    restricted?: true;
     members: Member[];
 }
 

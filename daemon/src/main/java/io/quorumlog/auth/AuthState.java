@@ -1,7 +1,9 @@
 package io.quorumlog.auth;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ public final class AuthState {
     private final ClientInfo client;
     private AccessPolicy policy;
     private Permission permission = Permission.NONE;
+    private @Nullable List<StreamRule> rights;
     private @Nullable String passwordUser;
     private @Nullable String user;
     private String passwordHash = "";
@@ -47,6 +50,11 @@ public final class AuthState {
 
     public Permission permission() {
         return permission;
+    }
+
+    /** Null unless the user has the role {@code streams}. */
+    public @Nullable List<StreamRule> rights() {
+        return rights;
     }
 
     /** Null for an anonymous client. */
@@ -101,6 +109,7 @@ public final class AuthState {
         final String name = known == null ? null : known.name();
         isRemoved |= user != null && !user.equals(name);
         user = isRemoved ? null : name;
+        rights = isRemoved || known == null ? null : known.rights();
         if (isRemoved) {
             permission = Permission.NONE;
         } else {
@@ -132,8 +141,16 @@ public final class AuthState {
         isUnidentified |= !isRemoved;
     }
 
-    /** The error if the client may not run a command with this many words; null if it may. */
+    /** The error if the client may not run a command with this many words; null if it may. Its {@link #rights} must be checked too. */
     public @Nullable String refusal(final Command command, final int wordCount) {
+        if (rights != null && command.streamNames().areGiven()) {
+            return null;
+        }
+        if (rights != null
+                && command.permission(wordCount) != Permission.NONE
+                && !command.is(CommandFlag.ALLOWED_FOR_STREAM_USERS)) {
+            return noPermission(command) + ", because the role streams has only rights on named streams";
+        }
         if (permission.implies(command.permission(wordCount))) {
             return null;
         }
@@ -141,6 +158,10 @@ public final class AuthState {
             onRefused();
             return "NOAUTH Authentication required.";
         }
+        return noPermission(command);
+    }
+
+    public static String noPermission(final Command command) {
         return "NOPERM this user has no permissions to run the '" + command.lowerCaseName() + "' command";
     }
 
@@ -175,6 +196,7 @@ public final class AuthState {
         passwordHash = Users.hash(password);
         logins++;
         user = known.name();
+        rights = known.rights();
         permission = known.permission();
         return null;
     }

@@ -1,6 +1,8 @@
 package io.quorumlog.auth;
 
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.raft.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,10 +24,35 @@ public record Users(Map<String, User> byName) {
      *
      * @param passwords the {@linkplain #hash hashes} of the valid passwords: two while one is being changed
      * @param hasCertificate whether a certificate with this name may replace the password
+     * @param rights null unless it has the role {@code streams}; its permission then only sets the limits of its requests
      */
-    public record User(String name, Permission permission, List<String> passwords, boolean hasCertificate) {
+    public record User(
+            String name,
+            Permission permission,
+            List<String> passwords,
+            boolean hasCertificate,
+            @Nullable List<StreamRule> rights) {
         public User {
             passwords = List.copyOf(passwords);
+        }
+
+        public User(
+                final String name,
+                final Permission permission,
+                final List<String> passwords,
+                final boolean hasCertificate) {
+            this(name, permission, passwords, hasCertificate, null);
+        }
+
+        /** A user with the role {@code streams}. */
+        public static User withRights(
+                final String name,
+                final List<String> passwords,
+                final boolean hasCertificate,
+                final List<StreamRule> rights) {
+            final boolean writes = rights.stream().anyMatch(rule -> rule.right() != StreamRight.READ);
+            return new User(
+                    name, writes ? Permission.APPEND : Permission.READ, passwords, hasCertificate, List.copyOf(rights));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.state.Compaction;
@@ -64,15 +65,20 @@ public interface Admin {
     /**
      * Logs an administrative command.
      *
-     * @param command with its argument
+     * @param text the command with its arguments, or the refusal
      * @param user null for an anonymous client
      * @param address of the client
      */
-    default void onAudit(final String command, final @Nullable String user, final String address) {}
+    default void onAudit(final AuditKind kind, final String text, final @Nullable String user, final String address) {}
 
     /** Logs a client's mistake that it may not notice. The lines are rate-limited. */
     default void onClientWarning(final String text) {}
 
     /** A command has deleted something whose disk space may soon come back. */
     default void onSpaceReleased() {}
+
+    /** Must precede each {@link #onAudit}. Returns false if the rate limit leaves that line out. */
+    default boolean mayAudit(final AuditKind kind) {
+        return true;
+    }
 }

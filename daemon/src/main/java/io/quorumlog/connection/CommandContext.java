@@ -1,8 +1,12 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.auth.AuthState;
+import io.quorumlog.codec.command.StreamRule;
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.Replies;
@@ -12,6 +16,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -218,13 +223,32 @@ public final class CommandContext implements ReplyPlan.Target {
         if (turn == Outcome.TAKEN) {
             replies.error(error);
             abortTransaction();
+            if (error.startsWith("NOPERM")) {
+                audit(AuditKind.REFUSAL, error);
+            }
         }
         return turn;
     }
 
     /** Logs an administrative command with its user and address. */
     public void audit(final String command) {
-        ports.admin().onAudit(command, auth.user(), auth.address());
+        audit(AuditKind.ADMINISTRATION, command);
+    }
+
+    public void audit(final AuditKind kind, final String text) {
+        if (ports.admin().mayAudit(kind)) {
+            ports.admin().onAudit(kind, text, auth.user(), auth.address());
+        }
+    }
+
+    /** The error if the client lacks a right on a stream of the request that the handler has just parsed; otherwise null. */
+    public @Nullable String streamDenial(final Handler handler, final Request request) {
+        final List<StreamRule> rights = auth.rights();
+        if (rights == null) {
+            return null;
+        }
+        handler.authorize(request, node.access.of(rights, request.command()));
+        return node.access.denial();
     }
 
     // Commands that take time.

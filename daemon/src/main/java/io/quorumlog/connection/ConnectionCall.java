@@ -1,8 +1,11 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.AuditText;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
@@ -12,6 +15,7 @@ import io.quorumlog.request.RequestLimits;
 import io.quorumlog.request.RequestPart;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One connection's {@link Call}. It also takes the parts of a request to the node that keeps that request. */
@@ -51,6 +55,26 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     @Override
     public Parts parts() {
         return context.request().parts();
+    }
+
+    @Override
+    public @Nullable List<StreamRule> rights() {
+        return context.auth().rights();
+    }
+
+    @Override
+    public void audit(final Request request, final int from, final int to) {
+        if (isInTransaction()) {
+            final String text = AuditText.of(request, from, to);
+            ports.proposer().staged().unlessDiscarded(() -> context.audit(AuditKind.DESTRUCTION, text));
+        } else if (ports.admin().mayAudit(AuditKind.DESTRUCTION)) {
+            ports.admin()
+                    .onAudit(
+                            AuditKind.DESTRUCTION,
+                            AuditText.of(request, from, to),
+                            context.auth().user(),
+                            context.auth().address());
+        }
     }
 
     @Override

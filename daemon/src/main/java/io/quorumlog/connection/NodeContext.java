@@ -7,6 +7,7 @@ import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.RequestLimits;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.index.RequestCache;
 import java.util.LinkedHashMap;
@@ -22,6 +23,8 @@ public final class NodeContext {
 
     /** The setting {@code read-only}. */
     public boolean isReadOnly;
+
+    public final StreamAccess access = new StreamAccess();
 
     private final Ports ports;
     private final DiskReads reads;

@@ -1,6 +1,7 @@
 package io.quorumlog.node;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.net.EventLoop;
@@ -184,8 +185,18 @@ record NodeEnvironment(
     }
 
     @Override
-    public void onAudit(final String command, final String user, final String address) {
-        audit.onAudit(SystemNanoClock.INSTANCE.nanoTime(), command, user, address);
+    public void onAudit(final AuditKind kind, final String text, final String user, final String address) {
+        audit.write(kind, text, user, address);
+    }
+
+    @Override
+    public boolean mayAudit(final AuditKind kind) {
+        return audit.permits(kind);
+    }
+
+    @Override
+    public void onIteration(final long nowNs) {
+        audit.onIteration(nowNs);
     }
 
     @Override

@@ -276,6 +276,7 @@ public final class Replica implements ReplicaPort {
         sessions.node().onIteration();
         space.beforeRequests(now);
         streams.time(wallClockMs, isLeader() && !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
+        surroundings.onIteration(now);
         outages.update();
         sessions.setPolicy(surroundings.accessPolicy());
     }

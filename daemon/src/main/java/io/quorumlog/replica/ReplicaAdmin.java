@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.membership.ChangeRequest;
@@ -91,8 +92,13 @@ record ReplicaAdmin(
     }
 
     @Override
-    public void onAudit(final String deed, final @Nullable String user, final String address) {
-        surroundings.onAudit(deed, user, address);
+    public void onAudit(final AuditKind kind, final String text, final @Nullable String user, final String address) {
+        surroundings.onAudit(kind, text, user, address);
+    }
+
+    @Override
+    public boolean mayAudit(final AuditKind kind) {
+        return surroundings.mayAudit(kind);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.Membership;
@@ -128,7 +129,15 @@ public interface ReplicaEnvironment {
      * @param user null if the client has not authenticated
      * @param address the client's address
      */
-    default void onAudit(final String command, final String user, final String address) {}
+    default void onAudit(final AuditKind kind, final String text, final String user, final String address) {}
+
+    /** Must precede each {@link #onAudit}. Returns false if the rate limit leaves that line out. */
+    default boolean mayAudit(final AuditKind kind) {
+        return true;
+    }
+
+    /** An event-loop iteration starts. */
+    default void onIteration(final long nowNs) {}
 
     /** Called when this member refuses a vote only because it is blank; {@code reason} is human-readable. */
     void onVoteWithheld(int candidate, long term, String reason);

@@ -1,8 +1,10 @@
 package io.quorumlog.request;
 
 import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.stream.Streams;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** All that the handler of a stream command can reach. It is the same for a local client, a forwarded request and a transaction. */
@@ -17,6 +19,13 @@ public interface Call {
 
     /** The progress of the current request. */
     Parts parts();
+
+    /** The client's rights; null unless it has the role {@code streams}. */
+    @Nullable
+    List<StreamRule> rights();
+
+    /** Logs a destructive change that was just accepted, with the arguments from {@code from} to before {@code to}. */
+    void audit(Request request, int from, int to);
 
     /** Wakes the blocked readers of a stream, after a change that does not show in its row. */
     void wakeReaders(byte[] name);

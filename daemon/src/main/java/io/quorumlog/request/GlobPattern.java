@@ -1,5 +1,8 @@
 package io.quorumlog.request;
 
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
 /**
  * The patterns of PSUBSCRIBE and SCAN, as Redis has them: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a-z]}, and {@code \}
  * before a character that stands for itself. The time to match grows at most with the product of the two lengths.
@@ -10,17 +13,26 @@ public final class GlobPattern {
     private GlobPattern() {}
 
     public static boolean matches(final byte[] pattern, final byte[] text) {
+        return matches(pattern, new UnsafeBuffer(text), 0, text.length);
+    }
+
+    /** Does not allocate. */
+    public static boolean matches(final byte[] pattern, final DirectBuffer text, final int offset, final int length) {
         int p = 0;
         int t = 0;
         int star = NO_MATCH; // the last one met
         int uncovered = 0; // where the text continues after what that star covers
-        while (t < text.length) {
-            final int next = p < pattern.length && pattern[p] != '*' ? one(pattern, p, text[t]) : NO_MATCH;
+        while (t < length) {
+            final int next =
+                    p < pattern.length && pattern[p] != '*' ? one(pattern, p, text.getByte(offset + t)) : NO_MATCH;
             if (next != NO_MATCH) {
                 p = next;
                 t++;
             } else if (p < pattern.length && pattern[p] == '*') {
                 star = p++;
+                if (p == pattern.length) {
+                    return true;
+                }
                 uncovered = t;
             } else if (star != NO_MATCH) {
                 p = star + 1;

@@ -13,6 +13,11 @@ public interface Handler {
     /** Reads the arguments. An error that stays in the cursor is the reply, on any node. */
     default void parse(final ArgumentCursor arguments) {}
 
+    /** Says which rights the parsed request needs. To be overridden unless that is the right of its row, on the streams of its row. */
+    default void authorize(final Request request, final StreamAccess access) {
+        access.require(request.command().right(), request);
+    }
+
     /** To be overridden if the route depends on the arguments. */
     default Route route(final Request request) {
         return Route.of(request.command());

@@ -5,16 +5,19 @@ import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
 import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.connection.reply.BlockingRead;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.RequestLimits;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -507,12 +510,20 @@ public final class ClientSession {
      * answered, because libraries log in only when they connect. Nothing blocks or streams any more.
      */
     void onPolicy(final AccessPolicy policy) {
+        final List<StreamRule> oldRights = context.auth().rights();
         context.auth().apply(policy);
+        final List<StreamRule> rights = context.auth().rights();
         onPermission();
-        if (isForwarding() && !context.auth().permission().implies(Permission.APPEND)) {
+        final boolean hasLostRights = rights != null && (oldRights == null || !rights.containsAll(oldRights));
+        if (isForwarding() && (hasLostRights || !context.auth().permission().implies(Permission.APPEND))) {
             context.origin().unblock(false);
         }
-        if (!context.auth().isRemoved()) {
+        // TAIL, READ and EVENTS never look at their user again.
+        final boolean mustEnd = rights != null
+                && oldRights == null
+                && context.active() != null
+                && !(context.active() instanceof BlockingRead);
+        if (!context.auth().isRemoved() && !mustEnd) {
             return;
         }
         context.closing().leave();

@@ -48,7 +48,7 @@ final class CommandDispatcher {
         if (command != null
                 && (isQueued || command.is(CommandFlag.PIPELINED))
                 && refusal(command, request, context) == null) {
-            return isQueued ? transactions.queue(command, request, context) : run(command, request, context);
+            return isQueued ? queue(command, request, context) : run(command, request, context);
         }
         // All other commands wait for earlier replies, so that a read after an append sees the entry.
         final Outcome turn = context.replyTurn();
@@ -122,6 +122,22 @@ final class CommandDispatcher {
         return context.profile().hasSent(Command.SENTINEL) || context.profile().isSubscriber();
     }
 
+    /** Missing rights are reported at once, as in Redis, and checked again by EXEC. A forwarded transaction has only that one reply. */
+    private Outcome queue(final Command command, final Request request, final CommandContext context) {
+        if (context.auth().rights() != null
+                && context.remote() == null
+                && command.streamNames().areGiven()) {
+            final Handler handler = handlers.of(command, context);
+            final ArgumentCursor arguments = context.node().arguments(request, 1);
+            handler.parse(arguments);
+            final String denial = arguments.error() == null ? context.streamDenial(handler, request) : null;
+            if (denial != null) {
+                return context.fail(denial);
+            }
+        }
+        return transactions.queue(command, request, context);
+    }
+
     private Outcome run(final Command command, final Request request, final CommandContext context) {
         final Handler handler = handlers.of(command, context);
         final ArgumentCursor arguments = context.node().arguments(request, 1);
@@ -129,6 +145,12 @@ final class CommandDispatcher {
         final String error = arguments.error();
         if (error != null) {
             return context.fail(error);
+        }
+        // Checking all names again for each part of a long request would take quadratic time.
+        final String denial = context.request().parts().position() == 0 ? context.streamDenial(handler, request) : null;
+        if (denial != null) {
+            onRefused(command, context);
+            return context.fail(denial);
         }
         final Route route = handler.route(request);
         if (context.mayForward() && router != null && (route == Route.LEADER || command == Command.EXEC)) {

@@ -128,7 +128,7 @@ final class Intake {
             if (areNew) {
                 writer.pass(tree, firstRank + i);
             } else {
-                group.unqueuedFrom.set(step.id());
+                group.unqueuedFrom.set(step.id()).increment();
             }
             if (keys != null && step.action() != Action.SKIP) {
                 writer.enqueue(step.id(), step.hash(), step.action() == Action.LEAD);

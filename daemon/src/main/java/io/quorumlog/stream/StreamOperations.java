@@ -158,8 +158,8 @@ public final class StreamOperations {
         return live.size();
     }
 
-    /** Returns how many of the streams existed. */
-    public int deleteStreams(final DirectBuffer[] names, final int nameCount) {
+    /** Returns how many of the streams existed, and tells which. */
+    public int deleteStreams(final DirectBuffer[] names, final int nameCount, final boolean[] existed) {
         int bytes = 0;
         for (int i = 0; i < nameCount; i++) {
             final DirectBuffer name = names[i];
@@ -171,7 +171,8 @@ public final class StreamOperations {
         int count = 0;
         for (int i = 0; i < nameCount; i++) {
             final DirectBuffer name = names[i];
-            if (streams.find(name, 0, name.capacity())) {
+            existed[i] = streams.find(name, 0, name.capacity());
+            if (existed[i]) {
                 writer.delete();
                 count++;
             }

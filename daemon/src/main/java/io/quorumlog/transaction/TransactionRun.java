@@ -149,8 +149,12 @@ final class TransactionRun {
         }
         final Handler handler = handlers.apply(request.command(), context);
         // An invalid request fails when it runs.
-        final String conflict =
-                syntaxError(handler, request) == null ? handler.conflict(request, context.call()) : null;
+        final boolean isValid = syntaxError(handler, request) == null;
+        final String missingRight = isValid ? context.streamDenial(handler, request) : null;
+        if (missingRight != null) {
+            return context.fail(missingRight);
+        }
+        final String conflict = isValid ? handler.conflict(request, context.call()) : null;
         if (conflict != null) {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }

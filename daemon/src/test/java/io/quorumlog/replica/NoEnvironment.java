@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
@@ -96,7 +97,7 @@ public record NoEnvironment(
     }
 
     @Override
-    public void onAudit(final String command, final String user, final String address) {
+    public void onAudit(final AuditKind kind, final String command, final String user, final String address) {
         audits.add(command);
     }
 

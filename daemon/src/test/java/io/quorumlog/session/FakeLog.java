@@ -1,5 +1,6 @@
 package io.quorumlog.session;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
@@ -441,7 +442,7 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
-    public void onAudit(final String deed, final String user, final String address) {
+    public void onAudit(final AuditKind kind, final String deed, final String user, final String address) {
         deeds.add(deed + " by " + user + " from " + address);
     }
 

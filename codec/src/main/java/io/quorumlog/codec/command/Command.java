@@ -97,12 +97,17 @@ public enum Command {
             .help("[after]", "lists a page of writers: ID, name, last sequence number, last index")),
     // In admission, MULTI stands for the appends of its transaction, and each other queued command for itself.
     MULTI(writes(0, 0, DELIVERIES)
+            .forStreamUsers()
             .flags(PIPELINED, MAY_REPEAT)
             .help("", "starts a transaction of appends and stream commands")),
     EXEC(writesNothing(0, 0)
+            .forStreamUsers()
             .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI, SEARCHES)
             .help("", "runs the transaction atomically, and returns all its replies")),
-    DISCARD(writesNothing(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the transaction")),
+    DISCARD(writesNothing(0, 0)
+            .forStreamUsers()
+            .flags(PIPELINED, ALLOWED_IN_MULTI)
+            .help("", "drops the transaction")),
     READ(writesNothing(1, 7)
             .first("from")
             .flags(IN_CLI)
@@ -119,6 +124,7 @@ public enum Command {
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("[FRESH]", "returns the index of the last committed client entry (0: none); with FRESH on any node")),
     XADD(changesStreams(4, ANY, FIRST, MESSAGES)
+            .right(StreamRight.ADD)
             .flags(BOUNDED_WORK, MAY_REPEAT)
             .without(ENDS_BATCH)
             .help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
@@ -146,12 +152,15 @@ public enum Command {
             .subcommand("HELP", 0, 0)
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(changesStreams(6, ANY, AFTER_STREAMS, DELIVERIES)
+            .right(StreamRight.CONSUME)
             .flags(SEARCHES, GROWS_GROUP, BLOCKS_IN_ELECTION, LONG_REPLY)
             .help("GROUP g c STREAMS key id", "gives consumer c new messages (>), or its pending ones after an ID")),
     XACK(changesStreams(3, ANY, FIRST, UPDATES)
+            .right(StreamRight.CONSUME)
             .flags(SEARCHES, BOUNDED_WORK)
             .help("key group id ...", "acknowledges messages, so that they are no longer pending")),
     XNACK(changesStreams(6, ANY, FIRST, UPDATES)
+            .right(StreamRight.CONSUME)
             .flags(SEARCHES, GROWS_GROUP)
             .help("key group mode IDS n id ...", "gives pending messages back; the mode is SILENT, FAIL or FATAL")),
     XACKDEL(changesStreams(5, ANY, FIRST, UPDATES)
@@ -164,9 +173,11 @@ public enum Command {
             .help("key [mode] IDS n id ...", "XDEL with KEEPREF, DELREF or ACKED")),
     XPENDING(readsStreams(2, ANY, FIRST).help("key group [start end n]", "counts or lists a group's pending messages")),
     XCLAIM(changesStreams(5, ANY, FIRST, DELIVERIES)
+            .right(StreamRight.CONSUME)
             .flags(SEARCHES, GROWS_GROUP, LONG_REPLY)
             .help("key group c idle-ms id ...", "gives idle pending messages to consumer c")),
     XAUTOCLAIM(changesStreams(5, ANY, FIRST, DELIVERIES)
+            .right(StreamRight.CONSUME)
             .flags(SEARCHES, GROWS_GROUP, LONG_REPLY)
             .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
     XINFO(readsStreams(1, ANY, AFTER_SUBCOMMAND)
@@ -179,21 +190,28 @@ public enum Command {
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
     DEL(changesStreams(1, ANY, ALL, DELETIONS).flags(STARTS_BATCH).help("key ...", "deletes streams")),
     SCAN(readsStreams(1, ANY, ANY_STREAM)
+            .forStreamUsers()
             .help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
     EXPIRE(changesStreams(2, ANY, FIRST, UPDATES)
             .flags(BOUNDED_WORK)
             .help("key seconds", "deletes a stream after this time")),
     PING(writesNothing(0, 1)
+            .forStreamUsers()
             .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI, QUEUED_IN_MULTI)
             .help("[text]", "returns PONG, or the text")),
-    ECHO(writesNothing(1, 1).flags(ECHOES_TEXT, IN_CLI, QUEUED_IN_MULTI).help("text", "returns the text")),
+    ECHO(writesNothing(1, 1)
+            .forStreamUsers()
+            .flags(ECHOES_TEXT, IN_CLI, QUEUED_IN_MULTI)
+            .help("text", "returns the text")),
     STATUS(writesNothing(0, ANY)
+            .forStreamUsers()
             .flags(IN_CLI)
             .help("[section ...]", "shows the state of the node, its log, traffic and members")),
-    INFO(writesNothing(0, ANY).flags(IDENTIFIES_LIBRARY).help("[section ...]", "the same as STATUS")),
+    INFO(writesNothing(0, ANY).forStreamUsers().flags(IDENTIFIES_LIBRARY).help("[section ...]", "the same as STATUS")),
     METRICS(writesNothing(0, 0).help("", "returns metrics in the Prometheus text format")),
-    LEADER(writesNothing(0, 0).flags(IN_CLI).help("", "returns the leader's ID and client address")),
+    LEADER(writesNothing(0, 0).forStreamUsers().flags(IN_CLI).help("", "returns the leader's ID and client address")),
     MEMBERS(writesNothing(0, 0)
+            .forStreamUsers()
             .flags(IN_CLI)
             .help("", "lists each member's ID, peer address, client address and role")),
     EVENTS(writesNothing(0, 3)
@@ -229,10 +247,12 @@ public enum Command {
             .flags(LEADER_ONLY, IN_CLI, CONTROL)
             .help("index", "deletes all entries below an index and returns the new first index")),
     LEVEL(writes(0, 1, DiskUse.CONTROL)
+            .forStreamUsers()
             .first("level")
             .flags(ADMIN_WITH_ARGUMENT, IN_CLI, CONTROL)
             .help("[n]", "returns the current and highest possible feature level; n raises it (on the leader)")),
     COMPACTION(writes(0, 1, DiskUse.CONTROL)
+            .forStreamUsers()
             .first("mode")
             .level(Level.VERSION_0_4)
             .flags(ADMIN_WITH_ARGUMENT, IN_CLI, CONTROL)
@@ -249,12 +269,17 @@ public enum Command {
             .needs(Permission.ADMIN)
             .flags(LEADER_ONLY)
             .help("START|DONE index", "makes compaction keep the entries from an index on, for the next backup")),
-    HELP(writesNothing(0, 0).flags(IN_CLI).help("", "shows this help")),
-    COMMAND(writesNothing(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
+    HELP(writesNothing(0, 0).forStreamUsers().flags(IN_CLI).help("", "shows this help")),
+    COMMAND(writesNothing(0, ANY).forStreamUsers().help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(writesNothing(1, ANY)
+            .forStreamUsers()
             .flags(IDENTIFIES_LIBRARY)
             .help("LIST|UNBLOCK|KILL|SETNAME ...", "lists, unblocks, closes or names connections")),
-    SELECT(writesNothing(1, 1).flags(QUEUED_IN_MULTI).first("index").help("0", "returns OK, for client libraries")),
+    SELECT(writesNothing(1, 1)
+            .forStreamUsers()
+            .flags(QUEUED_IN_MULTI)
+            .first("index")
+            .help("0", "returns OK, for client libraries")),
     AUTH(writesNothing(1, 2).needs(Permission.NONE).help("[user] password", "authenticates the connection")),
     QUIT(writesNothing(0, 0)
             .needs(Permission.NONE)
@@ -264,21 +289,21 @@ public enum Command {
     // Only Redis libraries send these, so HELP leaves them out.
     HELLO(writesNothing(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
     WATCH(readsStreams(1, ANY, ALL).flags(LEADER_ONLY).without(FRESH_READ, LONG_REPLY, SEARCHES, QUEUED_IN_MULTI)),
-    UNWATCH(writesNothing(0, 0).flags(AS_IN_REDIS, QUEUED_IN_MULTI)),
-    WAIT(writesNothing(2, 2).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
-    WAITAOF(writesNothing(3, 3).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
+    UNWATCH(writesNothing(0, 0).forStreamUsers().flags(AS_IN_REDIS, QUEUED_IN_MULTI)),
+    WAIT(writesNothing(2, 2).forStreamUsers().flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
+    WAITAOF(writesNothing(3, 3).forStreamUsers().flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
     XCFGSET(changesStreams(1, ANY, FIRST, UPDATES)),
     UNLINK(changesStreams(1, ANY, ALL, DELETIONS).flags(STARTS_BATCH)),
     EXISTS(readsStreams(1, ANY, ALL)),
     TYPE(readsStreams(1, 1, FIRST)),
-    DBSIZE(readsStreams(0, 0, ANY_STREAM)),
+    DBSIZE(readsStreams(0, 0, ANY_STREAM).forStreamUsers()),
     PEXPIRE(changesStreams(2, ANY, FIRST, UPDATES).flags(BOUNDED_WORK)),
     TTL(readsStreams(1, 1, FIRST)),
     PTTL(readsStreams(1, 1, FIRST)),
     EXPIREAT(changesStreams(2, ANY, FIRST, UPDATES).flags(BOUNDED_WORK)),
     PEXPIREAT(changesStreams(2, ANY, FIRST, UPDATES).flags(BOUNDED_WORK)),
-    KEYS(readsStreams(1, 1, ANY_STREAM)),
-    TIME(writesNothing(0, 0).flags(QUEUED_IN_MULTI)),
+    KEYS(readsStreams(1, 1, ANY_STREAM).forStreamUsers()),
+    TIME(writesNothing(0, 0).forStreamUsers().flags(QUEUED_IN_MULTI)),
     RESET(writesNothing(0, 0).needs(Permission.NONE).flags(ALLOWED_IN_MULTI, ALLOWED_WHEN_SUBSCRIBED)),
     PERSIST(changesStreams(1, 1, FIRST, UPDATES)),
     FLUSHDB(changesStreams(0, ANY, ANY_STREAM, DELETIONS)
@@ -289,12 +314,12 @@ public enum Command {
             .flags(STARTS_BATCH)
             .needs(Permission.ADMIN)
             .without(PIPELINED)),
-    SENTINEL(writesNothing(1, ANY)),
-    ROLE(writesNothing(0, 0).flags(IDENTIFIES_LIBRARY)),
-    SUBSCRIBE(writesNothing(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
-    PSUBSCRIBE(writesNothing(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
-    UNSUBSCRIBE(writesNothing(0, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
-    PUNSUBSCRIBE(writesNothing(0, ANY).flags(ALLOWED_WHEN_SUBSCRIBED));
+    SENTINEL(writesNothing(1, ANY).forStreamUsers()),
+    ROLE(writesNothing(0, 0).forStreamUsers().flags(IDENTIFIES_LIBRARY)),
+    SUBSCRIBE(writesNothing(1, ANY).forStreamUsers().flags(ALLOWED_WHEN_SUBSCRIBED)),
+    PSUBSCRIBE(writesNothing(1, ANY).forStreamUsers().flags(ALLOWED_WHEN_SUBSCRIBED)),
+    UNSUBSCRIBE(writesNothing(0, ANY).forStreamUsers().flags(ALLOWED_WHEN_SUBSCRIBED)),
+    PUNSUBSCRIBE(writesNothing(0, ANY).forStreamUsers().flags(ALLOWED_WHEN_SUBSCRIBED));
 
     private static final int HELP_COLUMN = 36;
     private static final CommandIndex INDEX = new CommandIndex(values());
@@ -323,6 +348,11 @@ public enum Command {
 
     public StreamNames streamNames() {
         return spec.streamNames;
+    }
+
+    /** What it usually needs on the streams that it names. */
+    public StreamRight right() {
+        return spec.right;
     }
 
     /** Their names, in upper case; empty if it has none. */

@@ -43,6 +43,8 @@ public enum CommandFlag {
     MAY_REPEAT,
     /** It needs {@link Permission#ADMIN}, but changes nothing, so a read-only node serves it. */
     ALLOWED_WHEN_READ_ONLY,
+    /** A user with the role {@code streams} may run it, although it names no stream. */
+    ALLOWED_FOR_STREAM_USERS,
     /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
     AS_IN_REDIS,
     /** The CLI completes and suggests it. */

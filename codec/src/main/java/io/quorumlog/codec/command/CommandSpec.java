@@ -29,6 +29,7 @@ final class CommandSpec {
     final StreamNames streamNames;
     final EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
     Permission permission = Permission.READ;
+    StreamRight right = StreamRight.MANAGE;
     final Map<String, CommandSpec> subcommands = new HashMap<>();
     int level = Level.FIRST;
     int payloadArgument;
@@ -57,6 +58,7 @@ final class CommandSpec {
     static CommandSpec readsStreams(final int min, final int max, final StreamNames names) {
         return new CommandSpec(min, max, DiskUse.NONE, names)
                 .level(Level.STREAMS)
+                .right(StreamRight.READ)
                 .flags(FRESH_READ, LONG_REPLY, SEARCHES, AS_IN_REDIS, QUEUED_IN_MULTI);
     }
 
@@ -76,6 +78,16 @@ final class CommandSpec {
     CommandSpec needs(final Permission required) {
         permission = required;
         return this;
+    }
+
+    /** The right on the streams that it names, unless its handler asks for another. */
+    CommandSpec right(final StreamRight required) {
+        right = required;
+        return this;
+    }
+
+    CommandSpec forStreamUsers() {
+        return flags(CommandFlag.ALLOWED_FOR_STREAM_USERS);
     }
 
     CommandSpec flags(final CommandFlag... set) {

@@ -55,8 +55,8 @@ final class QueueLiveness {
         call(SimQueueClient.SCHEDULE);
         // Otherwise the times may be far ahead, or the leader may distrust its clock.
         if (simulation.plan().wallJumpMeanNs == 0 && simulation.plan().clockLieMeanNs == 0) {
-            simulation.await(
-                    "a due message does not move", () -> rule.ids(LATER).isEmpty());
+            final long soonMs = simulation.leader().clock().wallClockMs() + 300;
+            simulation.await("a due message does not move", () -> !rule.hasDue(soonMs));
         }
         call("DEL " + LATER);
         GROUPS.forEach(this::drain);

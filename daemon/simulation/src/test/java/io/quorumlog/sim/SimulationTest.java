@@ -56,6 +56,9 @@ class SimulationTest {
             1798580372663 | writers,streams,membership-changes,backups,long-outages | newer writes use up the room, and an older one starves
             1798580972351 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,finite-disks,deferred-reads,upgrades | changes of groups leave a full follower no room for a snapshot
             1798581556852 | plain-entries,streams,groups,policies,forwarding,membership-changes,backups,long-outages,gathering | MAXAGE goes by a clock that was set back since
+            14 | fast-failovers,groups,policies,transactions,forwarding,finite-disks,membership-changes,gathering,queues | XNACK counts a change that it has not made
+            1798595432312 | writers,streams,pipelines,deferred-reads,long-outages,gathering,queues | a read repeats the same step while it waits for the disk
+            1798595432350 | fast-failovers,streams,groups,policies,transactions,forwarding,finite-disks,deferred-reads,membership-changes,long-outages,gathering,queues | a transaction looks for its own message in the log
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

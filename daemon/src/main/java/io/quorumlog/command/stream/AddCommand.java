@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.codec.server.Request;
@@ -13,6 +14,7 @@ import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Value;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.StreamOperations;
@@ -93,6 +95,11 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             idmpAt = at;
         }
         return arguments.position() > at || trim.accept(arguments);
+    }
+
+    @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        access.require(trim.isGiven() ? StreamRight.MANAGE : StreamRight.ADD, request);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -14,6 +15,7 @@ import io.quorumlog.request.Parts;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Claim;
@@ -48,6 +50,7 @@ public final class ClaimCommand implements Handler, LongRequest {
     private final StreamId cursor = new StreamId();
 
     private int most = Lookups.MAX_MESSAGES;
+    private boolean hasLastId;
     private @Nullable String error;
     private final Call call;
     private final Parts parts;
@@ -94,6 +97,7 @@ public final class ClaimCommand implements Handler, LongRequest {
                 claim.isJustId = true;
             } else if (arguments.accept(Keyword.LASTID, 1)) {
                 claim.lastId.set(arguments.id());
+                hasLastId = true;
             } else if (arguments.accept(Keyword.IDLE, 1)) {
                 claim.timeMs = nowMs - arguments.integer("ERR Invalid IDLE option argument for XCLAIM");
             } else if (arguments.accept(Keyword.TIME, 1)) {
@@ -122,6 +126,12 @@ public final class ClaimCommand implements Handler, LongRequest {
                 claim.isJustId = true;
             }
         }
+    }
+
+    @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        // LASTID moves the group, like XGROUP SETID.
+        access.require(hasLastId ? StreamRight.MANAGE : StreamRight.CONSUME, request);
     }
 
     @Override

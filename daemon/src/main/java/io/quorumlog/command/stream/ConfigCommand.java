@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
@@ -11,6 +12,7 @@ import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.MessageCopy;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Schedule;
@@ -92,6 +94,14 @@ public final class ConfigCommand implements Handler {
     }
 
     @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        access.require(StreamRight.MANAGE, request);
+        if (schedule != null) {
+            access.require(StreamRight.ADD, schedule.target());
+        }
+    }
+
+    @Override
     public Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
         error = error == null && maxAgeMs > 0 ? call.levelError("MAXAGE", Level.VERSION_0_4) : error;
@@ -121,7 +131,7 @@ public final class ConfigCommand implements Handler {
         }
         return obstacle != null
                 ? result.error(obstacle)
-                : result.ok().changed(streams.operations().configure(old, next));
+                : result.ok().changed(Lookups.audited(streams.operations().configure(old, next), request, call));
     }
 
     private static @Nullable CommandError roomError(

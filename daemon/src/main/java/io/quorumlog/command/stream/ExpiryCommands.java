@@ -64,7 +64,12 @@ public final class ExpiryCommands implements Handler {
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
             return result.integer(0);
         }
-        return result.integer(1).changed(streams.operations().expireAt(timeMs > nowMs ? timeMs : Long.MIN_VALUE));
+        // A time in the past deletes the stream.
+        return result.integer(1)
+                .changed(
+                        timeMs > nowMs
+                                ? streams.operations().expireAt(timeMs)
+                                : Lookups.audited(streams.operations().expireAt(Long.MIN_VALUE), request, call));
     }
 
     /** No expiry counts as an infinite time. */

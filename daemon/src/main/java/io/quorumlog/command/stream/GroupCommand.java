@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -10,6 +11,7 @@ import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Subcommands;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.Streams;
@@ -17,6 +19,7 @@ import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.StreamId;
+import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +100,17 @@ public final class GroupCommand implements Handler {
     }
 
     @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        if (policy != null) {
+            policy.authorize(request, access);
+            return;
+        }
+        final boolean isForWorkers =
+                Set.of("CREATE", "CREATECONSUMER", "DELCONSUMER").contains(subcommand);
+        access.require(isForWorkers ? StreamRight.CONSUME : StreamRight.MANAGE, request);
+    }
+
+    @Override
     public Route route(final Request request) {
         return subcommand.equals("HELP") ? Route.LOCAL : Route.of(Command.XGROUP);
     }
@@ -140,11 +154,13 @@ public final class GroupCommand implements Handler {
                         : create(request, hasStream, streams, result);
             case "SETID" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
-                yield result.ok().changed(streams.operations().moveGroup(id, entriesRead));
+                yield result.ok()
+                        .changed(Lookups.audited(streams.operations().moveGroup(id, entriesRead), request, call));
             }
             case "DESTROY" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
-                yield result.integer(1).changed(streams.operations().destroyGroup());
+                yield result.integer(1)
+                        .changed(Lookups.audited(streams.operations().destroyGroup(), request, call));
             }
             case "CREATECONSUMER" -> createConsumer(request, streams, result);
             default -> deleteConsumer(request, call, result);

@@ -46,6 +46,7 @@ public final class KeyCommands {
     public static final class Delete implements Handler {
         private final DirectBuffer[] names =
                 Stream.generate(UnsafeBuffer::new).limit(KEYS_PER_PART).toArray(DirectBuffer[]::new);
+        private final boolean[] existed = new boolean[KEYS_PER_PART];
 
         @Override
         public Result apply(final Request request, final Call call, final Result result) {
@@ -56,7 +57,13 @@ public final class KeyCommands {
                 final int at = rest.skip();
                 names[count++].wrap(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
             }
-            final int deleted = call.streams().operations().deleteStreams(names, count);
+            final int deleted = call.streams().operations().deleteStreams(names, count, existed);
+            final int first = rest.position() - count;
+            for (int i = 0; deleted > 0 && i < count; i++) {
+                if (existed[i]) {
+                    call.audit(request, first + i, first + i + 1);
+                }
+            }
             while (count > 0) {
                 names[--count].wrap(NONE); // A view must not keep the request's buffer alive.
             }

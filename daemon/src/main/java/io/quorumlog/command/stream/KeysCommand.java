@@ -61,7 +61,7 @@ public final class KeysCommand implements Handler, LongRequest {
         seenIndex = call.lastIndex();
         seenTerm = call.termAt(seenIndex);
         final List<byte[]> page = new ArrayList<>();
-        cursor = ScanCommand.page(cursor, Long.MAX_VALUE, pattern, page, call.streams());
+        cursor = ScanCommand.page(cursor, Long.MAX_VALUE, pattern, page, call);
         page.forEach(names.replies::bulk);
         count += page.size();
         if (names.isOverfull() || (cursor != 0 && call.isReplyMemoryExceeded())) {

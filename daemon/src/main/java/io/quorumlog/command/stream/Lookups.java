@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.stream.Streams;
@@ -38,6 +39,14 @@ final class Lookups {
         return streams.groups()
                 .consumer()
                 .select(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
+    }
+
+    /** Logs a destructive request if its change was accepted, and returns whether it was. */
+    static boolean audited(final boolean isAccepted, final Request request, final Call call) {
+        if (isAccepted) {
+            call.audit(request, 1, request.argumentCount());
+        }
+        return isAccepted;
     }
 
     static String noStreamOrGroup(final Request request) {

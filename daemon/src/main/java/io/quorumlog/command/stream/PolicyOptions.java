@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
@@ -8,6 +9,7 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.MessageCopy;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
@@ -78,6 +80,13 @@ final class PolicyOptions {
                 "ERR with ORDERBY, MAXPENDING can be at most " + Groups.GUARANTEED_PENDING);
     }
 
+    void authorize(final Request request, final StreamAccess access) {
+        access.require(request.argumentCount() == FIRST ? StreamRight.READ : StreamRight.MANAGE, request);
+        if (target != null) {
+            access.require(StreamRight.ADD, new UnsafeBuffer(target));
+        }
+    }
+
     /** The group is selected. */
     Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
@@ -112,7 +121,8 @@ final class PolicyOptions {
         streams.find(new UnsafeBuffer(key));
         Lookups.selectGroup(request, 3, streams);
         call.wakeReaders(key);
-        return result.ok().changed(streams.operations().setPolicy(policy, target, orderField));
+        return result.ok()
+                .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
     }
 
     static Result describe(final Groups groups, final Result result) {

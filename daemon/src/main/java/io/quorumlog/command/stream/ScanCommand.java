@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -10,6 +11,7 @@ import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +61,7 @@ public final class ScanCommand implements Handler {
 
         final List<byte[]> names = new ArrayList<>();
         final long next = wantsStreams
-                ? page(cursor, count, pattern == 0 ? null : request.argumentBytes(pattern), names, call.streams())
+                ? page(cursor, count, pattern == 0 ? null : request.argumentBytes(pattern), names, call)
                 : 0;
         final ReplyPlan plan = call.newPlan();
         plan.replies.arrayHeader(2);
@@ -75,12 +77,18 @@ public final class ScanCommand implements Handler {
             final long count,
             final byte @Nullable [] glob,
             final List<byte[]> names,
-            final Streams streams) {
+            final Call call) {
+        final Streams streams = call.streams();
         final long next = streams.scan(cursor, Math.min(count, MAX_PAGE_NAMES), MAX_PAGE_BYTES, names);
         if (glob != null) {
             final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
             streams.work().addSteps(nameBytes * glob.length / COMPARISONS_PER_STEP);
             names.removeIf(name -> !GlobPattern.matches(glob, name));
+        }
+        final List<StreamRule> rights = call.rights();
+        if (rights != null) {
+            streams.work().addSteps((long) names.size() * rights.size());
+            names.removeIf(name -> !StreamAccess.mayRead(rights, name));
         }
         return next;
     }

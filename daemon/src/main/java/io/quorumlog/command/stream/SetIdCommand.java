@@ -49,6 +49,6 @@ public final class SetIdCommand implements Handler {
         }
         final StreamId deleted = maxDeleted.isZero() ? streams.row().maxDeletedId() : maxDeleted;
         final long added = entriesAdded < 0 ? streams.row().entriesAdded() : entriesAdded;
-        return result.ok().changed(streams.operations().setIds(last, deleted, added));
+        return result.ok().changed(Lookups.audited(streams.operations().setIds(last, deleted, added), request, call));
     }
 }

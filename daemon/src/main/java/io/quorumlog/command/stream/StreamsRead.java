@@ -12,6 +12,7 @@ import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Redelivery;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
@@ -105,6 +106,11 @@ abstract class StreamsRead implements Handler, LongRequest {
         } else {
             arguments.fail(Errors.SYNTAX);
         }
+    }
+
+    @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        names.forEach(name -> access.require(request.command().right(), name));
     }
 
     @Override

@@ -80,6 +80,10 @@ final class TrimOptions {
         return true;
     }
 
+    boolean isGiven() {
+        return strategy != null;
+    }
+
     /** What is wrong with the combination of all options; null if nothing is. */
     @Nullable
     String combinationError(final boolean isRequired) {

@@ -3,8 +3,10 @@ package io.quorumlog.connection.reply;
 import static io.quorumlog.connection.ConnectionCall.NO_MEMORY_FOR_DELIVERY;
 import static io.quorumlog.request.LongRequest.EMPTY;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.connection.BlockedReaders;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Prefetch;
@@ -12,7 +14,9 @@ import io.quorumlog.request.Errors;
 import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.index.RequestCache;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +40,7 @@ public final class BlockingRead extends FreshReply {
     private boolean hasChangedParts;
     private BlockedReaders.@Nullable Reader reader;
     private @Nullable RequestCache cache;
+    private @Nullable List<StreamRule> checkedRights;
     private boolean mayPark;
     private boolean isEmpty;
     private boolean hasBlocked;
@@ -53,6 +58,7 @@ public final class BlockingRead extends FreshReply {
         mayPark = isGroup;
         untilNs = attempts.untilNs(context.request().arrivedNs());
         blocksForever = untilNs == NEVER;
+        checkedRights = context.auth().rights();
         term = consensus.term();
     }
 
@@ -82,10 +88,9 @@ public final class BlockingRead extends FreshReply {
             return;
         }
         final Result result = context.node().newResult();
-        // The user's role may have been lowered meanwhile.
-        final String denial =
-                isGroup && attempts.partial() == null ? context.auth().refusal(command, 1) : null;
+        final String denial = attempts.partial() == null ? denial() : null;
         if (denial != null) {
+            context.audit(AuditKind.REFUSAL, denial);
             result.error(denial);
         } else if (context.streams().isReady()) {
             poll(result);
@@ -122,6 +127,21 @@ public final class BlockingRead extends FreshReply {
         } else {
             answer(result);
         }
+    }
+
+    /** The user's role or rights may have been lowered meanwhile. */
+    private @Nullable String denial() {
+        final List<StreamRule> rights = context.auth().rights();
+        if (rights == null) {
+            return isGroup ? context.auth().refusal(command, 1) : null;
+        }
+        if (rights.equals(checkedRights)) {
+            return null;
+        }
+        final StreamAccess access = context.node().access.of(rights, command);
+        attempts.names().forEach(name -> access.require(command.right(), name));
+        checkedRights = access.denial() == null ? rights : null;
+        return access.denial();
     }
 
     private void poll(final Result result) {

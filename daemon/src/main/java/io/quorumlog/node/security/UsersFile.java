@@ -2,6 +2,8 @@ package io.quorumlog.node.security;
 
 import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.Setting;
 import io.quorumlog.store.os.IoErrors;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,11 +27,13 @@ import java.util.regex.Pattern;
  * Parses the users file. Each line has a name, a role and credentials. The credentials are the SHA-256 hash of a
  * password, two hashes during a password change, or the word {@code certificate}.
  *
- * <p>Error messages name the file and line. They never quote a word that could be a plaintext password entered instead
+ * <p>The role {@code streams} is followed by rights too.
+ *
+ * <p>Error messages name the file, the line and the position of a word. They never quote a word that could be a plaintext password entered instead
  * of its hash.
  */
 final class UsersFile {
-    static final int MAX_BYTES = 1 << 20;
+    static final int MAX_BYTES = 8 << 20;
 
     private static final int MAX_PASSWORDS = 2;
     private static final int HASH_DIGITS = 64;
@@ -53,6 +58,7 @@ final class UsersFile {
     private final Map<String, Users.User> users = new LinkedHashMap<>();
     private final Map<String, Integer> lines = new LinkedHashMap<>();
     private int line;
+    private int position;
 
     private UsersFile(final Path path) {
         this.path = path;
@@ -123,9 +129,9 @@ final class UsersFile {
         if (words.isEmpty()) {
             return;
         }
-        final Permission permission = words.size() < 2 ? null : PERMISSIONS.get(words.get(1));
-        if (permission == null) {
-            throw invalid("the second word must be read, append or admin, as in: app append " + CERTIFICATE);
+        if (words.size() < 2
+                || !(PERMISSIONS.containsKey(words.get(1)) || words.get(1).equals(StreamRule.ROLE))) {
+            throw invalid("the second word must be read, append, admin or streams, as in: app append " + CERTIFICATE);
         }
         // The role is valid, so the first word is a name and is safe to show.
         final String name = words.get(0);
@@ -137,7 +143,7 @@ final class UsersFile {
             throw invalid("user " + ConfigException.echo(name) + " is already defined on line " + previousLine
                     + "; put a second password after the first one, on the same line");
         }
-        users.put(name, user(name, permission, words.subList(2, words.size())));
+        users.put(name, user(name, words));
     }
 
     /** Concatenating two files can leave a byte-order mark in the middle. */
@@ -145,17 +151,28 @@ final class UsersFile {
         return Character.isISOControl(character) || Character.getType(character) == Character.FORMAT;
     }
 
-    private Users.User user(final String name, final Permission permission, final List<String> credentials) {
+    private Users.User user(final String name, final List<String> words) {
+        final boolean takesRights = words.get(1).equals(StreamRule.ROLE);
+        final List<StreamRule> rights = new ArrayList<>();
         final List<String> passwords = new ArrayList<>();
         boolean hasCertificate = false;
-        for (int i = 0; i < credentials.size(); i++) {
-            final String credential = credentials.get(i);
+        for (position = 3; position <= words.size(); position++) {
+            final String credential = words.get(position - 1);
             if (credential.equals(CERTIFICATE)) {
                 hasCertificate = true;
-            } else if (i == 0 || !credential.equals(STANDARD_INPUT)) {
+            } else if (takesRights
+                    && !HEX.matcher(credential).matches()
+                    && !credential.equals(STANDARD_INPUT)
+                    && (credential.contains("=") || position > 3)) {
+                rights.add(right(credential));
+            } else if (Arrays.stream(StreamRight.values())
+                    .anyMatch(right -> credential.startsWith(right.text() + "="))) {
+                throw invalid("only the role streams takes rights; the other roles apply to all streams");
+            } else if (position == 3 || !credential.equals(STANDARD_INPUT)) {
                 passwords.add(hash(name, credential));
             }
         }
+        position = 0;
         if (passwords.size() > MAX_PASSWORDS) {
             throw invalid("user " + ConfigException.echo(name) + " has " + passwords.size() + " passwords; at most "
                     + MAX_PASSWORDS + " are valid at a time");
@@ -163,7 +180,20 @@ final class UsersFile {
         if (passwords.isEmpty() && !hasCertificate) {
             throw invalid("user " + ConfigException.echo(name) + " has no password" + WHAT_TO_DO);
         }
-        return new Users.User(name, permission, passwords, hasCertificate);
+        return takesRights
+                ? Users.User.withRights(name, passwords, hasCertificate, rights)
+                : new Users.User(name, PERMISSIONS.get(words.get(1)), passwords, hasCertificate);
+    }
+
+    private StreamRule right(final String word) {
+        if (word.codePoints().anyMatch(UsersFile::isHidden)) {
+            throw invalid("the right contains an invisible character; retype it");
+        }
+        try {
+            return StreamRule.parse(word);
+        } catch (final IllegalArgumentException e) {
+            throw invalid(e.getMessage());
+        }
     }
 
     private String hash(final String name, final String word) {
@@ -181,6 +211,6 @@ final class UsersFile {
     }
 
     private ConfigException invalid(final String what) {
-        return new ConfigException(name(path) + ", line " + line, what);
+        return new ConfigException(name(path) + ", line " + line + (position == 0 ? "" : ", word " + position), what);
     }
 }

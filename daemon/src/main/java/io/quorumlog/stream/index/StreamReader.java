@@ -159,7 +159,8 @@ public final class StreamReader {
 
     /** Starts to load an entry that will be read soon. */
     public void lookAhead(final long index) {
-        if (reads().mayLookAhead()) {
+        // The running transaction may have added it.
+        if (index <= log.lastIndex() && reads().mayLookAhead()) {
             budget.addReads(1);
             try {
                 log.reader().moveTo(ahead, index);

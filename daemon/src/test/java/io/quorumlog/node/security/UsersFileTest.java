@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.node.config.ConfigException;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -91,16 +92,17 @@ final class UsersFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            app                             | the second word must be read, append or admin, as in: app append certificate
-            app write ONE                   | the second word must be read, append or admin
-            app Append ONE                  | the second word must be read, append or admin
-            app ONE                         | the second word must be read, append or admin
+            app                             | the second word must be read, append, admin or streams, as in: app append certificate
+            app write ONE                   | the second word must be read, append, admin or streams
+            app Append ONE                  | the second word must be read, append, admin or streams
+            app ONE                         | the second word must be read, append, admin or streams
             app append                      | user app has no password; use the output of: printf %s "$password"
             app append ONE0                 | the password field of user app is not a SHA-256 hash, which has 64 digits, not 65; use the output of
             app append 0123456789abcdef     | the password field of user app is not a SHA-256 hash, which has 64 digits, not 16
             app append certificat           | the password field of user app is not a SHA-256 hash, which has hexadecimal digits only; use the output of
             app append ONE TWO ONE          | user app has 3 passwords; at most 2 are valid at a time
             app append EMPTY                | the password of user app is empty
+            app streams add=orders          | user app has no password
             ops read TWO                    | user ops is already defined on line 1; put a second password after the first one, on the same line
             ap\u200bp read TWO              | the name ap\u200bp contains an invisible character; retype it
             """)
@@ -109,7 +111,37 @@ final class UsersFileTest {
 
         final String message = refusal("ops admin certificate\n\n" + hashed + "\n", UTF_8);
 
-        assertTrue(message.startsWith(", line 3: " + expected), message);
+        assertTrue(message.replaceFirst("^(, line 3), word 3", "$1").startsWith(", line 3: " + expected), message);
+    }
+
+    @Test
+    void rightsFollowTheCredentials() throws IOException {
+        final List<StreamRule> rights = List.of(StreamRule.parse("consume=orders"), StreamRule.parse("add=a=b#*"));
+        assertEquals(
+                users(
+                        Users.User.withRights("app", List.of(ONE), true, rights),
+                        Users.User.withRights("idle", List.of(TWO), false, List.of())),
+                read("app streams " + ONE + " - certificate consume=orders\tadd=a=b#* # read=*\r\nidle streams "
+                        + TWO));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            streams | hunter2          | a right starts with
+            streams | hunter2==        | a right starts with
+            streams | Add=hunter2      | a right starts with
+            streams | add= hunter2     | a pattern of 1 to 512 bytes
+            streams | add="hunter2"    | a pattern takes no quotes
+            streams | add=hunter2,b    | repeat the right
+            streams | add=hunter2\u200b | the right contains an invisible character
+            append  | add=hunter2      | only the role streams takes rights
+            """)
+    void wrongRightIsNamedByItsPosition(final String role, final String word, final String expected)
+            throws IOException {
+        final String message = refusal("app " + role + " " + ONE + " " + word, UTF_8);
+
+        assertTrue(message.startsWith(", line 1, word 4: " + expected), message);
+        assertFalse(message.contains("hunter2"), message);
     }
 
     /** The message goes to the log, which others read. */
@@ -130,8 +162,8 @@ final class UsersFileTest {
                 refusal("\ufeffapp read " + ONE, UTF_16LE));
         assertEquals(": is not valid UTF-8; save it as UTF-8", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
         assertEquals(
-                ": is too large for a users file: it has more than 1048576 bytes",
-                refusal("#".repeat(1 << 20) + "\n", UTF_8));
+                ": is too large for a users file: it has more than 8388608 bytes",
+                refusal("#".repeat(8 << 20) + "\n", UTF_8));
     }
 
     @Test

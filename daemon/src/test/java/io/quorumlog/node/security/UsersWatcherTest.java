@@ -115,7 +115,7 @@ final class UsersWatcherTest {
         assertSame(guard, watch.accessPolicy());
         final List<String> lines = logged.lines();
         assertEquals(3, lines.size(), lines::toString);
-        assertTrue(lines.get(0).contains(", line 1: the password field of user app"), lines.get(0));
+        assertTrue(lines.get(0).contains(", line 1, word 3: the password field of user app"), lines.get(0));
         assertTrue(lines.get(1).contains(": contains no users, so no client could log in"), lines.get(1));
         assertTrue(lines.get(2).contains(": can't be read: no such file"), lines.get(2));
         assertTrue(

@@ -246,6 +246,13 @@ final class CliCommands {
                             "the same from this cluster to the URL")
                     .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing")
                     .runs(CliCommands::needsShell),
+            command(UserCommand.NAME)
+                    .help(
+                            "NAME ROLE [RIGHT ...]",
+                            "generate a password and a line for the users file; the",
+                            "role streams takes read=, add=, consume= and manage=,",
+                            "each with a pattern; other roles: read, append, admin")
+                    .runs(CliCommands::needsShell),
             command("web")
                     .help(
                             "[--port N] [--host H] [--allow-host NAME]",

@@ -76,6 +76,9 @@ public final class ClientMain {
         try {
             Options options = Options.parse(args, environment);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
+            if (!words.isEmpty() && Words.command(words).equals(UserCommand.NAME)) {
+                throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size()))), 0);
+            }
             WebCommand web = isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size()))) : null;
             if (options.writer() != null && (!words.isEmpty() || isTerminal)) {
                 throw Options.wrong("--writer needs commands from a file or a pipe on standard input");

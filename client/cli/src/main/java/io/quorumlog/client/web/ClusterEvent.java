@@ -47,6 +47,9 @@ final class ClusterEvent {
             if (isLocal && !hasKey) {
                 object.writeBooleanField("needsKey", true);
             }
+            if (cluster.isRestricted()) {
+                object.writeBooleanField("restricted", true);
+            }
             object.writeArrayFieldStart("members");
             for (ClusterWatch.Row row : cluster.rows()) {
                 object.writeStartObject();

@@ -283,6 +283,10 @@ final class ClusterWatch implements AutoCloseable {
         return id.isEmpty() || id.equals(clusterId);
     }
 
+    synchronized boolean isRestricted() {
+        return watches().anyMatch(MemberWatch::isRestricted);
+    }
+
     /** The members by id; the given servers while no member is known. */
     synchronized List<Row> rows() {
         if (watches.isEmpty()) {

@@ -52,6 +52,7 @@ final class MemberWatch implements Runnable {
     private final Access access;
     private volatile State state; // null: it was not asked yet, or not for long
     private volatile boolean closed;
+    private volatile boolean isRestricted;
     private long askedMs = ClusterWatch.NEVER; // guarded by the cluster's watch
 
     private NodeConnection link;
@@ -75,6 +76,11 @@ final class MemberWatch implements Runnable {
 
     State state() {
         return state;
+    }
+
+    /** Whether the user has the role {@code streams}, and so may not read the metrics. */
+    boolean isRestricted() {
+        return isRestricted;
     }
 
     boolean isClosed() {
@@ -176,10 +182,12 @@ final class MemberWatch implements Runnable {
     }
 
     private Metrics metrics(Reply reply) throws IOException {
-        if (reply instanceof Reply.Failure) {
+        if (reply instanceof Reply.Failure failure) {
             hasMetrics = false;
+            isRestricted = failure.code().equals("NOPERM");
             return Metrics.NONE;
         }
+        isRestricted = false;
         return new Metrics(text(reply));
     }
 

@@ -74,7 +74,7 @@ final class NewestEntries implements Runnable {
             appended = ClusterWatch.NEVER;
         }
         long last = Math.max(appended, cluster.lastClientIndex());
-        if (last == ClusterWatch.NEVER) {
+        if (last == ClusterWatch.NEVER || cluster.isRestricted()) {
             return;
         }
         window = window.trimmedBelow(cluster.firstIndex());

@@ -110,6 +110,7 @@ export class Page {
     #onCluster(event) {
         const cluster = new Cluster(event);
         this.#cluster = cluster;
+        $('access-note').hidden = !event.restricted;
         this.#findElections();
         this.#headline.onCluster(cluster);
         this.#append.onCluster(cluster.lastClient);

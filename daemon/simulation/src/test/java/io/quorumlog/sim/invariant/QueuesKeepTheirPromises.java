@@ -114,6 +114,13 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 .toList();
     }
 
+    /** Whether a scheduled message is due at this time. */
+    public boolean hasDue(final long timeMs) {
+        return current.later().messages().stream()
+                .map(message -> word(message, TIME_WORD))
+                .anyMatch(time -> time.equals("invalid") || Long.parseLong(time) <= timeMs);
+    }
+
     public boolean exists(final char group) {
         return current.groups().get(group).number() != 0;
     }

@@ -1,0 +1,274 @@
+package io.quorumlog.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.command.StreamRule;
+import io.quorumlog.replica.ReplicaClient;
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The role {@code streams}: every row of the command table, with every right, directly, in a transaction and through a follower. */
+class StreamRightsTest {
+    /** The rights on S that allow a request, by their first letters. */
+    private static final String REQUESTS = """
+        AM  XADD S * f v
+        AM  XADD S NOMKSTREAM IDMP MAXLEN 1 ACKED * MAXLEN 0
+        M   XADD S IDMP p 1 MAXLEN ~ 9 * f v
+        M   XADD S IFLAST 0 minid 0 * f v
+        RCM XRANGE S - +
+        RCM XREVRANGE S + -
+        RCM XREAD COUNT 1 STREAMS S 0
+        RCM XREAD STREAMS own S 0 0
+        RCM XLEN S
+        M   XTRIM S MAXLEN 9
+        M   XDEL S 1
+        M   XSETID S 1
+        CM  XGROUP CREATE S g 0 MKSTREAM
+        CM  XGROUP CREATECONSUMER S g c
+        CM  XGROUP DELCONSUMER S g c
+        M   XGROUP SETID S g 0
+        M   XGROUP DESTROY S h
+        RCM XGROUP POLICY S g
+        M   XGROUP POLICY S g OFF
+        AM  XGROUP POLICY own g MAXDELIVER 3 DEADLETTER S
+        CM  XREADGROUP GROUP STREAMS STREAMS NOACK CLAIM 5 STREAMS own S > >
+        CM  XREADGROUP GROUP g c STREAMS S 0
+        CM  XACK S g 1
+        CM  XNACK S g FAIL IDS 1 1
+        M   XACKDEL S g IDS 1 1
+        M   XDELEX S IDS 1 1
+        RCM XPENDING S g
+        CM  XCLAIM S g c 0 1 FORCE
+        M   XCLAIM S g c 0 1 LASTID 0
+        CM  XAUTOCLAIM S g c 0 0
+        RCM XINFO STREAM S
+        RCM XINFO GROUPS S
+        RCM XINFO CONSUMERS S g
+        RCM XINFO CONFIG S g
+        RCM XINFO WAITING S g
+        M   XCFGSET S IDMP-DURATION 5
+        AM  XCFGSET own2 MAXAGE 0 SCHEDULE at S
+        RCM EXISTS own S
+        RCM WATCH own S
+        RCM TYPE S
+        RCM TTL S
+        RCM PTTL S
+        M   EXPIRE S 999
+        M   PEXPIRE S 999999
+        M   EXPIREAT S 9999999999
+        M   PEXPIREAT S 9999999999999
+        M   PERSIST S
+        M   DEL own3 S
+        M   UNLINK S own3
+        """;
+
+    private static final String ALLOWED_WITHOUT_STREAMS =
+            "AUTH CLIENT COMMAND COMPACTION DBSIZE DISCARD ECHO EXEC HELLO HELP INFO KEYS LEADER LEVEL MEMBERS MULTI PING"
+                    + " PSUBSCRIBE PUNSUBSCRIBE QUIT RESET ROLE SCAN SELECT SENTINEL STATUS SUBSCRIBE TIME UNSUBSCRIBE UNWATCH WAIT WAITAOF";
+    private static final List<String> PASSWORDS = List.of(Users.hash("secret".getBytes(UTF_8)));
+
+    private final ScriptedCluster cluster = new ScriptedCluster(3, 1 << 20, id -> TableLimits.DEFAULT).forwarding();
+    private final Member leader = cluster.awaitAllFollow();
+    private final Member follower = cluster.except(leader).get(0);
+
+    /** Anonymous clients keep all permissions. */
+    private static void give(final Member member, final String rights) {
+        final Users.User user = rights.equals("append")
+                ? new Users.User("app", Permission.APPEND, PASSWORDS, false)
+                : Users.User.withRights(
+                        "app",
+                        PASSWORDS,
+                        false,
+                        Stream.of(rights.split(" ")).map(StreamRule::parse).toList());
+        member.environment
+                .policy()
+                .set(new AccessPolicy(AccessPolicy.Anonymous.ANY, new Users(Map.of("app", user)), false));
+    }
+
+    private ReplicaClient logIn(final Member member, final String rights) {
+        cluster.members.forEach(each -> give(each, rights));
+        cluster.run(1);
+        final ReplicaClient client = member.connect();
+        assertEquals("+OK", client.ask("AUTH app secret"));
+        return client;
+    }
+
+    private enum Path {
+        DIRECT,
+        FOLLOWER_CHECKS,
+        LEADER_CHECKS_FOR_FOLLOWER
+    }
+
+    static Stream<Arguments> cases() {
+        return Stream.of(StreamRight.values())
+                .flatMap(right -> Stream.of(Path.values()).map(path -> Arguments.of(right, path)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void everyCommandNeedsItsRightOnEveryStream(final StreamRight right, final Path path) {
+        final ReplicaClient client =
+                logIn(path == Path.DIRECT ? leader : follower, "manage=own* " + right.text() + "=ours:*");
+        if (path != Path.DIRECT) {
+            give(path == Path.FOLLOWER_CHECKS ? leader : follower, "append");
+        }
+        leader.ask(
+                "XGROUP CREATE own g 0 MKSTREAM",
+                "XGROUP CREATE ours:1 g 0 MKSTREAM",
+                "XGROUP CREATE theirs g 0 MKSTREAM",
+                "XADD theirs 1 f v");
+        final String theirs = leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs");
+        for (final String line : REQUESTS.lines().toList()) {
+            final String request = line.substring(4);
+            final Command command = commandOf(line);
+            for (final String stream : List.of("ours:1", "theirs", "missing")) {
+                final boolean isAllowed = stream.equals("ours:1")
+                        && line.substring(0, 4).contains(right.name().substring(0, 1));
+                final String sent = request.replaceAll("\\bS\\b", stream);
+                // A follower serves reads and WATCH by itself.
+                if (path != Path.LEADER_CHECKS_FOR_FOLLOWER || command.permission(2) == Permission.APPEND) {
+                    check(isAllowed, stream, sent, client.ask(sent));
+                }
+                client.ask("UNWATCH");
+                if (command.is(CommandFlag.QUEUED_IN_MULTI)) {
+                    check(isAllowed, stream, "MULTI " + sent, client.ask("MULTI", sent, "EXEC"));
+                }
+            }
+        }
+        assertEquals(theirs, leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs"));
+        assertEquals(0, Integer.parseInt(leader.ask("EXISTS missing").substring(1)));
+    }
+
+    private static Command commandOf(final String line) {
+        return Command.valueOf(line.substring(4).split(" ", 2)[0]);
+    }
+
+    private static void check(final boolean isAllowed, final String stream, final String request, final String reply) {
+        assertEquals(
+                !isAllowed,
+                reply.matches(".*NOPERM .* without the right [a-z]+=" + stream + "\\b.*"),
+                request + ": " + reply);
+        assertFalse(isAllowed && reply.matches(".*(NOPERM|syntax|wrong number|EXECABORT).*"), request + ": " + reply);
+    }
+
+    @Test
+    void everyRowIsTriedOrRefused() {
+        final ReplicaClient client = logIn(leader, "manage=*");
+        for (final Command command : Command.values()) {
+            if (command.streamNames().areGiven()) {
+                assertTrue(REQUESTS.lines().anyMatch(line -> commandOf(line) == command), command.name());
+                command.subcommands()
+                        .forEach(name ->
+                                assertTrue(name.equals("HELP") || REQUESTS.contains(command + " " + name + " "), name));
+            } else if (List.of(ALLOWED_WITHOUT_STREAMS.split(" ")).contains(command.name())) {
+                assertTrue(
+                        command.is(CommandFlag.ALLOWED_FOR_STREAM_USERS) || command.permission(1) == Permission.NONE,
+                        command.name());
+            } else {
+                final int words =
+                        IntStream.range(1, 9).filter(command::takes).findFirst().orElseThrow();
+                final String request = command + " 1".repeat(words - 1);
+                assertTrue(client.ask(request).startsWith("-NOPERM"), request);
+                assertTrue(client.ask("MULTI", request, "EXEC").contains("-EXECABORT"), request);
+            }
+        }
+        assertTrue(client.ask("LEVEL 7").startsWith("-NOPERM"));
+    }
+
+    @Test
+    void listsHaveOnlyWhatTheUserMayRead() {
+        leader.ask("XADD a 1 f v", "XADD b 1 f v", "XADD c 1 f v");
+        final ReplicaClient client = logIn(follower, "add=a consume=b");
+        assertEquals("*1 $1 b *2 $1 0 *1 $1 b", client.ask("KEYS *", "SCAN 0"));
+        assertEquals("+OK +QUEUED *1 *1 $1 b", client.ask("MULTI", "KEYS *", "EXEC"));
+        assertEquals(1, client.ask("CLIENT LIST").split("addr=", -1).length - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true,XREAD,append",
+        "false,XREAD,read=s",
+        "true,XREADGROUP,consume=s",
+        "false,XREADGROUP,append",
+        "false,XREADGROUP,consume=s"
+    })
+    void blockedReadGetsNothingAfterItsRightIsGone(
+            final boolean isAtLeader, final String command, final String rights) {
+        leader.ask("XGROUP CREATE s g 0 MKSTREAM");
+        final Member member = isAtLeader ? leader : follower;
+        final ReplicaClient client = logIn(member, rights);
+        client.send(command.equals("XREAD") ? "XREAD BLOCK 0 STREAMS s $" : "XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        cluster.run(30);
+        give(member, "consume=t");
+        cluster.run(30);
+        leader.ask("XADD s 1 f v");
+        final String reply = client.ask();
+        assertTrue(reply.startsWith("-NOPERM") || (!isAtLeader && reply.equals("*-1")), reply);
+        assertEquals("*0", leader.ask("XPENDING s g - + 9"));
+    }
+
+    @Test
+    void rightsAreCheckedAgainByExecAndEndATail() {
+        final ReplicaClient tail = logIn(leader, "append");
+        tail.send("TAIL 0 ALL");
+        cluster.run(30);
+        final ReplicaClient client = logIn(leader, "add=s");
+        assertEquals("+OK +QUEUED", client.ask("MULTI", "XADD s 1 f v"));
+        give(leader, "add=t");
+        assertTrue(client.ask("EXEC").startsWith("-NOPERM"));
+        assertEquals("$3 1-0", leader.ask("XADD s 1 f hidden"));
+        cluster.run(30);
+        assertFalse(tail.replies().contains("hidden"));
+    }
+
+    @Test
+    void destructionAndRefusalsAreLogged() {
+        final ReplicaClient client = logIn(follower, "manage=s*");
+        client.ask(
+                "XGROUP CREATE s g 0 MKSTREAM",
+                "XADD s3 1 f v",
+                "XGROUP SETID s g $",
+                "XGROUP POLICY s g REDELIVER 5",
+                "XGROUP POLICY s g REDELIVER 5",
+                "XCFGSET s MAXAGE 9");
+        client.ask(
+                "MULTI",
+                "XGROUP DESTROY s g",
+                "EXEC",
+                "MULTI",
+                "DEL s",
+                "DISCARD",
+                "UNLINK s1 s s2",
+                "PEXPIRE s3 0",
+                "DEL t");
+        assertEquals(
+                List.of(
+                        "XGROUP SETID s g $",
+                        "XGROUP POLICY s g REDELIVER 5",
+                        "XCFGSET s MAXAGE 9",
+                        "XGROUP DESTROY s g",
+                        "UNLINK s",
+                        "PEXPIRE s3 0"),
+                leader.environment.audits());
+        assertEquals(
+                List.of("NOPERM this user has no permissions to run the 'del' command without the right manage=t"),
+                follower.environment.audits());
+    }
+}
