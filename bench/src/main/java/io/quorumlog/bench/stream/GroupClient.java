@@ -6,19 +6,21 @@ import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** A connection to quorumlog or Redis that works with one stream and its consumer group. An error reply is an exception. */
 final class GroupClient implements AutoCloseable {
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
-    private static final String GROUP = "workers";
-    private static final Reply FIELDS = new Reply.Array(
-            List.of(new Reply.Bulk("p".getBytes(US_ASCII)), new Reply.Bulk(StreamLoad.PAYLOAD.getBytes(US_ASCII))));
+    static final String GROUP = "workers";
+    private static final List<Reply> FIELDS =
+            List.of(new Reply.Bulk("p".getBytes(US_ASCII)), new Reply.Bulk(StreamLoad.PAYLOAD.getBytes(US_ASCII)));
 
     private final NodeQuery connection;
     private final InetSocketAddress address;
@@ -51,6 +53,16 @@ final class GroupClient implements AutoCloseable {
                 .getBytes(US_ASCII);
     }
 
+    /** The same, each with one of this many keys in the field {@code k}. */
+    byte[] addRequest(final int messages, final int keys) {
+        final ByteArrayOutputStream requests = new ByteArrayOutputStream();
+        new Random(1)
+                .ints(messages, 0, keys)
+                .forEach(key -> requests.writeBytes(
+                        Requests.of("XADD", stream, "*", "k", "key-" + key, "p", StreamLoad.PAYLOAD)));
+        return requests.toByteArray();
+    }
+
     byte[] acknowledgeRequest(final List<Reply.Bulk> ids) {
         final List<byte[]> words = new ArrayList<>(
                 List.of("XACK".getBytes(US_ASCII), stream.getBytes(US_ASCII), GROUP.getBytes(US_ASCII)));
@@ -77,7 +89,10 @@ final class GroupClient implements AutoCloseable {
         final List<Reply.Bulk> ids = new ArrayList<>();
         if (reply instanceof Reply.Array) {
             for (final Reply message : ((Reply.Array) element(element(reply, 0), 1)).values()) {
-                check(element(message, 1).equals(FIELDS), "a message was delivered with other fields");
+                final List<Reply> fields = ((Reply.Array) element(message, 1)).values();
+                check(
+                        fields.subList(fields.size() - 2, fields.size()).equals(FIELDS),
+                        "a message was delivered with other fields");
                 ids.add((Reply.Bulk) element(message, 0));
             }
         }

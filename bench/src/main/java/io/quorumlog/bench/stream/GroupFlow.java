@@ -28,17 +28,25 @@ final class GroupFlow implements Series.Workload, AutoCloseable {
 
     private final GroupClient producer;
     private final int pipeline;
+    private final byte[] request;
     private final List<ProcessHandle> processes;
     private final ExecutorService consumers = Executors.newFixedThreadPool(CONSUMERS);
     private final BlockingQueue<List<Reply.Bulk>> batches = new LinkedBlockingQueue<>();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
     GroupFlow(final Contender.Target target, final int pipeline) throws IOException {
+        this(target, "flow:" + pipeline, pipeline, 0);
+    }
+
+    /** With this many keys in the messages, unless that is 0. */
+    GroupFlow(final Contender.Target target, final String stream, final int pipeline, final int keys)
+            throws IOException {
         this.pipeline = pipeline;
         processes = target.processes();
         final InetSocketAddress address = target.address();
-        final String stream = "flow:" + pipeline;
+
         producer = new GroupClient(address, stream);
+        request = keys == 0 ? producer.addRequest(pipeline) : producer.addRequest(pipeline, keys);
         producer.call(GroupClient.createRequest(stream));
         for (int i = 0; i < CONSUMERS; i++) {
             final String name = "consumer-" + i;
@@ -66,7 +74,7 @@ final class GroupFlow implements Series.Workload, AutoCloseable {
     /** @throws IOException also unless each message was delivered and acknowledged exactly once */
     @Override
     public Sample run(final long turnNs) throws IOException, InterruptedException {
-        final byte[] request = producer.addRequest(pipeline);
+
         final List<Reply> added = new ArrayList<>();
         final List<Reply> acknowledged = new ArrayList<>();
         final Sample sample = Sample.time(processes, () -> {
