@@ -87,6 +87,7 @@ public enum Keyword {
     TYPE,
     USER,
     WAITING,
+    LAG,
     XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.

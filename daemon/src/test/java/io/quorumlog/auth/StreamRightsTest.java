@@ -63,6 +63,7 @@ class StreamRightsTest {
         RCM XINFO CONSUMERS S g
         RCM XINFO CONFIG S g
         RCM XINFO WAITING S g
+        RCM XINFO LAG S 0
         M   XCFGSET S IDMP-DURATION 5
         AM  XCFGSET own2 MAXAGE 0 SCHEDULE at S
         RCM EXISTS own S

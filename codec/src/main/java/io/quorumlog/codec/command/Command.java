@@ -186,6 +186,7 @@ public enum Command {
             .subcommand("CONSUMERS", 2, 2)
             .subcommand("CONFIG", 1, 2)
             .subcommand("WAITING", 1, 2)
+            .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
     DEL(changesStreams(1, ANY, ALL, DELETIONS).flags(STARTS_BATCH).help("key ...", "deletes streams")),

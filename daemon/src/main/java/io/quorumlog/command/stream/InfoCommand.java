@@ -12,6 +12,7 @@ import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.Subcommands;
+import io.quorumlog.request.reply.GroupLag;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
@@ -32,6 +33,8 @@ public final class InfoCommand implements Handler {
                 Lists a group's consumers.
             XINFO CONFIG key [group]
                 Returns a stream's settings from XCFGSET, or a group's policy.
+            XINFO LAG key id
+                Counts the messages after an ID, which is the lag of a group that is reset to it.
             XINFO WAITING key [group]
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
             """;
@@ -50,7 +53,7 @@ public final class InfoCommand implements Handler {
         if (Keyword.STREAM.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             firstId(streams.tree());
         } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
-            WaitingInfo.describe(request, streams, call.newPlan());
+            WaitingInfo.prefetch(request, streams, call.newPlan());
         }
         return true;
     }
@@ -78,6 +81,17 @@ public final class InfoCommand implements Handler {
             return WaitingInfo.describe(request, streams, plan)
                     ? result.plan(plan)
                     : result.error(Lookups.noGroup(request));
+        }
+        if (Keyword.LAG.isAt(request, 1)) {
+
+            final ArgumentCursor arguments = call.arguments(request, 3);
+            final StreamId after = arguments.id();
+            final String error = arguments.error();
+            if (error != null) {
+                return result.error(error);
+            }
+            new GroupLag(streams.snapshot(), true, after.ms(), after.sequence()).addTo(plan);
+            return result.plan(plan);
         }
         if (Keyword.GROUPS.isAt(request, 1)) {
             return new GroupInfo(streams, plan).groups().asListing(result);

@@ -20,6 +20,23 @@ final class WaitingInfo {
 
     private WaitingInfo() {}
 
+    /** Reads all twice, because the first pass may find an entry in a cache from which its later reads evict it. */
+    static void prefetch(final Request request, final Streams streams, final ReplyPlan unused) {
+        final boolean isGroup = request.argumentCount() > GROUP;
+        final List<KeyQueues.Queue> queues =
+                isGroup && Lookups.selectGroup(request, GROUP, streams) ? longest(streams.groups()) : List.of();
+        for (int pass = 0; pass < 2; pass++) {
+            queues.forEach(queue -> new MessageKeys(streams).shown(queue));
+            if (!isGroup) {
+                schedule(streams, unused.replies);
+            }
+        }
+    }
+
+    private static List<KeyQueues.Queue> longest(final Groups groups) {
+        return groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
+    }
+
     /** Returns false if the request names a group that does not exist. */
     static boolean describe(final Request request, final Streams streams, final ReplyPlan plan) {
         if (request.argumentCount() == GROUP) {
@@ -54,8 +71,7 @@ final class WaitingInfo {
 
     private static void group(final Streams streams, final Replies replies) {
         final Groups groups = streams.groups();
-        final List<KeyQueues.Queue> queues =
-                groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
+        final List<KeyQueues.Queue> queues = longest(groups);
         replies.mapHeader(4);
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());

@@ -3,9 +3,9 @@ package io.quorumlog.request.reply;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.request.ReplyPlan;
-import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the listed messages of a stream's snapshot, each as {@code [ID, fields]}. A deleted one has null as its fields. */
@@ -43,10 +43,10 @@ public final class MessageList implements ReplyPlan.Part {
 
     @Override
     public boolean write(final ReplyPlan.Target connection) {
-        final Streams streams = connection.streams();
+        final StreamTree tree = connection.streams().tree(snapshot);
         if (open == null) {
             final StreamId id = ids.get(next);
-            final boolean isLive = streams.tree(snapshot).contains(id);
+            final boolean isLive = tree.contains(id);
             next++;
             if (isLive) {
                 open = MessageRange.single(snapshot, id.copy(), history.size() > 0 ? 4 : 2);
@@ -56,7 +56,7 @@ public final class MessageList implements ReplyPlan.Part {
                 connection.replies().nullArray();
             }
         }
-        if (open != null && open.write(connection)) {
+        if (open != null && open.write(tree, connection)) {
             open = null;
             if (history.size() > 0) {
                 connection.replies().integer(history.get(next - 1).ms());

@@ -68,8 +68,12 @@ public final class MessageRange implements ReplyPlan.Part {
 
     @Override
     public boolean write(final ReplyPlan.Target connection) {
+        return write(connection.streams().tree(snapshot), connection);
+    }
+
+    /** The same for a caller that has just restored the snapshot's tree. */
+    boolean write(final StreamTree tree, final ReplyPlan.Target connection) {
         final Streams streams = connection.streams();
-        final StreamTree tree = streams.tree(snapshot);
         if (!isStarted) {
             findRanks(tree);
             isStarted = true;

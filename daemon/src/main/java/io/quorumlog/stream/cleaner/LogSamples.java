@@ -65,6 +65,10 @@ public final class LogSamples {
     private long taken;
     private long term;
     private int checked;
+
+    /** The number of the stream whose root this slice has decoded last; 0 if there is none. */
+    private long decodedStream;
+
     private long checkedVersion;
 
     public LogSamples(
@@ -105,6 +109,7 @@ public final class LogSamples {
         while (work.mayRead() && sampledTo + spacing <= committed) {
             add(spacing);
         }
+        decodedStream = 0;
         for (; work.mayRead() && checked < samples.size(); checked++) {
             final Sample sample = samples.get(checked);
             sample.isLive = sample.isLive && isLive(sample);
@@ -184,7 +189,10 @@ public final class LogSamples {
             return false;
         }
         final StreamRow stream = streams.row();
-        streams.index().readRoot(stream, tree.root);
+        if (stream.number != decodedStream) {
+            streams.index().readRoot(stream, tree.root);
+            decodedStream = stream.number;
+        }
         final int slot = tree.root.slotFrom(sample.id);
         if (slot == tree.root.size()) {
             return false;
