@@ -19,6 +19,8 @@ interface AnsweringMember {
     uptimeMs: number;
     liveBytes: number;
     reclaimableBytes: number;
+    /** The command without which the reclaimable bytes stay. */
+    reclaimWith?: string;
     blank: boolean;
 }
 
@@ -102,7 +104,7 @@ interface Group {
     ageMs: number;
     deadLetters: number;
     lastDeliveredId: string;
-    trouble: 'stuck' | 'behind' | 'dead-letters' | null;
+    troubles: ('stuck' | 'behind' | 'dead-letters')[];
     oldest?: Delivery;
     /** The pending messages that wait for an earlier one with their key. */
     waiting: number;
@@ -131,6 +133,8 @@ interface GroupPage {
     groups: Group[];
     length: number;
     maxAgeMs?: number;
+    expiresInMs?: number;
+    idmp?: {seconds: number; size: number};
     trimAcked?: number;
     schedule?: {field: Bytes; target: Bytes; nextMs: number; overdueMs: number; errors: number};
 }

@@ -380,14 +380,17 @@ final class ConsolePageIT {
         run("XNACK orders billing FATAL IDS 1 " + (firstMs + 1000));
         open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE), JUDGE);
         assertThat(page.locator("#trouble")).containsText(stuck + " is stuck: with worker-2");
+        assertThat(page.locator("#trouble")).containsText("1 dead letter in failed");
         inspect("cluster");
 
         link("billing").click();
         final Locator pending = page.locator("#pending-list li");
-        pending.first().locator("summary").click();
+        pending.first().locator("summary").first().click();
         assertEquals(
                 "{\n  \"id\": 0,\n  \"items\": [\n    \"lamp-0\"\n  ]\n}",
-                pending.first().locator("dd").innerText());
+                pending.first().locator("dd .value").innerText());
+        pending.first().getByText("Raw value").click();
+        assertThat(pending.first().locator(".raw span")).hasText("{\"id\":0,\"items\":[\"lamp-0\"]}");
         inspect("group");
         button("Acknowledge " + stuck).click();
         button("Cancel").click();
@@ -399,11 +402,16 @@ final class ConsolePageIT {
         button("Acknowledge").click();
         assertThat(pending).hasCount(1);
         button("Reset this group").click();
-        enter("#confirm-input", Instant.ofEpochMilli(firstMs + 26_000).toString());
+        page.locator("#confirm-input")
+                .fill(Instant.ofEpochMilli(firstMs + 26_000).toString());
+        assertThat(page.locator("#confirm-preview"))
+                .containsText(Pattern.compile("at \\d{4}-\\d\\d-\\d\\d .* lag will be 7 messages"));
+        picture("reset.png");
+        page.keyboard().press("Enter");
         assertThat(page.locator("#group-chart")).containsText("Lag 7");
 
         link("failed").click();
-        page.locator("#message-list button").click();
+        button("Requeue all dead letters").click();
         button("Requeue").click();
         assertThat(page.locator("#message-list")).containsText("There are no messages.");
         link("Streams").first().click();
@@ -425,6 +433,44 @@ final class ConsolePageIT {
         assertThat(messages.first()).containsText("lamp-5");
         page.goBack();
         assertThat(messages.first()).containsText("lamp-0");
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void streamIsManagedAndItsValuesAreNotAltered() {
+        isFailureExpected = true;
+        client.command("XADD", "audit", "1", "line", "[INFO] user 48312 logged in");
+        client.command("XADD", "audit", "2", "json", "[12345678901234567890.10]");
+        run("XCFGSET audit MAXAGE 3600000");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        link("Streams").first().click();
+        page.locator("#stream-filter").fill("audit");
+        link("audit").click();
+        assertThat(page.locator("#stream-state")).containsText("2 messages. MAXAGE deletes them after 1 h");
+        final Locator messages = page.locator("#message-list li");
+        assertEquals(
+                "[\n  12345678901234567890.10\n]",
+                messages.first().locator("dd .value").textContent());
+        enter("#message-query", "48312");
+        assertThat(messages).hasCount(1);
+        messages.first().locator("summary").first().click();
+        assertEquals(
+                "[INFO] user 48312 logged in", messages.first().locator("dd").innerText());
+        inspect("message");
+
+        button("Delete 1-0").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#stream-state")).containsText("1 message.");
+        button("Create a group").click();
+        enter("#confirm-input", "readers");
+        link("readers").click();
+        button("Delete this group").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#group-list")).containsText("There are none.");
+        button("Delete this stream").click();
+        enter("#confirm-input", "delete");
+        assertThat(page.locator("#outcome")).containsText("The stream is deleted.");
+        assertEquals(new Reply.Number(0), client.command("EXISTS", "audit"));
     }
 
     private static void run(final String command) {

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +38,22 @@ public final class StreamActions {
 
     /** Makes a group continue at an ID, or at the end if that is earlier, so that it skips no future message. Returns its last delivered ID. */
     public MessageId seek(byte[] stream, byte[] group, MessageId first) {
+        final MessageId last = lastBefore(stream, first);
+        change("XGROUP", "SETID", stream, group, last);
+        return last;
+    }
+
+    /** The lag that {@link #seek} would give a group. */
+    public long lagAfterSeek(final byte[] stream, final MessageId first) {
+        return number(client.command(words("XINFO", "LAG", stream, lastBefore(stream, first))));
+    }
+
+    private MessageId lastBefore(final byte[] stream, final MessageId first) {
         if (first.isTime()) {
             requireTimeIds(stream);
         }
-        StreamInfo info = new StreamReader(client, stream).info();
-        MessageId last = info != null && first.isAfter(info.lastId()) ? info.lastId() : first.previous();
-        change("XGROUP", "SETID", stream, group, last);
-        return last;
+        final StreamInfo info = new StreamReader(client, stream).info();
+        return info != null && first.isAfter(info.lastId()) ? info.lastId() : first.previous();
     }
 
     /** Among counters, a generated ID would block the producer's next one, and any time would mean the end. */
@@ -115,6 +126,34 @@ public final class StreamActions {
                     + ", but may still need xdel: " + e.getMessage());
         }
         return id;
+    }
+
+    /**
+     * Requeues all dead letters that exist at the start, and returns how many it had to leave.
+     *
+     * @param requeued gets the ID of each dead letter, and its ID in the original stream
+     * @param firstRefusal gets the reason for the first one that it leaves
+     */
+    public long requeueAll(
+            final byte[] deadLetters,
+            final boolean mayReachAllGroups,
+            final BiConsumer<MessageId, MessageId> requeued,
+            final Consumer<String> firstRefusal) {
+        final long[] left = {0};
+        new StreamReader(client, deadLetters).forward("-", "+", Long.MAX_VALUE, letter -> {
+            try {
+                requeued.accept(letter.id(), requeue(deadLetters, letter, mayReachAllGroups));
+            } catch (StreamException e) {
+                // Continuing would make the stream forget the idempotent ID that a second run needs.
+                if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
+                    throw new StreamException("stopped at " + letter.id() + ": " + e.getMessage());
+                }
+                if (left[0]++ == 0) {
+                    firstRefusal.accept(String.valueOf(e.getMessage()));
+                }
+            }
+        });
+        return left[0];
     }
 
     private boolean isVersionWithoutLossCount() {

@@ -85,6 +85,9 @@ final class ClusterEvent {
         json.writeNumberField("commit", status.number("commit_index"));
         json.writeNumberField("liveBytes", status.number("live_bytes"));
         json.writeNumberField("reclaimableBytes", status.number("reclaimable_bytes"));
+        if (!status.text("reclaim_with").isEmpty()) {
+            json.writeStringField("reclaimWith", status.text("reclaim_with"));
+        }
         json.writeNumberField("lastClient", status.number("last_client_index"));
         json.writeNumberField("first", status.number("first_index"));
         json.writeNumberField("uptimeMs", nowMs == NO_TIME ? 0 : status.number("uptime_ms"));

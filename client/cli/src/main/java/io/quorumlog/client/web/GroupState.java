@@ -5,6 +5,8 @@ import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.Waiting;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class GroupState {
     long ageMs;
 
     private GroupReader.@Nullable Pending oldest;
+    private long unreadAgeMs;
 
     GroupState(byte[] stream, GroupReader.Group group) {
         this.stream = stream;
@@ -35,22 +38,35 @@ final class GroupState {
     void onOldestPending(GroupReader.Pending pending) {
         oldest = pending;
         ageMs = Math.max(ageMs, pending.idleMs());
-        onUnfinished(pending.id());
+        ageMs = Math.max(ageMs, ageOf(pending.id()));
     }
 
-    void onUnfinished(MessageId id) {
-        ageMs = Math.max(ageMs, id.isTime() ? atMs - id.ms() : 0);
+    void onOldestUnread(final MessageId id) {
+        unreadAgeMs = ageOf(id);
+        ageMs = Math.max(ageMs, unreadAgeMs);
     }
 
-    @Nullable
-    String trouble() {
-        if (oldest != null && (oldest.idleMs() >= OLD_MS || oldest.deliveries() >= MANY_DELIVERIES)) {
-            return "stuck";
+    private long ageOf(final MessageId id) {
+        return id.isTime() ? atMs - id.ms() : 0;
+    }
+
+    /** All that is wrong with it. */
+    List<String> troubles() {
+        final List<String> reasons = new ArrayList<>();
+        final boolean isStuck = oldest != null && (oldest.idleMs() >= OLD_MS || oldest.deliveries() >= MANY_DELIVERIES);
+        if (isStuck) {
+            reasons.add("stuck");
         }
-        if (group.lag() >= LARGE_LAG || ageMs >= OLD_MS || (group.lag() > 0 && group.consumers() == 0)) {
-            return "behind";
+        // The age of a stuck message alone is no second reason.
+        if (group.lag() >= LARGE_LAG
+                || (isStuck ? unreadAgeMs : ageMs) >= OLD_MS
+                || (group.lag() > 0 && group.consumers() == 0)) {
+            reasons.add("behind");
         }
-        return deadLetters > 0 ? "dead-letters" : null;
+        if (deadLetters > 0) {
+            reasons.add("dead-letters");
+        }
+        return reasons;
     }
 
     void write(JsonGenerator json) throws IOException {
@@ -61,7 +77,11 @@ final class GroupState {
         json.writeNumberField("lag", group.lag());
         json.writeNumberField("ageMs", ageMs);
         json.writeNumberField("deadLetters", deadLetters);
-        json.writeStringField("trouble", trouble());
+        json.writeArrayFieldStart("troubles");
+        for (final String reason : troubles()) {
+            json.writeString(reason);
+        }
+        json.writeEndArray();
         json.writeStringField("lastDeliveredId", group.lastDeliveredId().toString());
         if (oldest != null) {
             json.writeObjectFieldStart("oldest");

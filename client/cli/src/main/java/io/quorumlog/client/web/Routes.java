@@ -77,9 +77,18 @@ final class Routes {
             case "GET /streams" -> streamPages.streams(request);
             case "GET /groups" -> streamPages.groups(request);
             case "GET /messages" -> streamPages.messages(request);
+            case "GET /lag" -> streamPages.lag(request);
             case "GET /group" -> streamPages.group(request);
-            case "POST /add", "POST /acknowledge", "POST /claim", "POST /seek", "POST /requeue" ->
-                StreamEdits.serve(request, client.get());
+            case "POST /add",
+                    "POST /acknowledge",
+                    "POST /claim",
+                    "POST /seek",
+                    "POST /requeue",
+                    "POST /requeue-all",
+                    "POST /create-group",
+                    "POST /delete-group",
+                    "POST /delete-message",
+                    "POST /delete-stream" -> StreamEdits.serve(request, client.get());
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

@@ -8,6 +8,7 @@ import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class StreamEdits {
             request.answer(json -> json.writeStringField("text", outcome));
         } catch (StreamException e) {
             String text = String.valueOf(e.getMessage());
-            throw new Refusal(text.startsWith("UNCERTAIN") ? 504 : 502, text);
+            throw new Refusal(text.matches("(?s)(stopped at \\S+ )?UNCERTAIN.*") ? 504 : 502, text);
         }
     }
 
@@ -38,6 +39,15 @@ final class StreamEdits {
                 yield "The group is reset.";
             }
             case "/requeue" -> "Requeued as " + actions.requeue(stream, request.id("id"), false) + ".";
+            case "/requeue-all" -> requeueAll(stream, actions);
+            case "/create-group" -> {
+                actions.change("XGROUP", "CREATE", stream, request.name("group"), 0, "MKSTREAM");
+                yield "The group is created.";
+            }
+            case "/delete-group" ->
+                deleted("group", actions.change("XGROUP", "DESTROY", stream, request.name("group")));
+            case "/delete-message" -> deleted("message", actions.change("XDEL", stream, request.id("id")));
+            case "/delete-stream" -> deleted("stream", actions.change("DEL", stream));
             case "/acknowledge" ->
                 ifPending(
                         number(actions.change("XACK", stream, request.name("group"), request.id("id"))),
@@ -62,6 +72,23 @@ final class StreamEdits {
                         request);
             default -> throw new IllegalArgumentException(request.path());
         };
+    }
+
+    private static String deleted(final String what, final Reply count) throws Refusal {
+        if (number(count) == 0) {
+            throw new Refusal(409, "the " + what + " does not exist");
+        }
+        return "The " + what + " is deleted.";
+    }
+
+    private static String requeueAll(final byte[] stream, final StreamActions actions) throws Refusal {
+        final long[] requeued = {0};
+        final StringBuilder reason = new StringBuilder();
+        final long left = actions.requeueAll(stream, false, (letter, id) -> requeued[0]++, reason::append);
+        if (left > 0) {
+            throw new Refusal(409, requeued[0] + " requeued, but " + left + " left: " + reason);
+        }
+        return "Dead letters requeued: " + requeued[0] + ".";
     }
 
     private static String ifPending(long changed, String verb, Request request) throws Refusal {

@@ -6,6 +6,7 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
 import java.io.IOException;
@@ -162,6 +163,15 @@ final class StreamPages {
                         }
                     });
         });
+    }
+
+    /** The lag of a group of {@code stream} after a reset to {@code id}. */
+    void lag(final Request request) throws IOException, Refusal {
+        final byte[] stream = request.name("stream");
+        final MessageId first = request.id("id");
+        answer(
+                request,
+                json -> json.writeNumberField("lag", new StreamActions(client.get()).lagAfterSeek(stream, first)));
     }
 
     /** Messages from the ID {@code from} on; otherwise, newest first, those up to {@code to} that contain {@code text}. */

@@ -25,6 +25,16 @@ final class StreamSettingsJson {
         if (optional(settings, "maxage") instanceof Reply.Number age && age.value() > 0) {
             json.writeNumberField("maxAgeMs", age.value());
         }
+        if (optional(settings, "idmp-duration") instanceof Reply.Number seconds
+                && optional(settings, "idmp-maxsize") instanceof Reply.Number size) {
+            json.writeObjectFieldStart("idmp");
+            json.writeNumberField("seconds", seconds.value());
+            json.writeNumberField("size", size.value());
+            json.writeEndObject();
+        }
+        if (client.command(words("PTTL", stream)) instanceof Reply.Number left && left.value() >= 0) {
+            json.writeNumberField("expiresInMs", left.value());
+        }
         if (optional(settings, "trimacked") instanceof Reply.Number kept) {
             json.writeNumberField("trimAcked", kept.value());
         }

@@ -143,7 +143,7 @@ final class StreamSurvey {
         groups.stream().limit(isComplete ? LagHistory.MAX_GROUPS / 2 : 0).forEach(history::record);
         result = new Result(
                 List.copyOf(rows.values()),
-                groups.stream().filter(state -> state.trouble() != null).toList(),
+                groups.stream().filter(state -> !state.troubles().isEmpty()).toList(),
                 isComplete,
                 startedMs);
     }
@@ -184,7 +184,7 @@ final class StreamSurvey {
                 groups.stream().filter(state -> state.group.lag() > 0).toList(),
                 READS_AT_ONCE,
                 state -> words("XRANGE", state.stream, "(" + state.group.lastDeliveredId(), "+", "COUNT", 1),
-                (state, reply) -> StreamReplies.messages(reply).forEach(first -> state.onUnfinished(first.id())));
+                (state, reply) -> StreamReplies.messages(reply).forEach(first -> state.onOldestUnread(first.id())));
     }
 
     /** Pipelines a request per item. One that was deleted meanwhile, or whose reply is too long, must not hide the others. */

@@ -2,14 +2,14 @@
 
 import {actionButton} from './actions.js';
 import {$, make} from './dom.js';
-import {duration} from './format.js';
+import {clock, duration} from './format.js';
 import {lagChart} from './lag-chart.js';
 import {counted, diagnosis, holder, keyInWords, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {idOf} from './place.js';
 import {Poll} from './poll.js';
 import {nameOf, utf8} from './route.js';
-import {here} from './views.js';
+import {go, here} from './views.js';
 
 const END = '18446744073709551615-1';
 
@@ -34,12 +34,21 @@ export class GroupView {
         }
         this.#target = {stream, group};
         render('group-title', link({view: 'streams'}, 'Streams'), new Text(' / '), streamLink(nameOf(stream)), new Text(' / '), named(nameOf(group)));
-        render('group-reset', this.#button({
+        /** A time of day is resolved once, so that the reset goes where the preview said. @type {string | undefined} */
+        let position;
+        render('group-actions', this.#button({
             verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
             consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending.',
             check: typed => positionOf(typed) ? '' : 'Enter a time or an ID.',
-            run: typed => this.#source.change('seek', {stream, group, id: positionOf(typed)}),
-        }));
+            preview: async typed => {
+                position = positionOf(typed);
+                return resetInWords(position ?? '', await this.#source.lag({stream, id: position}));
+            },
+            run: () => this.#source.change('seek', {stream, group, id: position}),
+        }), actionButton({
+            verb: 'Delete', subject: 'this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
+            run: () => this.#source.change('delete-group', {stream, group}),
+        }, () => go({stream})));
         this.#poll.now();
     }
 
@@ -71,14 +80,21 @@ export class GroupView {
     #row(delivery) {
         const {id} = delivery;
         const target = {...this.#target, id};
-        return messageRow(id, delivery.message, make('span', {}, ...holder(delivery)), this.#button({
+        return messageRow(id, delivery.message, [make('span', {}, ...holder(delivery)), this.#button({
             verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, and this group does not get it again.',
             run: () => this.#source.change('acknowledge', target),
         }), !delivery.message ? '' : this.#button({
             verb: 'Claim', subject: id, input: 'For which consumer', consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
             run: typed => this.#source.change('claim', {...target, consumer: utf8(typed)}),
-        }));
+        })]);
     }
+}
+
+/** @type {(position: string, result: {lag: number} | Problem) => string} */
+function resetInWords(position, result) {
+    const at = /^\d{13}(-|$)/.test(position) && new Date(parseInt(position, 10));
+    const place = position === END ? 'the end' : at ? `${at.toLocaleDateString('sv')} ${clock(Number(at))} local time` : position === '0' ? 'the start' : `the ID ${position}`;
+    return `The group continues at ${place}. ${'problem' in result ? `Its lag there is unknown: ${result.problem}` : `Its lag will be ${counted(result.lag, 'message')}.`}`;
 }
 
 /** @param {Group['policy']} policy */

@@ -63,13 +63,16 @@ export function holder({consumer, idleMs, deliveries}) {
     return idleMs < 0 ? [deliveries ? `released${times}` : 'not delivered yet'] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
 }
 
-/** Why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({trouble, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys}) {
-    const words = trouble === 'stuck' && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest)]
-        : trouble === 'dead-letters' && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters)]
-            : [`${counted(lag + pending, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '' : ', and no consumer'];
-    const limit = policy.maxPending > 0 && pending >= policy.maxPending ? [` MAXPENDING ${whole.format(policy.maxPending)} holds back all new messages.`] : [];
-    return trouble && make('p', {class: 'diagnosis'}, ...words, '.', ...limit, ...keys.length ? [' ', ...keyInWords(keys[0])] : []);
+/** All reasons why a group is in trouble, or null. @param {Group} group */
+export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys}) {
+    const reasons = [
+        troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest), '.'] : [],
+        troubles.includes('behind') ? [`${counted(lag + pending, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
+        troubles.includes('dead-letters') && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
+        policy.maxPending > 0 && pending >= policy.maxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all new messages.`] : [],
+        keys.length ? keyInWords(keys[0]) : [],
+    ];
+    return troubles.length ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
 /** @param {WaitingKey} waitingKey */

@@ -13,20 +13,26 @@ function time(id) {
 }
 
 /** @param {Bytes} bytes */
-const formatted = bytes => [shown(bytes, 'json'), cutBytes(bytes) ? make('i', {}, ` and ${whole.format(cutBytes(bytes))} more bytes`) : ''];
+function formatted(bytes) {
+    const json = shown(bytes, 'json');
+    const raw = shown(bytes, 'text');
+    return [make('span', {class: 'value'}, json), cutBytes(bytes) ? make('i', {}, ` and ${whole.format(cutBytes(bytes))} more bytes`) : '',
+        json === raw ? '' : make('details', {class: 'raw'}, make('summary', {}, 'Raw value'), make('span', {}, raw))];
+}
 
 /**
  * @param {string} id
  * @param {Message | undefined} message undefined if it was deleted
- * @param {...(Node | string)} below
+  * @param {(Node | string)[]} below
+ * @param {Node | string} [inside] what only the opened message shows
  */
-export function messageRow(id, message, ...below) {
+export function messageRow(id, message, below, inside = '') {
     const {fields = [], moreFields = 0} = message ?? {};
     const preview = fields.flatMap((word, i) => [make('bdi', {class: i % 2 ? '' : 'more'}, shown(word, 'text').slice(0, PREVIEW_LENGTH)), ' ']);
     return make('li', {class: 'stream-message', 'data-key': id},
         make('details', {},
             make('summary', {}, make('span', {class: 'message-id'}, id), time(id), make('span', {class: 'payload'}, ...message ? preview : ['(deleted)'])),
             make('dl', {}, ...fields.map((word, i) => make(i % 2 ? 'dd' : 'dt', {}, ...formatted(word)))),
-            moreFields ? `and ${whole.format(moreFields)} more fields` : ''),
+            moreFields ? `and ${whole.format(moreFields)} more fields` : '', inside),
         below.length ? make('p', {class: 'delivery'}, ...below) : '');
 }

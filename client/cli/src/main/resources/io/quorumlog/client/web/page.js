@@ -15,6 +15,7 @@ import {Player} from './player.js';
 import {Ring} from './ring.js';
 import {memberView} from './ring-view.js';
 import {utf8} from './route.js';
+import {showHeldSpace} from './space.js';
 import {Story} from './story.js';
 import {StreamView} from './stream.js';
 import {Streams} from './streams.js';
@@ -111,6 +112,7 @@ export class Page {
         const cluster = new Cluster(event);
         this.#cluster = cluster;
         $('access-note').hidden = !event.restricted;
+        showHeldSpace(event.members);
         this.#findElections();
         this.#headline.onCluster(cluster);
         this.#append.onCluster(cluster.lastClient);

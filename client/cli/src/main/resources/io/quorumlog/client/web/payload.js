@@ -80,7 +80,16 @@ export function shown(entry, format) {
     if (format === 'hex' || text === null) {
         return hex(bytes);
     }
-    return visible(format === 'json' && /^\s*[{[]/.test(text) ? indented(text) : text);
+    return visible(format === 'json' && isJson(text) ? indented(text) : text);
+}
+
+/** Whether it is a JSON object or array. Only the check parses it. @param {string} text */
+function isJson(text) {
+    try {
+        return /^\s*[{[]/.test(text) && JSON.parse(text) !== null;
+    } catch {
+        return false;
+    }
 }
 
 /**

@@ -229,8 +229,13 @@ export class Source {
         return this.#poll(`messages?${parameters(query)}`);
     }
 
+    /** @param {Route} query @returns {Promise<{lag: number} | Problem>} */
+    lag(query) {
+        return this.#poll(`lag?${parameters(query)}`);
+    }
+
     /**
-     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue'} action
+     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'requeue-all' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
      * @param {Route} query
      * @param {string} [body]
      */

@@ -67,7 +67,7 @@ export class Story {
             return {
                 text: spare < 0 ? `${majority} of ${voters.length} ${learners.length ? 'voters' : 'members'} must be reachable to elect a leader.`
                     : 'The members are electing a leader.',
-                more: 'No committed entries are lost. Until there is a leader, reads work but appends are rejected.', offers: revive,
+                more: 'No committed entries are lost. Until there is a leader, streams can be neither read nor changed.', offers: revive,
             };
         }
         if (silent.length && newest && age < FRESH_MS) {

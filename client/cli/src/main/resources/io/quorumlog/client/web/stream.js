@@ -3,7 +3,7 @@
 import {actionButton} from './actions.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
-import {duration} from './format.js';
+import {duration, whole} from './format.js';
 import {age, counted, diagnosis, groupLink, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {idOf} from './place.js';
@@ -12,6 +12,7 @@ import {nameOf, textOf, utf8} from './route.js';
 import {go, here} from './views.js';
 
 const LIVE_PAUSE_MS = 1000;
+const NUMBER = /^\d{1,19}$/;
 
 export class StreamView {
     #source;
@@ -32,7 +33,8 @@ export class StreamView {
         $('message-search').addEventListener('submit', event => {
             event.preventDefault();
             const text = this.#typed.value.trim();
-            const from = idOf(text, Date.now());
+            // A plain number is more often an order number than a message ID.
+            const from = NUMBER.test(text) ? undefined : idOf(text, Date.now());
             go({stream: this.#stream, from, text: utf8(text) || undefined});
         });
     }
@@ -45,7 +47,30 @@ export class StreamView {
         this.#stream = stream;
         this.#typed.value = textOf(text);
         render('stream-title', link({view: 'streams'}, 'Streams'), new Text(' / '), named(nameOf(stream)));
+        render('group-create', this.#button({
+            verb: 'Create', subject: 'a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
+            run: typed => this.#source.change('create-group', {stream, group: utf8(typed)}),
+        }));
+        this.#showActions(false);
         this.#refresh();
+    }
+
+    /** @param {import('./actions.js').Action} action */
+    #button(action) {
+        return actionButton(action, () => this.#refresh());
+    }
+
+    /** @param {boolean} hasDeadLetters */
+    #showActions(hasDeadLetters) {
+        const stream = this.#stream ?? '';
+        render('stream-actions', hasDeadLetters && this.#button({
+            verb: 'Requeue', subject: 'all dead letters', label: 'Requeue all', run: () => this.#source.change('requeue-all', {stream}),
+            consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
+        }), actionButton({
+            verb: 'Delete', subject: 'this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
+            consequence: 'All its messages and consumer groups are lost. Only a backup can bring them back.',
+            run: () => this.#source.change('delete-stream', {stream}),
+        }, () => go({view: 'streams'})));
     }
 
     #refresh() {
@@ -78,11 +103,13 @@ export class StreamView {
         }
         const {stream, from, to, text} = here();
         const {messages, next} = page;
+        this.#showActions(messages.some(message => message.isDeadLetter));
         const state = from ? `From ${from} onward, oldest first.`
             : text ? `${messages.length ? 'Messages with' : to ? 'No older message contains' : 'No message contains'} “${textOf(text)}”.`
                 : to ? `Up to ${to}, newest first.` : 'Live, newest first.';
         render('message-list',
             make('p', {class: 'foot'}, state, from && text ? link({stream, text}, 'Search for it as text') : '',
+                !from && text && NUMBER.test(text) ? link({stream, from: text}, 'Jump to it as an ID') : '',
                 from || to || text ? link({stream}, 'Follow live') : messages.length ? link({stream, to: messages[0].id}, 'Pause') : ''),
             messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#row(message))) : (!text || !!from) && note('There are no messages.'),
             next !== null && make('p', {class: 'foot'}, from ? link({stream, from: next}, 'Newer messages') : link({stream, text, to: next}, 'Older messages')));
@@ -91,20 +118,26 @@ export class StreamView {
     /** @param {Message} message */
     #row(message) {
         const target = {stream: this.#stream, id: message.id};
-        return messageRow(message.id, message, ...message.isDeadLetter ? [actionButton({
+        return messageRow(message.id, message, message.isDeadLetter ? [this.#button({
             verb: 'Requeue', subject: message.id, run: () => this.#source.change('requeue', target),
             consequence: 'Its group gets it again, and it is deleted here. No other group gets it.',
-        }, () => this.#refresh())] : []);
+        })] : [], make('p', {class: 'delivery'}, this.#button({
+            verb: 'Delete', subject: message.id, run: () => this.#source.change('delete-message', target),
+            consequence: 'No group gets it anymore, even if it is unread or pending.',
+        })));
     }
 }
 
 /** @param {GroupPage} page */
-function inWords({length, maxAgeMs, trimAcked, schedule}) {
+function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
+        !maxAgeMs && trimAcked === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
-        schedule && schedule.nextMs > 0 ? ` The next is due at ${new Date(schedule.nextMs).toLocaleString()}.` : '');
+        schedule && schedule.nextMs > 0 ? ` The next is due at ${new Date(schedule.nextMs).toLocaleString()}.` : '',
+        expiresInMs === undefined ? '' : ` The stream expires in ${duration(expiresInMs)}.`,
+        idmp ? ` IDMP remembers ${counted(idmp.size, 'ID')} per producer for ${whole.format(idmp.seconds)} s.` : '');
     return [state, !!schedule?.overdueMs && make('p', {class: 'diagnosis'}, `The next message is overdue by ${duration(schedule.overdueMs)}. The leader's log tells why.`),
         !!schedule?.errors && make('p', {class: 'diagnosis'}, `${counted(schedule.errors, 'message')} had an invalid time or could not move. The leader's log tells which.`)];
 }
