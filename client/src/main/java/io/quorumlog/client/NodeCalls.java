@@ -69,9 +69,9 @@ final class NodeCalls implements AutoCloseable {
     }
 
     /** See {@link QuorumLogClient#commandsOnce}. */
-    List<Reply> leaderOnce(List<byte[]> frames) {
+    List<Reply> leaderOnce(List<byte[]> frames, final long blockNs) {
         finder.survivor().check();
-        CallTime time = callTime.begin(0);
+        CallTime time = callTime.begin(blockNs);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
         do {
             List<Reply> replies = exchangeOnce(liveLeader(time, rounds), frames, time);
@@ -158,6 +158,11 @@ final class NodeCalls implements AutoCloseable {
     /** A command that any node carries out, or for which any node names the one that does. */
     Reply any(byte[] frame) {
         return any(frame, 0, false);
+    }
+
+    /** The same for a command that may block for this long. */
+    Reply any(final byte[] frame, final long blockNs) {
+        return any(frame, blockNs, false);
     }
 
     /**

@@ -496,8 +496,8 @@ public final class QuorumLogClient implements AutoCloseable {
      *
      * <p>The command goes to the leader if it is known, and otherwise to any node. The client follows NOTLEADER
      * redirects and retries after NOLEADER. The command may be sent more than once if a connection breaks or if the
-     * reply takes longer than about a second, as with a blocking READ. XADD is the exception: it is sent as by
-     * {@link #commandsOnce}.
+     * reply takes longer than about a second. XADD is the exception: it is sent as by {@link #commandsOnce}. The time
+     * of a BLOCK option is added to that second and to the timeout, and BLOCK 0 waits indefinitely.
      *
      * @param arguments the command name, followed by its arguments.
      * @return the node's reply; an error reply is returned, not thrown.
@@ -513,8 +513,8 @@ public final class QuorumLogClient implements AutoCloseable {
         }
         byte[] frame = Requests.of(arguments);
         return name(arguments).equals("XADD")
-                ? calls().leaderOnce(List.of(frame)).get(0)
-                : calls().any(frame);
+                ? calls().leaderOnce(List.of(frame), 0).get(0)
+                : calls().any(frame, BlockTime.ns(arguments));
     }
 
     /**
@@ -539,7 +539,10 @@ public final class QuorumLogClient implements AutoCloseable {
                 throw new IllegalArgumentException(refusal.message());
             }
         }
-        return calls().leaderOnce(commands.stream().map(Requests::of).toList());
+        final long blockNs = commands.stream()
+                .mapToLong(BlockTime::ns)
+                .reduce(0, (sum, ns) -> Math.min(sum + ns, Deadlines.NEVER_NS));
+        return calls().leaderOnce(commands.stream().map(Requests::of).toList(), blockNs);
     }
 
     /**

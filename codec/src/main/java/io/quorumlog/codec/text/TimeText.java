@@ -21,18 +21,27 @@ public final class TimeText {
 
     /** A duration counts back from now. Returns null if the text is invalid. */
     public static @Nullable Instant parse(final String value, final Instant now) {
-        if (DURATION.matcher(value).matches()) {
-            Instant time = now;
-            for (Matcher part = DURATION_PART.matcher(value); part.find(); ) {
-                time = time.minus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
-            }
-            return time;
+        final Duration duration = duration(value);
+        if (duration != null) {
+            return now.minus(duration);
         }
         try {
             return OffsetDateTime.parse(value).toInstant();
         } catch (DateTimeException e) {
             return null;
         }
+    }
+
+    /** Returns null unless the text is a duration with units, such as 1h30m. */
+    public static @Nullable Duration duration(final String value) {
+        if (!DURATION.matcher(value).matches()) {
+            return null;
+        }
+        Duration sum = Duration.ZERO;
+        for (Matcher part = DURATION_PART.matcher(value); part.find(); ) {
+            sum = sum.plus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
+        }
+        return sum;
     }
 
     private static Duration unit(final String name) {

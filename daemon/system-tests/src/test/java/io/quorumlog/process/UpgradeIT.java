@@ -354,7 +354,12 @@ final class UpgradeIT {
     private Set<String> flagsAndCommands(final Version version, final String script) {
         final Outcome help = run(version, script, "--help");
         assertEquals(0, help.status, help.output);
-        return found("--[a-z-]+|(?m)^  (scripts/cluster )?[a-z]+(?= [A-Z\\[]|  )", help.output);
+        // Today's --help of the client is an overview.
+        final String text = help.output
+                + (version == Version.TODAY && script.equals("client")
+                        ? run(version, script, "help", "all").output
+                        : "");
+        return found("--[a-z-]+|(?m)^  (scripts/cluster )?[a-z]+(?= [A-Z\\[]|  )", text);
     }
 
     private Object raiseLevel(final int level) {

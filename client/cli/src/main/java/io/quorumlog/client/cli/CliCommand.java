@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** One row of {@link CliCommands}. Its setters are for building that table only. */
 @NullMarked
 final class CliCommand {
-    private static final int USAGE_WIDTH = 25;
 
     /** Runs a command and prints its result. */
     interface Action {
@@ -18,24 +17,16 @@ final class CliCommand {
     }
 
     private final String name;
-    private final StringBuilder help = new StringBuilder();
+
     private List<String> options = List.of();
     private int restOfLine = Integer.MAX_VALUE;
     private int formatAfter = Integer.MAX_VALUE;
     private boolean isQuotedAsStreams;
+    private boolean isTable;
     private @Nullable Action action;
 
     CliCommand(String name) {
         this.name = name;
-    }
-
-    /** Adds one form of the command to its help. An empty first line puts the description below the arguments. */
-    CliCommand help(String arguments, String... description) {
-        String usage = (name + " " + arguments).strip();
-        String lines = String.join("\n", description).stripLeading().indent(USAGE_WIDTH);
-        boolean fits = usage.length() < USAGE_WIDTH && description.length > 0 && !description[0].isEmpty();
-        help.append(usage).append(fits ? lines.substring(usage.length()) : "\n" + lines);
-        return this;
     }
 
     /** The options that may follow the command. */
@@ -62,6 +53,16 @@ final class CliCommand {
         return this;
     }
 
+    /** On a terminal, its result is printed in columns with headers. */
+    CliCommand printsTable() {
+        isTable = true;
+        return this;
+    }
+
+    boolean isTable() {
+        return isTable;
+    }
+
     /** Without an action, a command is sent to a node. */
     CliCommand runs(Action given) {
         action = given;
@@ -70,11 +71,6 @@ final class CliCommand {
 
     String name() {
         return name;
-    }
-
-    /** Whole lines; empty if the help does not list the command. */
-    String helpText() {
-        return help.toString();
     }
 
     List<String> options() {

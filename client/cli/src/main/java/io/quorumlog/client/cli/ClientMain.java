@@ -94,9 +94,9 @@ public final class ClientMain {
                             output);
                     return 0;
                 }
-                boolean done = run(client, options, access, words, output);
+                final int status = run(client, options, access, words, output);
                 output.flush();
-                return done ? 0 : FAILED;
+                return status;
             }
         } catch (Options.Ends e) {
             return end(e, output);
@@ -105,20 +105,21 @@ public final class ClientMain {
         }
     }
 
-    private boolean run(
-            QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
+    private int run(QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
             throws Options.Ends {
         Session session = new Session(client, options, errors);
         if (words.isEmpty() && isTerminal) {
-            return new Prompt(session, options, output).run();
+            return new Prompt(session, options, output).run() ? 0 : FAILED;
         }
-        ReplyPrinter printer = new ReplyPrinter(output, false, options.format());
+        final boolean hasHeaders =
+                isTerminal && CliCommands.of(Words.command(words)).isTable();
+        ReplyPrinter printer = new ReplyPrinter(output, hasHeaders, options.format());
         if (words.isEmpty()) {
             return new Filter(client, session, !options.retryUncertain(), printer, errors).run(in);
         }
         if (Words.command(words).equals("multi")) {
             errors.line("multi needs several lines: pass multi, the appends and exec on standard input");
-            return false;
+            return FAILED;
         }
         try {
             JsonMessages messages = JsonMessages.of(words, options, client, output);
@@ -129,15 +130,15 @@ public final class ClientMain {
             } else {
                 new CommandRunner(session).run(words, printer, () -> false);
             }
-            return true;
+            return 0;
         } catch (IOException e) {
             output.flush();
             errors.line(FileErrors.describe(e));
-            return false;
+            return FAILED;
         } catch (QuorumLogException | StreamException | CommandFailure e) {
             output.flush();
-            errors.line(CommandFailure.inWords(e));
-            return false;
+            errors.line(CommandFailure.inWords(e, words));
+            return CommandFailure.status(e);
         }
     }
 
@@ -218,14 +219,16 @@ public final class ClientMain {
         boolean isVersion = last.equals("--version");
         String command = words.size() < 2 ? "" : Words.command(words);
         boolean isText = command.equals("ping") || command.equals("echo");
-        String help = isText ? "" : CliCommands.of(command).helpText();
-        if (help.isEmpty() || !isVersion && !last.equals("--help") && !last.equals("-h")) {
+        if (isText || command.isEmpty() || (!isVersion && !last.equals("--help") && !last.equals("-h"))) {
             return words;
         }
-        if (words.size() == 2) {
-            throw new Options.Ends(isVersion ? Options.version() : help + HelpText.RULES, 0);
+        final String help = HelpText.of(Words.texts(words.subList(0, words.size() - 1)));
+        if (help != null) {
+            throw new Options.Ends(isVersion ? Options.version() : help, 0);
         }
-        boolean isQuoted = words.size() == 3 && new String(words.get(1), StandardCharsets.UTF_8).equals("--");
+        boolean isQuoted = words.size() == 3
+                && command.equals("append")
+                && new String(words.get(1), StandardCharsets.UTF_8).equals("--");
         return isQuoted ? List.of(words.get(0), words.get(2)) : words;
     }
 

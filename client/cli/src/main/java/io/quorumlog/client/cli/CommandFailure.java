@@ -2,6 +2,8 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.AccessException;
 import io.quorumlog.client.UncertainException;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +12,32 @@ import org.jspecify.annotations.Nullable;
 final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** The messages, of the client or of a node, that the right form of the command helps with. */
+    private static final Pattern USAGE_ERROR = Pattern.compile(
+            "wrong number of arguments|invalid arguments|syntax error"
+                    + "|Invalid stream ID|not an integer|not a message ID|unknown subcommand|Unbalanced|digits expected|Missing GROUP",
+            Pattern.CASE_INSENSITIVE);
+
+    private final int status;
+
     CommandFailure(@Nullable String message) {
+        this(message, 1);
+    }
+
+    CommandFailure(@Nullable final String message, final int status) {
         super(message);
+        this.status = status;
+    }
+
+    /** The exit status for a failure. */
+    static int status(final RuntimeException e) {
+        return e instanceof CommandFailure failure ? failure.status : 1;
+    }
+
+    /** What went wrong with a command, and its right form if the words were at fault. */
+    static String inWords(final RuntimeException e, final List<byte[]> words) {
+        final String text = inWords(e);
+        return USAGE_ERROR.matcher(text).find() ? text + HelpText.usage(words) : text;
     }
 
     /** What went wrong, in words for a person; one line. */

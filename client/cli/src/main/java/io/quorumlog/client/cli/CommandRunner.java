@@ -19,14 +19,16 @@ final class CommandRunner {
     /**
      * Runs a command.
      *
-     * @param words at least one; the first is the command, in any case.
+     * @param typed at least one; the first is the command, in any case.
      * @param stop asked while a tail runs: whether it shall end with what is committed now.
      * @throws io.quorumlog.client.QuorumLogException if it failed.
      * @throws Output.ClosedException if its result could not be written.
      */
-    void run(List<byte[]> words, ReplyPrinter printer, BooleanSupplier stop) {
+    void run(List<byte[]> typed, ReplyPrinter printer, BooleanSupplier stop) {
         session.setStop(stop);
         try {
+            MisplacedOptions.check(typed);
+            final List<byte[]> words = DurationArguments.asNumbers(typed);
             Transaction open = session.transaction();
             if (open == null) {
                 CliCommands.of(command(words)).run(session, words, printer);

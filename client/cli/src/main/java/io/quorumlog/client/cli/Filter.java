@@ -49,6 +49,7 @@ final class Filter {
     private final ErrorLines errors;
     private final BlockingQueue<Step> steps = new ArrayBlockingQueue<>(MOST_AHEAD);
     private volatile boolean ended;
+    private int failureStatus = 1;
 
     /** What a line asked for. */
     private static final class Step {
@@ -83,8 +84,12 @@ final class Filter {
         this.errors = errors;
     }
 
-    /** @return whether every command succeeded. */
-    boolean run(InputStream in) {
+    /** Returns the exit status. */
+    int run(final InputStream in) {
+        return runAll(in) ? 0 : failureStatus;
+    }
+
+    private boolean runAll(InputStream in) {
         LineInput lines = new LineInput(in);
         long skipped = session.isNamedWriter() ? resume(lines) : 0;
         if (skipped < 0) {
@@ -177,7 +182,8 @@ final class Filter {
             ended = session.isNamedWriter() || isFinal;
             String reason = ended && !isFinal && e instanceof UncertainException
                     ? e.getMessage() + "; run the same command again to resume"
-                    : CommandFailure.inWords(e);
+                    : step.words == null ? CommandFailure.inWords(e) : CommandFailure.inWords(e, step.words);
+            failureStatus = Math.max(failureStatus, CommandFailure.status(e));
             errors.line("line " + step.lineNumber + ": " + reason);
             return false;
         }
@@ -286,6 +292,7 @@ final class Filter {
         }
         if (isMessage(line, words)) {
             try {
+                MisplacedOptions.check(words);
                 Step step = new Step(lineNumber, session.unescaped(words), null, null);
                 step.isMessage = true;
                 return step;

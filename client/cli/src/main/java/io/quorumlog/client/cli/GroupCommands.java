@@ -69,26 +69,13 @@ final class GroupCommands {
         if (!ids.isEmpty()) {
             return;
         }
-        StreamReader letters = new StreamReader(client, stream);
-        if (letters.info() == null) {
+        if (new StreamReader(client, stream).info() == null) {
             throw new StreamException("there is no stream '" + ReplyPrinter.escaped(stream) + "'; try streams");
         }
-        long[] left = {0};
-        letters.forward("-", "+", Long.MAX_VALUE, letter -> {
-            try {
-                printer.line(letter.id() + "\t" + actions.requeue(stream, letter, mayReachAllGroups));
-            } catch (StreamException e) {
-                // Continuing would make the stream forget the idempotent ID that a second run needs.
-                if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
-                    throw new StreamException("stopped at " + letter.id() + ": " + e.getMessage());
-                }
-                if (left[0]++ == 0) {
-                    errors.line(e.getMessage());
-                }
-            }
-        });
-        if (left[0] > 0) {
-            throw new StreamException("dead letters that remain: " + left[0]);
+        final long left = actions.requeueAll(
+                stream, mayReachAllGroups, (letter, id) -> printer.line(letter + "\t" + id), errors::line);
+        if (left > 0) {
+            throw new StreamException("dead letters that remain: " + left);
         }
     }
 

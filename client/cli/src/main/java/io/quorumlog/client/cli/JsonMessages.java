@@ -65,15 +65,14 @@ final class JsonMessages {
                 .toList();
         boolean isJson =
                 words.size() == rest.size() + 1 || (words.size() == rest.size() && options.format() == Format.JSON);
-        return isJson
-                        && (rest.size() == 2 || (rest.size() == 3 && Arrays.equals(rest.get(2), bytes("*"))))
-                        && Words.command(words).equals(StreamWrites.XADD)
-                ? new JsonMessages(
-                        client,
-                        output,
-                        options.escaped() ? PayloadText.unescaped(rest.get(1)) : rest.get(1),
-                        rest.size() == 2)
-                : null;
+        if (!isJson
+                || !(rest.size() == 2 || (rest.size() == 3 && Arrays.equals(rest.get(2), bytes("*"))))
+                || !Words.command(words).equals(StreamWrites.XADD)) {
+            return null;
+        }
+        MisplacedOptions.check(rest);
+        return new JsonMessages(
+                client, output, options.escaped() ? PayloadText.unescaped(rest.get(1)) : rest.get(1), rest.size() == 2);
     }
 
     void run(InputStream input, ErrorLines errors) throws IOException {

@@ -57,7 +57,7 @@ final class MembershipCommand {
             return () ->
                     MembershipChange.replace(client, id(words.get(0)), id(words.get(1)), words.get(2), words.get(3));
         }
-        throw new CommandFailure("wrong number of arguments for '" + command + "'; try help " + command);
+        throw new CommandFailure("wrong number of arguments for '" + command + "'");
     }
 
     private static int id(String word) {

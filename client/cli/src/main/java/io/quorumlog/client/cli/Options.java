@@ -2,7 +2,7 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.internal.AccessOptions;
-import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.codec.text.TimeText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,6 +36,9 @@ record Options(
     static final String COMMAND = System.getProperty("java.class.path").endsWith("lib/quorumlog-client.jar")
             ? "bin/quorumlog-client"
             : "scripts/client";
+
+    /** The exit status for a wrong option. */
+    static final int WRONG = 2;
 
     /** A letter that stands for a colon until help's lines are broken, so that no line ends within an address. */
     private static final char COLON = '\u02d0';
@@ -77,10 +80,11 @@ record Options(
                 throw new Ends(Completion.script(spec()), 0);
             }
             List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
+            final ServerUrls servers = servers(parsed, environment);
             return new Options(
-                    servers(parsed, environment),
+                    servers.addresses(),
                     parsed.hasMatchedOption("--timeout") ? seconds(parsed.matchedOptionValue("--timeout", "")) : null,
-                    access(parsed),
+                    access(parsed, servers.hasTls()),
                     parsed.matchedOptionValue("--retry-uncertain", false),
                     parsed.matchedOptionValue("--writer", (String) null),
                     format(parsed.matchedOptionValue("--raw", false), parsed.matchedOptionValue("--json", false)),
@@ -94,20 +98,22 @@ record Options(
         }
     }
 
-    private static String servers(CommandLine.ParseResult parsed, Map<String, String> environment) throws Ends {
+    private static ServerUrls servers(CommandLine.ParseResult parsed, Map<String, String> environment) throws Ends {
         String variable = environment.getOrDefault(SERVERS_VARIABLE, "");
         String servers =
                 parsed.matchedOptionValue("--servers", variable.isEmpty() ? QuorumLogClient.DEFAULT_SERVERS : variable);
         try {
-            ServerAddress.parseList(servers);
+            return ServerUrls.parse(servers);
         } catch (IllegalArgumentException e) {
             throw wrong((parsed.hasMatchedOption("--servers") ? "--servers" : SERVERS_VARIABLE) + " " + e.getMessage());
         }
-        return servers;
     }
 
-    private static Map<String, String> access(CommandLine.ParseResult parsed) {
+    private static Map<String, String> access(CommandLine.ParseResult parsed, final boolean hasTls) {
         Map<String, String> given = new HashMap<>();
+        if (hasTls) {
+            given.put(AccessOptions.Flag.TLS.text(), "yes");
+        }
         for (AccessOptions.Flag flag : AccessOptions.Flag.values()) {
             if (parsed.hasMatchedOption(flag.text())) {
                 given.put(flag.text(), flag.valueName().isEmpty() ? "yes" : parsed.matchedOptionValue(flag.text(), ""));
@@ -128,13 +134,12 @@ record Options(
     }
 
     static Ends wrong(String reason) {
-        return new Ends(reason + " (see --help)", 2);
+        return new Ends(reason + " (see --help)", WRONG);
     }
 
     private static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name(COMMAND);
         spec.usageMessage()
-                .description("Client for a quorumlog cluster. Finds the leader and follows failovers.")
                 .width(80)
                 .autoWidth(true)
                 .abbreviateSynopsis(true)
@@ -142,15 +147,14 @@ record Options(
         spec.addOption(OptionSpec.builder("--servers")
                 .paramLabel("host:port,…")
                 .type(String.class)
-                .description("nodes to contact first, IPv6 in brackets; default "
+                .description("nodes or redis:// URLs to contact first; default "
                         + QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON) + " [" + SERVERS_VARIABLE + "]")
                 .build());
         spec.addOption(OptionSpec.builder("--timeout")
-                .paramLabel("S")
+                .paramLabel("TIME")
                 .type(String.class)
-                .description("time limit per command in seconds, plus any block time; by default, a command fails after"
-                        + " making no progress for "
-                        + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + " s")
+                .description("time limit per command, such as 30s; default "
+                        + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + "s without progress")
                 .build());
         for (AccessOptions.Flag flag : AccessOptions.Flag.values()) {
             spec.addOption(OptionSpec.builder(flag.text())
@@ -161,33 +165,28 @@ record Options(
         }
         spec.addOption(OptionSpec.builder("--retry-uncertain")
                 .type(boolean.class)
-                .description(
-                        "retry an append or xadd whose outcome is uncertain; the entry may then be in the log twice")
+                .description("retry an uncertain xadd or append, which may duplicate it")
                 .build());
         spec.addOption(OptionSpec.builder("--writer")
                 .paramLabel("NAME")
                 .type(String.class)
-                .description("append standard input as this named writer; a later run with the same input skips the"
-                        + " lines that are done")
+                .description("append standard input so that a later run can resume")
                 .build());
         spec.addOption(OptionSpec.builder("--raw")
                 .type(boolean.class)
-                .description("print only the payload bytes of entries, or the values of messages")
+                .description("print only values and payloads")
                 .build());
         spec.addOption(OptionSpec.builder("--json")
                 .type(boolean.class)
-                .description(
-                        "print entries, messages, streams, groups, consumers, xpending, members and status as JSON,"
-                                + " one object per line; a payload that is not UTF-8 is printed as payload_base64")
+                .description("print one JSON object per line")
                 .build());
         spec.addOption(OptionSpec.builder("--escaped")
                 .type(boolean.class)
-                .description("accept payloads with the escapes that read and tail print: \\\\ \\n \\r \\t \\xNN")
+                .description("accept escapes in arguments: \\\\ \\n \\r \\t \\xNN")
                 .build());
         spec.addOption(OptionSpec.builder("--completion")
                 .type(boolean.class)
-                .description("print a completion script for bash and zsh; load it with" + " source <(" + COMMAND
-                        + " --completion)")
+                .description("print a completion script for bash and zsh")
                 .build());
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .type(boolean.class)
@@ -210,8 +209,11 @@ record Options(
     }
 
     private static String usage(CommandLine commandLine) {
-        return commandLine.getUsageMessage(CommandLine.Help.Ansi.OFF).replace(COLON, ':')
-                + HelpText.FOOTER.formatted(CliCommands.helpText().indent(2).stripTrailing());
+        final CommandLine.Help help = new CommandLine.Help(
+                commandLine.getCommandSpec(), CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+        return help.synopsisHeading() + help.customSynopsis() + "\n" + HelpText.overview()
+                + "\nOptions, which go before the command:\n"
+                + help.optionList().replace(COLON, ':');
     }
 
     /** What {@code --version} prints. */
@@ -222,7 +224,8 @@ record Options(
 
     private static Duration seconds(String text) throws Ends {
         try {
-            BigDecimal seconds = new BigDecimal(text);
+            final Duration given = TimeText.duration(text);
+            BigDecimal seconds = given == null ? new BigDecimal(text) : BigDecimal.valueOf(given.toMillis(), 3);
             if (seconds.signum() > 0 && seconds.compareTo(MOST_SECONDS) <= 0) {
                 return Duration.ofNanos(
                         Math.max(1_000_000, seconds.movePointRight(9).longValue()));
@@ -230,7 +233,8 @@ record Options(
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw wrong(
-                "--timeout '" + text + "': must be a number of seconds, greater than 0 and at most " + MOST_SECONDS);
+        throw wrong("--timeout '" + text
+                + "': must be a number of seconds or a duration such as 30s, greater than 0 and at most " + MOST_SECONDS
+                + " seconds");
     }
 }

@@ -268,7 +268,7 @@ final class Prompt {
         }
         if (failure != null) {
             output.line((wasStopped ? "stopped: " : "error: ")
-                    + PayloadText.withoutLayoutControls(CommandFailure.inWords(failure)));
+                    + PayloadText.withoutLayoutControls(CommandFailure.inWords(failure, words)));
         }
         output.flush();
         return wasStopped;

@@ -10,7 +10,7 @@ import java.util.Locale;
 /** Prints a range of entries. */
 record ReadCommand(Start start, long count, long blockMs, boolean isFresh) {
     /** How many entries a read asks for if it does not say. */
-    static final int DEFAULT_COUNT = 100;
+    private static final int DEFAULT_COUNT = 100;
 
     /** Returns null if the arguments are not understood, but a node can say what is wrong with them. */
     static ReadCommand parse(List<String> arguments) {
@@ -25,7 +25,7 @@ record ReadCommand(Start start, long count, long blockMs, boolean isFresh) {
         }
         ReadCommand read = parse(option, rest, option.lastEntries() > 0 ? option.lastEntries() : DEFAULT_COUNT);
         if (read == null) {
-            throw new CommandFailure("invalid arguments for 'read'; try help read");
+            throw new CommandFailure("invalid arguments for 'read'");
         }
         return read;
     }

@@ -204,6 +204,9 @@ final class ReplyPrinter {
     void pending(Reply reply) {
         List<Reply> values = StreamReplies.array(reply, 0);
         if (!isJson()) {
+            if (!values.isEmpty() && values.get(0) instanceof Reply.Array) {
+                hint("ID\tconsumer\tidle ms\tdeliveries");
+            }
             reply(reply);
         } else if (!values.isEmpty() && values.get(0) instanceof Reply.Number) {
             out.bytes(JsonLine.pendingSummary(StreamReplies.array(reply, 4))).endLine();

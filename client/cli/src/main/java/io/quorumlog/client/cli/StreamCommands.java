@@ -96,7 +96,7 @@ final class StreamCommands {
         long count = takeCount(rest);
         if (!rest.isEmpty() && (rest.size() != 2 || start != null)) {
             String command = isReversed ? "xrevrange" : "xrange";
-            throw new CommandFailure("invalid arguments for '" + command + "'; try help " + command);
+            throw new CommandFailure("invalid arguments for '" + command + "'");
         }
         StreamReader stream = new StreamReader(client, name);
         Consumer<Message> print = message -> {

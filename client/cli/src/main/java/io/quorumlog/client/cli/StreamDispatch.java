@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the words of the stream and group commands into calls. */
 @NullMarked
@@ -31,6 +32,11 @@ final class StreamDispatch {
     /** Whether a node has a stream command of this name. */
     static boolean isOnNodes(String name) {
         return ON_NODES.containsKey(name);
+    }
+
+    /** Null unless a node has a stream command of this name. */
+    static @Nullable Command onNodes(final String name) {
+        return ON_NODES.get(name);
     }
 
     static void streams(Session session, List<byte[]> words, ReplyPrinter printer) {

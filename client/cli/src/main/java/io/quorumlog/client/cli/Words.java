@@ -38,7 +38,7 @@ final class Words {
 
     static void checkCount(List<byte[]> words, boolean holds) {
         if (!holds) {
-            throw new CommandFailure("wrong number of arguments for '" + command(words) + "'; try help");
+            throw new CommandFailure("wrong number of arguments for '" + command(words) + "'");
         }
     }
 

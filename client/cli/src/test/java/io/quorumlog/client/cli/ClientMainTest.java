@@ -186,7 +186,7 @@ class ClientMainTest {
     void helpNeedsNoNode() {
         node.close();
 
-        assertEquals(0, command("help"));
+        assertEquals(0, command("help", "all"));
         assertTrue(output().contains("append PAYLOAD"), output());
     }
 
@@ -245,7 +245,9 @@ class ClientMainTest {
     void failureGoesToStandardErrorAndIsStatusOne() {
         assertFails(command("appendif", "7", "x"), "conflict: the log's last entry is 0");
         assertFails(command("nosuch"), "ERR unknown command 'nosuch'");
-        assertFails(command("append"), "wrong number of arguments for 'append'; try help");
+        assertFails(
+                command("append"),
+                "wrong number of arguments for 'append'; usage: append PAYLOAD; example: append hello world");
         assertFails(command("appendif", "01", "x"), "last '01': plain decimal digits expected");
         assertFails(command("tail", "x\n"), "from 'x\\n': plain decimal digits expected");
         assertFails(command("transfer", "99999"), "id 99999: must be from 1 to 65535");
@@ -359,7 +361,7 @@ class ClientMainTest {
     void helpAndVersionAloneBehindACommandAreOptions() {
         for (String option : List.of("--help", "-h")) {
             assertEquals(0, command("append", option));
-            assertTrue(output().startsWith("append PAYLOAD  "), output());
+            assertTrue(output().startsWith("append PAYLOAD\n"), output());
             assertEquals(0, command("Read", option));
             assertTrue(output().startsWith("read FROM "), output());
         }
@@ -613,7 +615,7 @@ class ClientMainTest {
         assertEquals("3\n", output());
         assertEquals(0, command("trim", "1"));
         assertEquals("3\n", output());
-        assertFails(command("trim"), "wrong number of arguments for 'trim'; try help");
+        assertFails(command("trim"), "wrong number of arguments for 'trim'; usage: trim INDEX; example: trim 1000");
         assertFails(command("trim", "x"), "index 'x': plain decimal digits expected");
         node.script((words, session) -> {
             boolean isTrim = words.get(0).equals("TRIM");
@@ -689,7 +691,7 @@ class ClientMainTest {
         assertEquals(1, status);
         assertEquals("1\n2\n3\n", output());
         assertEquals(
-                "client: line 2: wrong number of arguments for 'append'; try help\n"
+                "client: line 2: wrong number of arguments for 'append'; usage: append PAYLOAD; example: append hello world\n"
                         + "client: line 3: ERR unknown command 'nosuch'\n"
                         + "client: line 5: conflict: the log's last entry is 2\n",
                 errors());

@@ -11,6 +11,7 @@ import io.quorumlog.fake.FakeNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,20 +76,64 @@ class NamesAndOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "xpending s g - + 10 --raw",
-                "del s --json",
-                "del s --timeout=3",
-                "del s --timeout 3",
-                "del s --user ops"
-            })
-    void otherOptionAfterTheArgumentsIsRefused(String line) {
+    @CsvSource({
+        "1, xpending s g - + 10 --raw",
+        "2, del s --json",
+        "2, del s --timeout=3",
+        "2, del prices --dry-run",
+        "2, xlen --verbose",
+        "2, xtail --follow s",
+        "2, groups --all",
+        "2, xadd --force * a b",
+        "2, xadd --force --json",
+        "2, xadd t * a b --servers other:6500",
+        "2, xadd t maxlen ~ 5 idmp p i * --timeout 3",
+        "2, xgroup create --dry-run g 0",
+        "2, xgroup policy s g maxdeliver 3 deadletter --json",
+        "2, xcfgset s schedule at --dry-run",
+        "2, xread count 1 streams s --verbose 0 0"
+    })
+    void misplacedOptionIsRefused(final int status, final String line) {
         Result result = run(line);
 
-        assertEquals(1, result.status());
+        assertEquals(status, result.status());
         assertTrue(result.errors().contains("nothing was sent"), result.errors());
         assertFalse(node.received().contains(line));
+    }
+
+    @Test
+    void misplacedOptionOnStandardInputIsRefusedToo() {
+        answer("xadd .*", bulk("1-0"));
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        final ClientMain main = new ClientMain(
+                new ByteArrayInputStream("xadd t * --json 1\nxadd t * a --json\n".getBytes(UTF_8)),
+                out,
+                new ByteArrayOutputStream(),
+                false,
+                Map.of(),
+                user -> null);
+
+        assertEquals(2, main.run(new String[] {"--servers", node.address()}));
+        assertEquals("1-0\n", out.toString(UTF_8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "xadd t * a --json, xadd t * a --json",
+        "xadd t * --own b, xadd t * --own b",
+        "xadd t * a -- --servers x, xadd t * a --servers x",
+        "xadd t * maxage 7d, xadd t * maxage 7d",
+        "xcfgset s maxage 7d idmp-duration 2m, xcfgset s maxage 604800000 idmp-duration 120",
+        "xcfgset s schedule maxage 7d, xcfgset s schedule maxage 7d",
+        "xgroup policy s g redeliver 30s backoff 1h30m, xgroup policy s g redeliver 30000 backoff 5400000",
+        "xreadgroup group block 5s claim 1m streams block 0, xreadgroup group block 5s claim 60000 streams block 0",
+        "xclaim s g c 2s 1-0, xclaim s g c 2000 1-0",
+        "expire s 500ms, expire s 1"
+    })
+    void onlyDurationsAreRewritten(final String typed, final String sent) {
+        answer(Pattern.quote(sent), ":7\r\n");
+
+        assertEquals(new Result(0, "7\n", ""), run(typed));
     }
 
     @Test

@@ -1,0 +1,80 @@
+package io.quorumlog.client.cli;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.StreamNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/** Refuses a command in which an option would become the name of a stream or of a field. */
+@NullMarked
+final class MisplacedOptions {
+    private MisplacedOptions() {}
+
+    /**
+     * Checks the words as they were typed, so that {@code --escaped} can still write any name.
+     *
+     * @throws CommandFailure with the exit status 2.
+     */
+    static void check(final List<byte[]> words) {
+        if (words.stream().noneMatch(MisplacedOptions::hasDashes)) {
+            return;
+        }
+        final List<Integer> keywords = Keywords.positions(words);
+        for (final int position : streams(words, keywords)) {
+            if (position < words.size() && hasDashes(words.get(position))) {
+                throw refusal(words, position, "stream");
+            }
+        }
+        if (Words.command(words).equals(StreamWrites.XADD) && !keywords.isEmpty()) {
+            final int id = keywords.get(keywords.size() - 1);
+            for (int position = id; position < words.size(); position += position == id ? 1 : 2) {
+                if (hasDashes(words.get(position)) && CliCommands.isOption(Words.text(words.get(position)))) {
+                    throw refusal(words, position, "field");
+                }
+            }
+        }
+    }
+
+    private static boolean hasDashes(final byte[] word) {
+        return word.length >= 2 && word[0] == '-' && word[1] == '-';
+    }
+
+    private static List<Integer> streams(final List<byte[]> words, final List<Integer> keywords) {
+        final CliCommand row = CliCommands.of(Words.command(words));
+        if (row.isQuotedAsStreams()) {
+            // These commands of the client know their own options, which some take in the place of the stream.
+            final boolean isOwn = row.options().contains(Keywords.at(words, 1));
+            return List.of(isOwn && (words.size() == 2 || row.name().equals("requeue")) ? 2 : 1);
+        }
+        final Command known = StreamDispatch.onNodes(row.name());
+        final List<Integer> positions = new ArrayList<>();
+        switch (known == null ? StreamNames.NONE : known.streamNames()) {
+            case FIRST -> positions.add(1);
+            case AFTER_SUBCOMMAND -> positions.add(2);
+            case ALL -> IntStream.range(1, words.size()).forEach(positions::add);
+            case NONE, ANY_STREAM, AFTER_STREAMS -> {}
+        }
+        for (final int position : row.name().equals(StreamWrites.XADD) ? List.<Integer>of() : keywords) {
+            switch (Keywords.at(words, position)) {
+                case "deadletter" -> positions.add(position + 1);
+                case "schedule" -> positions.add(position + 2);
+                case "streams" -> IntStream.range(position + 1, words.size()).forEach(positions::add);
+                default -> {}
+            }
+        }
+        return positions;
+    }
+
+    private static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
+        final String word = ReplyPrinter.escaped(words.get(position));
+        final String advice = Options.isOption(word)
+                ? "put " + word + " before " + Words.command(words)
+                : Words.command(words) + " takes no option " + word + " there";
+        return new CommandFailure(
+                "nothing was sent: " + advice + "; if it is the name of a " + what + ", use --escaped and write \\x2d"
+                        + word.substring(1),
+                Options.WRONG);
+    }
+}
