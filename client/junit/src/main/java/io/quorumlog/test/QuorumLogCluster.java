@@ -6,6 +6,8 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.processes.FreePorts;
 import io.quorumlog.processes.NodeProcess;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -192,6 +194,24 @@ public final class QuorumLogCluster
         return IntStream.rangeClosed(1, size)
                 .mapToObj(id -> "127.0.0.1:" + clientPort(id))
                 .collect(Collectors.joining(","));
+    }
+
+    /**
+     * Returns the URI of a running node, for Jedis, Lettuce or Spring. It has the first user's credentials, and the scheme
+     * {@code rediss} with {@link #tls}. If there is a follower, it names that, so the URI survives {@link #killLeader}.
+     */
+    public synchronized URI redisUri() {
+        final int leader = leader();
+        final int id = nodes.keySet().stream()
+                .filter(other -> other != leader && runs(other))
+                .findFirst()
+                .orElse(leader);
+        final String login = user == null ? "" : encoded(user) + ":" + encoded(password) + "@";
+        return URI.create((speaksTls ? "rediss" : "redis") + "://" + login + "127.0.0.1:" + clientPort(id));
+    }
+
+    private static String encoded(final String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns a node's client port. */

@@ -11,6 +11,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import io.quorumlog.client.AccessException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TooBigException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -44,8 +45,10 @@ final class QuorumLogClusterIT {
     void entryOutlivesTheLeader() {
         try (QuorumLogClient log = patientClient(cluster.servers())) {
             index = log.append("order 17".getBytes(UTF_8));
+            final URI uri = cluster.redisUri();
 
             final int killed = cluster.killLeader();
+            assertNotEquals(cluster.clientPort(killed), uri.getPort());
 
             assertArrayEquals(
                     "order 17".getBytes(UTF_8),
@@ -84,6 +87,9 @@ final class QuorumLogClusterIT {
                 .user("app", "append", "first password")
                 .user("reader", "read", "second password")) {
             guarded.start();
+            assertEquals(
+                    "rediss://app:first%20password@" + guarded.servers(),
+                    guarded.redisUri().toString());
             try (QuorumLogClient app = guarded.connect();
                     QuorumLogClient reader = QuorumLogClient.builder()
                             .servers(guarded.servers())
