@@ -93,6 +93,7 @@
     <install-plugin.version>3.2.0</install-plugin.version>
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
@@ -661,6 +662,46 @@
         <excludedGroups></excludedGroups>
         <test.archives>true</test.archives>
       </properties>
+    </profile>
+    <profile>
+      <!-- For scripts/release: the sources of each jar, and a bill of materials of what is shipped. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release-sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-plugin.version}</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeAggregateBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <excludeArtifactId>quorumlog-seeds,quorumlog-fake-node,quorumlog-dist</excludeArtifactId>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Not every macOS has C.UTF-8. -->
