@@ -689,3 +689,42 @@ tests:
           - exp_labels: {severity: critical, job: quorumlog, stream: s, group: g}
             exp_annotations:
               summary: Messages of stream s were removed before group g got them
+
+  - name: a poison message holds up its group, and scheduled messages go wrong
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_key_waiting_messages{job="quorumlog", instance="node1:7500", stream="s", group="g", key="ada"}
+        values: "9999x20"
+      - series: quorumlog_groups_held_up{job="quorumlog", instance="node1:7500"}
+        values: "1x20"
+      - series: quorumlog_stream_overdue_seconds{job="quorumlog", instance="node1:7500", stream="later"}
+        values: "1+60x20"
+      - series: quorumlog_scheduled_overdue_seconds{job="quorumlog", instance="node1:7500"}
+        values: "1+60x20"
+      - series: quorumlog_scheduled_errors{job="quorumlog", instance="node1:7500"}
+        values: "3x2 4x20"
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: QuorumlogGroupHeldUp
+      - eval_time: 11m
+        alertname: QuorumlogGroupHeldUp
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g, key: ada}
+            exp_annotations:
+              summary: Key ada holds up group g of stream s
+      - eval_time: 5m
+        alertname: QuorumlogScheduleOverdue
+      - eval_time: 7m
+        alertname: QuorumlogScheduleOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: later}
+            exp_annotations:
+              summary: Scheduled messages of stream later are more than a minute overdue
+      - eval_time: 2m
+        alertname: QuorumlogScheduleErrors
+      - eval_time: 3m
+        alertname: QuorumlogScheduleErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog}
+            exp_annotations:
+              summary: A scheduled message in quorumlog had an invalid time, or was too big to move

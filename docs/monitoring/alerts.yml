@@ -220,6 +220,35 @@ groups:
         annotations:
           summary: "Messages {{ if $labels.group }}of stream {{ $labels.stream }} were removed before group {{ $labels.group }} acknowledged them{{ else }}were removed while they were pending{{ end }}"
 
+      - alert: QuorumlogGroupHeldUp
+        # Only a few groups have series of their own. The second line covers the others.
+        expr: |
+          max by (job, stream, group, key) (last_over_time(quorumlog_group_key_waiting_messages[2m])) > 0
+          or on (job) max by (job) (last_over_time(quorumlog_groups_held_up[2m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ if $labels.group }}Key {{ $labels.key }} holds up group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}One key holds up a group{{ end }}"
+
+      - alert: QuorumlogScheduleOverdue
+        expr: |
+          max by (job, stream) (last_over_time(quorumlog_stream_overdue_seconds[2m])) > 60
+          or on (job) max by (job) (last_over_time(quorumlog_scheduled_overdue_seconds[2m])) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Scheduled messages{{ if $labels.stream }} of stream {{ $labels.stream }}{{ end }} are more than a minute overdue"
+
+      - alert: QuorumlogScheduleErrors
+        expr: |
+          max by (job) (quorumlog_scheduled_errors) - min by (job) (min_over_time(quorumlog_scheduled_errors[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A scheduled message in {{ $labels.job }} had an invalid time, or was too big to move"
+
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.
         expr: |

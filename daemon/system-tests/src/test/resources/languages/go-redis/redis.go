@@ -4,6 +4,7 @@ package redis
 
 import (
 	"context"
+	"crypto/tls"
 	"time"
 )
 
@@ -29,7 +30,12 @@ func (*Cmd) Text() (string, error) { return "", nil }
 
 var Nil error
 
-type Options struct{ Addr string }
+type Options struct {
+	Addr, Username, Password string
+	TLSConfig                *tls.Config
+}
+
+func (*Client) Close() error { return nil }
 
 func NewClient(*Options) *Client { return nil }
 

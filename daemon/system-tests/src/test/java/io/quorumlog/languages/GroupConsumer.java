@@ -116,7 +116,9 @@ enum GroupConsumer {
                     public static void main(String[] args) throws Exception {
                         var log = new redis.clients.jedis.Jedis(java.net.URI.create("redis://ADDRESS"), 20_000);
                 """;
-            case SPRING -> LanguagesPage.programs("Spring Data Redis", cluster).get(0);
+            case SPRING ->
+                LanguagesPage.withPortsOf(
+                        cluster, Files.readString(Path.of("src/test/resources/languages/SpringWithUrl.txt")));
         };
         return start(cluster, connecting.replace("ADDRESS", cluster.clientAddress(1)));
     }
@@ -126,9 +128,7 @@ enum GroupConsumer {
         return start(
                 cluster,
                 this == SPRING
-                        ? LanguagesPage.withPortsOf(
-                                cluster,
-                                Files.readString(Path.of("src/test/resources/languages/SpringWithSentinel.txt")))
+                        ? LanguagesPage.example("streams/WithSpring.java", cluster)
                         : LanguagesPage.connecting(library.program(cluster)));
     }
 

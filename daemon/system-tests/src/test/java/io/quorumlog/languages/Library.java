@@ -120,6 +120,11 @@ enum Library {
         return start(directory, program, Map.of(), ownLibrary());
     }
 
+    /** The same with variables in its environment. */
+    RunningProgram start(final Path directory, final String program, final Map<String, String> environment) {
+        return start(directory, program, environment, ownLibrary());
+    }
+
     /** Starts the program on the page, with what it needs for a guarded cluster. */
     RunningProgram startGuarded(
             final Path directory, final ProcessCluster cluster, final Map<String, String> environment) {

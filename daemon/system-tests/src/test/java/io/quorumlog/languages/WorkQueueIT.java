@@ -4,27 +4,38 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.auth.Users;
+import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
+import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The manual's workers have no claim loop and no error handling. A policy makes them finish every job but the poison. */
+/**
+ * The manual's workers have no claim loop and know nothing of keys. With TLS and only the right to consume, a policy makes
+ * them finish every account's orders in order, except the poison.
+ */
 @Tag("slow")
 class WorkQueueIT {
+    private static final int ACCOUNTS = 100;
+    private static final String PASSWORD = "password-of-all";
     private static final Map<Library, String> WORKERS = Map.of(
             Library.REDIS_PY,
             "worker.py",
@@ -35,12 +46,41 @@ class WorkQueueIT {
             Library.LETTUCE,
             "WithSpring.java");
 
+    private SSLContext context;
+
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3) {
+        @Override
+        public RespClient client(final int id) {
+            final RespClient client = new RespClient("127.0.0.1", clientPort(id), context);
+            assertEquals("OK", client.call("AUTH", "test", PASSWORD));
+            return client;
+        }
+    };
 
     private final Map<Library, RunningProgram> running = new EnumMap<>(Library.class);
     private final List<String> output = new ArrayList<>();
-    private final Set<Object> jobs = new HashSet<>();
+    private Path ca;
+    private int orders;
+
+    @BeforeEach
+    void startCluster() throws IOException {
+        final TestCertificates certificates =
+                TestCertificates.in(cluster.directory().resolve("certificates"));
+        ca = certificates.ca();
+        context = new TlsFiles(null, null, ca).context();
+        final TestCertificates.Pair node = certificates.local("node");
+        final String hash = Users.hash(PASSWORD.getBytes(StandardCharsets.US_ASCII));
+        final Path users = Files.write(
+                cluster.directory().resolve("users"),
+                List.of("test admin " + hash, "billing streams " + hash + " consume=orders"));
+        cluster.setting("tls-cert", node.cert())
+                .setting("tls-key", node.key())
+                .setting("tls-clients", "only")
+                .setting("users", users)
+                .startAll();
+        cluster.awaitLevel(Level.NEWEST);
+    }
 
     @AfterEach
     void stopWorkers() {
@@ -53,66 +93,114 @@ class WorkQueueIT {
             old.close();
             output.addAll(old.lines());
         }
-        // The Spring example only prints its orders, so it gets the same work as the others.
+        final Path directory = Files.createTempDirectory(cluster.directory(), "worker");
+        if (library == Library.JEDIS) {
+            Files.copy(ca, directory.resolve("ca.crt"));
+            try (RunningProgram keytool =
+                    RunningProgram.start(directory, "sh", "-c", LanguagesPage.example("tls/keytool.sh", cluster))) {
+                keytool.awaitEnd();
+            }
+        }
+        // All three languages read the same monotonic clock, which orders the lines of different workers.
         final String program = LanguagesPage.example("streams/" + WORKERS.get(library), cluster)
-                .replace("order.getValue()", "Integer.parseInt(order.getValue().get(\"quantity\"))");
-        running.put(library, library.start(Files.createTempDirectory(cluster.directory(), "worker"), program));
+                .replace("print(\"processed\",", "print(\"processed\", time.monotonic_ns(),")
+                .replace("log(\"processed\",", "log(\"processed\", `${process.hrtime.bigint()}`,")
+                .replace("\"processed \" +", "\"processed \" + System.nanoTime() + \" \" +");
+        running.put(
+                library,
+                library.start(
+                        directory,
+                        program,
+                        Map.of(
+                                "QUORUMLOG_TLS_CA",
+                                ca.toString(),
+                                "QUORUMLOG_USER",
+                                "billing",
+                                "QUORUMLOG_PASSWORD",
+                                PASSWORD)));
     }
 
-    private void add(final RespClient client, final int count) {
-        IntStream.range(0, count).forEach(i -> client.send("XADD", "orders", "*", "quantity", i));
-        IntStream.range(0, count).forEach(i -> jobs.add(assertInstanceOf(String.class, client.receive())));
+    /** The quantity numbers the orders, and gives their account. */
+    private void add(final int node, final int count) {
+        try (RespClient client = cluster.client(node)) {
+            for (int i = 0; i < count; i++, orders++) {
+                client.send("XADD", "orders", "*", "account", orders % ACCOUNTS, "quantity", orders);
+            }
+            IntStream.range(0, count).forEach(i -> assertInstanceOf(String.class, client.receive()));
+        }
+    }
+
+    private Object call(final String command) {
+        try (RespClient client = cluster.client(1)) {
+            return client.call((Object[]) command.split(" ", -1));
+        }
+    }
+
+    private void awaitAllWorking() {
+        final Map<Library, Long> before = new EnumMap<>(Library.class);
+        running.forEach((library, worker) ->
+                before.put(library, processed(worker.lines().stream()).count()));
+        try {
+            ProcessCluster.untilTrue("all workers to work", () -> {
+                add(1, 40);
+                return running.entrySet().stream()
+                        .allMatch(worker ->
+                                processed(worker.getValue().lines().stream()).count() > before.get(worker.getKey()));
+            });
+        } catch (final RuntimeException | AssertionError e) {
+            running.forEach((library, worker) -> e.addSuppressed(new AssertionError(library + ": "
+                    + worker.lines().stream()
+                            .filter(line -> !line.matches("(processed|acknowledged) .*"))
+                            .limit(20)
+                            .toList())));
+            throw e;
+        }
+    }
+
+    private static Stream<String> processed(final Stream<String> lines) {
+        return lines.filter(line -> line.startsWith("processed "));
     }
 
     @Test
-    void everyJobIsDoneAndThePoisonIsDeadLetteredOnce() throws IOException {
-        cluster.startAll();
-        cluster.awaitLevel(Level.NEWEST);
-        try (RespClient client = cluster.client(1)) {
-            client.call("XGROUP", "CREATE", "orders", "billing", 0, "MKSTREAM");
-            client.call(
-                    "XGROUP", "POLICY", "orders", "billing", "REDELIVER", 2000, "MAXDELIVER", 4, "DEADLETTER", "dead");
-            for (final Library library : WORKERS.keySet()) {
-                library.assume();
-                restart(library);
-            }
-            ProcessCluster.untilTrue("all workers to work", () -> {
-                add(client, 10);
-                return running.values().stream()
-                        .allMatch(worker -> worker.lines().toString().contains("processed"));
-            });
-            client.call("MULTI");
-            Stream.of(1, "poison", 2, 3).forEach(quantity -> client.call("XADD", "orders", "*", "quantity", quantity));
-            final List<?> batch = (List<?>) client.call("EXEC");
-            jobs.addAll(List.of(batch.get(0), batch.get(2), batch.get(3)));
-            for (int leader = 2; leader <= 3; leader++) {
-                cluster.lead(leader);
-                add(client, 500);
-                if (leader == 2) {
-                    restart(Library.REDIS_PY);
-                    restart(Library.LETTUCE);
-                }
-                cluster.kill(leader);
-                cluster.start(leader);
-                cluster.awaitAllCount();
-            }
-            ProcessCluster.untilTrue("an empty queue", () -> {
-                for (final var worker : Map.copyOf(running).entrySet()) {
-                    if (worker.getValue().lines().toString().contains("poison")) {
-                        restart(worker.getKey());
-                    }
-                }
-                return client.call("XINFO", "GROUPS", "orders").toString().matches(".*pending, 0,.*lag, 0.*");
-            });
-            running.values().forEach(worker -> output.addAll(worker.lines()));
-            output.stream()
-                    .filter(line -> line.startsWith("processed "))
-                    .forEach(line -> jobs.remove(line.split(" ", -1)[1]));
-            assertEquals(Set.of(), jobs);
-            assertEquals(1L, client.call("XLEN", "dead"));
-            assertTrue(client.call("XRANGE", "dead", "-", "+")
-                    .toString()
-                    .contains("poison, dead-letter-stream, orders, dead-letter-id, " + batch.get(1)));
+    void everyAccountIsProcessedInOrderAndThePoisonIsDeadLetteredOnce() throws IOException {
+        assertEquals("OK", call("XGROUP CREATE orders billing 0 MKSTREAM"));
+        assertEquals(
+                "OK", call("XGROUP POLICY orders billing REDELIVER 1500 ORDERBY account MAXDELIVER 6 DEADLETTER dead"));
+        for (final Library library : WORKERS.keySet()) {
+            library.assume();
+            restart(library);
         }
+        awaitAllWorking();
+        final Object poison = call("XADD orders * account 7 quantity poison");
+        for (int leader = 1; leader <= 3; leader++) {
+            cluster.lead(leader);
+            add(leader, 1000);
+            if (leader == 2) {
+                restart(Library.REDIS_PY);
+                restart(Library.LETTUCE);
+            }
+            cluster.kill(leader);
+            cluster.start(leader);
+            cluster.awaitAllCount();
+        }
+        awaitAllWorking();
+        ProcessCluster.untilTrue(
+                "an empty queue", () -> call("XINFO GROUPS orders").toString().matches(".*pending, 0,.*lag, 0.*"));
+
+        running.values().forEach(worker -> output.addAll(worker.lines()));
+        final Map<Integer, Long> firstNs = new HashMap<>();
+        processed(output.stream())
+                .map(line -> line.split(" ", -1))
+                .forEach(words -> firstNs.merge(Integer.parseInt(words[3]), Long.parseLong(words[1]), Math::min));
+        assertEquals(orders, firstNs.size());
+        for (int order = ACCOUNTS; order < orders; order++) {
+            assertTrue(
+                    firstNs.get(order) > firstNs.get(order - ACCOUNTS),
+                    "order " + order + " has overtaken its predecessor");
+        }
+        assertEquals(1L, call("XLEN dead"));
+        assertTrue(call("XRANGE dead - +")
+                .toString()
+                .contains("poison, dead-letter-stream, orders, dead-letter-id, " + poison));
     }
 }

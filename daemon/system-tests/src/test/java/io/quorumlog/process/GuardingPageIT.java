@@ -45,11 +45,11 @@ final class GuardingPageIT {
         final String output = paste(block("Try TLS locally"));
 
         assertTrue(output.contains(" leads. Clients connect to:\n"), output);
-        final Matcher end = Pattern.compile("\n([0-9]+)\nPONG\nERR this port speaks TLS only\n\n\\z")
+        final Matcher end = Pattern.compile("\n([0-9]+-0)\nPONG\nERR this port speaks TLS only\n\n\\z")
                 .matcher(output);
         assertTrue(end.find(), output);
-        // Each election takes an index, and a busy machine may need two.
-        final String entry = paste("redis-cli -p 6500" + AS_CLIENT + "READ 0 BLOCK 60000");
+
+        final String entry = paste("redis-cli -p 6500" + AS_CLIENT + "XRANGE greetings - +");
         assertTrue(entry.startsWith(end.group(1) + "\n") && entry.endsWith("\nhello\n"), entry);
     }
 

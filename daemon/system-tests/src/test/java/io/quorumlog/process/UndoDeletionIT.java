@@ -90,6 +90,60 @@ final class UndoDeletionIT {
     }
 
     @Test
+    void queueComesBackWithItsScheduleAndItsOrder() throws IOException {
+        final Path backup = cluster.directory().resolve("backup");
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            final long laterMs = System.currentTimeMillis() + 3_600_000;
+            for (final String command : List.of(
+                    "XCFGSET later SCHEDULE at jobs",
+                    "XADD later * at " + laterMs + " k c",
+                    "XADD jobs 1 k a",
+                    "XADD jobs 2 k a",
+                    "XADD jobs 3 k b",
+                    "XGROUP CREATE jobs g 0",
+                    "XGROUP POLICY jobs g REDELIVER 3600000 ORDERBY k",
+                    "XCFGSET jobs TRIMACKED 0",
+                    "XREADGROUP GROUP g c STREAMS jobs >")) {
+                assertFalse(client.call((Object[]) command.split(" ", -1)) instanceof RespClient.Failure, command);
+            }
+            ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+            restore(backup).expect(0, "'later'");
+            spare.startAll();
+            ToolRun.client(
+                            cluster,
+                            "",
+                            "import",
+                            "redis://" + spare.clientAddress(1),
+                            "--state",
+                            backup + "/state",
+                            "--prefix",
+                            "r:",
+                            "--finish")
+                    .expect(0, "3 pending messages");
+
+            assertTrue(client.call("XINFO", "CONFIG", "r:later")
+                    .toString()
+                    .contains("schedule-field, at, schedule-target, r:jobs"));
+            assertTrue(client.call("XINFO", "CONFIG", "r:jobs", "g").toString().contains("orderby, k"));
+            assertEquals(
+                    "[[r:jobs, [[1-0, [k, a]], [3-0, [k, b]]]]]",
+                    client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">")
+                            .toString());
+            ToolRun.client(cluster, "", "waiting", "r:jobs").expect(0, "\ta\t");
+            client.call("XACK", "r:jobs", "g", "1-0");
+            assertEquals(
+                    "[[r:jobs, [[2-0, [k, a]]]]]",
+                    client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">")
+                            .toString());
+            ProcessCluster.untilTrue(
+                    "TRIMACKED", () -> client.call("XLEN", "r:jobs").equals(2L));
+            assertEquals(1L, client.call("XLEN", "r:later"));
+        }
+    }
+
+    @Test
     void expiredStreamIsKeptByTheAdviceOfTheFirstPass() throws IOException {
         final Path backup = cluster.directory().resolve("backup");
         final String state = cluster.directory().resolve("state").toString();
