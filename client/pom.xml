@@ -20,6 +20,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Its classes are used only where a program wants TLS. -->
     <dependency>
       <groupId>io.quorumlog</groupId>

@@ -1,6 +1,7 @@
 /** The Java client library for quorumlog. */
 module io.quorumlog.client {
     requires static io.quorumlog.tls; // only where a program wants TLS
+    requires static org.jspecify;
 
     exports io.quorumlog.client;
     exports io.quorumlog.codec.resp;
