@@ -275,7 +275,7 @@ public final class Replica implements ReplicaPort {
         consensus.time(now);
         sessions.node().onIteration();
         space.beforeRequests(now);
-        streams.time(wallClockMs, isLeader() && !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
+        streams.time(wallClockMs, !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
         surroundings.onIteration(now);
         outages.update();
         sessions.setPolicy(surroundings.accessPolicy());

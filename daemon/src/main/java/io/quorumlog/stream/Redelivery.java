@@ -23,6 +23,9 @@ public final class Redelivery {
 
     private static final int DELETED_PER_STEP = 512;
 
+    /** An XACK wakes a blocked consumer, but a timeout that makes room does not. */
+    private static final long OVER_LIMIT_POLL_MS = 100;
+
     /** The delivered messages. */
     public final IdList ids = new IdList();
 
@@ -60,7 +63,8 @@ public final class Redelivery {
     }
 
     /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
-    public boolean plan(final int most, final boolean takesNew, final boolean mayBeLast) {
+    public boolean plan(final int wanted, final boolean takesNew, final boolean mayBeLast) {
+        final int most = (int) Math.min(wanted, roomInFlight());
         final StreamTree tree = streams.tree();
         final List<DueIndex.Due> found = new ArrayList<>();
         if (!streams.hasRoom(false)) {
@@ -70,6 +74,9 @@ public final class Redelivery {
             }
         } else if (groups.row().hasUnqueued()) {
             intake = new Intake(streams).planUnqueued();
+            return true;
+        } else if (most == 0 && wanted > 0) {
+            nextDueMs = groups.nowMs() + OVER_LIMIT_POLL_MS;
             return true;
         } else if ((claimMs != NO_CLAIM
                         && !find(
@@ -108,6 +115,14 @@ public final class Redelivery {
         }
         planNew(isLast ? 0 : (int) Math.min(most - again.size(), lag), mayBeLast, tree);
         return true;
+    }
+
+    /** More messages than MAXPENDING are pending after a requeue or a change of the policy. They then take turns. */
+    private long roomInFlight() {
+        final long limit = policy.maxPending();
+        return policy.isLimited() && groups.row().pending() - groups.row().waiting > limit
+                ? limit - groups.inFlight(limit)
+                : Long.MAX_VALUE;
     }
 
     private void planNew(final int wanted, final boolean mayBeLast, final StreamTree tree) {

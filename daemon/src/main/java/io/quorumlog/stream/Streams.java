@@ -51,6 +51,7 @@ public final class Streams {
     private int limitingMember;
     private int countBeforeTransaction;
     private long wallMs;
+    private final Proposer proposer;
     private boolean mayExpire;
     /** The size of the table after the last pass of the {@link GroupPruner}. */
     long prunedBytes;
@@ -60,6 +61,7 @@ public final class Streams {
     public Streams(
             final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
         this.log = log;
+        this.proposer = proposer;
         this.table = table;
         rows = table.rows();
         staged = proposer.staged();
@@ -84,7 +86,7 @@ public final class Streams {
     /**
      * Starts an iteration.
      *
-     * @param isExpiring whether this member leads and trusts its clock
+     * @param isExpiring whether this member deletes expired streams if it leads
      */
     public void time(final long wallClockMs, final boolean isExpiring) {
         work.onIteration();
@@ -229,7 +231,7 @@ public final class Streams {
     }
 
     public boolean isDue(final long expiresAtMs) {
-        return mayExpire && expiresAtMs != 0 && expiresAtMs < nowMs();
+        return mayExpire && expiresAtMs != 0 && expiresAtMs < nowMs() && proposer.isLeader();
     }
 
     public boolean deleteIfExpired() {

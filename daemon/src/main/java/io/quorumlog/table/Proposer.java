@@ -11,6 +11,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
 import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -289,5 +290,10 @@ public final class Proposer {
             effects.clear();
             touched.clear();
         }
+    }
+
+    /** It can change within an iteration. */
+    public boolean isLeader() {
+        return raft.role() == RoleKind.LEADER;
     }
 }

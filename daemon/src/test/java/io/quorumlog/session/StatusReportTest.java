@@ -73,7 +73,8 @@ class StatusReportTest {
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;
 
-    private static final String SERVER = "# Server\nredis_version:7.0.0\narch_bits:64\nredis_mode:standalone\n";
+    private static final String SERVER =
+            "# Server\nredis_version:7.0.0\narch_bits:64\nredis_mode:standalone\nread_only:no\n";
     private static final String REPLICATION = """
             # Replication
             loading:0

@@ -76,6 +76,37 @@ class OrderedGroupTest {
     }
 
     @Test
+    void requeuedMessagesWaitForTheLimit() {
+        start("abc", "REDELIVER 99000 MAXPENDING 1");
+        read();
+        readAfter("XACK s g 1");
+        assertEquals(List.of(3), readAfter("XACK s g 2"));
+        assertEquals(List.of(), readAfter("XNACK s g FAIL IDS 2 1 2 RETRYCOUNT 0 FORCE"));
+        assertEquals(List.of(List.of(1), List.of()), List.of(readAfter("XACK s g 3"), read()));
+        assertEquals(List.of(2), readAfter("XACK s g 1"));
+    }
+
+    @Test
+    void lowerLimitAppliesToRedeliveries() {
+        start("abcd", "REDELIVER 2500");
+        assertEquals(4, read().size());
+        member.ask("XGROUP POLICY s g REDELIVER 2500 MAXPENDING 2");
+        member.idle(3);
+        assertEquals(List.of(List.of(1, 2), List.of()), List.of(read(), read()));
+        assertEquals(List.of(3), readAfter("XACK s g 1"));
+    }
+
+    @Test
+    void redeliveryStaysUntilAllThatHaveWaitedAreDelivered() {
+        start("aaa", ORDERED);
+        read();
+        member.ask("XGROUP POLICY s g REDELIVER 99000");
+        assertTrue(member.ask("XGROUP POLICY s g OFF").startsWith("-ERR without REDELIVER"));
+        assertEquals(List.of(2, 3), read());
+        assertEquals("+OK", member.ask("XGROUP POLICY s g OFF"));
+    }
+
+    @Test
     void limitOfOneKeepsTheOrderThroughTimeoutsAndAReset() {
         start("abc", "REDELIVER 2500 MAXPENDING 1");
         assertEquals(List.of(List.of(1), List.of()), List.of(read(), read()));

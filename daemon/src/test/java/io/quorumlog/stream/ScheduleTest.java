@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.request.Errors;
 import io.quorumlog.stream.index.ImpliedRows;
@@ -53,6 +54,25 @@ class ScheduleTest {
         final ReplicatedTable table = new ReplicatedTable(member.log, TableLimits.DEFAULT, new ImpliedRows());
         table.loadOffline();
         assertDoesNotThrow(() -> RowAudit.of(table.rows()));
+    }
+
+    @Test
+    void newLeaderMovesNothingIntoAnExpiredTarget() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final ScriptedCluster.Member old = cluster.awaitAllFollow();
+        cluster.await("the newest level", () -> old.client.ask("LEVEL").startsWith("*2 :" + Level.NEWEST));
+        final long expiryMs = cluster.wallMs() + 200;
+        old.client.ask(
+                SCHEDULE,
+                "XADD jobs * old message",
+                "PEXPIREAT jobs " + expiryMs,
+                "XADD later * at " + (expiryMs + 10));
+        cluster.run(100);
+        cluster.cutOff(old);
+        final ScriptedCluster.Member next = cluster.leader(cluster.except(old));
+        cluster.run(100);
+        assertEquals(":0 :1", next.client.ask("XLEN later", "XLEN jobs"));
+        assertTrue(next.client.ask("XRANGE jobs - +").contains(" at "));
     }
 
     @Test

@@ -106,7 +106,9 @@ final class PolicyOptions {
                 && Arrays.equals(orderField, groups.orderField())) {
             return result.ok();
         }
-        if (old.isOrdered() && policy.redeliverMs() == 0 && groups.row().pending() > 0) {
+        if (policy.redeliverMs() == 0
+                && groups.row().pending() > 0
+                && (old.isOrdered() || (old.redeliverMs() > 0 && groups.hasWaited()))) {
             return result.error(
                     "ERR without REDELIVER, the messages that wait for their key would never be delivered; remove only ORDERBY first, and let the group catch up");
         }

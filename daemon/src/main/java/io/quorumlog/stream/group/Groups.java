@@ -103,6 +103,26 @@ public final class Groups {
         return due.of(order);
     }
 
+    /** Counts the selected group's messages whose delivery has not ended or timed out, up to a maximum. Only on the leader. */
+    public long inFlight(final long most) {
+        beforeSearch.run();
+        final PendingCursor cursor = pending();
+        long count = 0;
+        boolean has = cursor.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        while (has && count < most) {
+            final boolean isHeld = cursor.consumer() != PendingCursor.RELEASED
+                    && outages.endOfWait(cursor.deliveredMs(), group.policy().waitMs(cursor.deliveries())) > wallMs;
+            count += isHeld ? 1 : 0;
+            has = isHeld ? cursor.next() : cursor.nextRun();
+        }
+        return count;
+    }
+
+    /** Whether a message of the selected group has waited under ORDERBY, and has not been delivered since. */
+    public boolean hasWaited() {
+        return pending().seekRun(new StreamId(), PendingCursor.RELEASED, timeMs -> timeMs == PendingCursor.WAITING);
+    }
+
     /** The selected group's dead-letter stream, or null. */
     public byte @Nullable [] deadLetterStream() {
         return group.policy().maxDeliveries() == 0 ? null : name(GroupKey.DEAD_LETTER);
