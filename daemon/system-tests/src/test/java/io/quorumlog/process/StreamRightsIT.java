@@ -33,7 +33,7 @@ final class StreamRightsIT {
     @Test
     void userSeesOnlyItsStreamsAndItsDeedsAreLogged() throws IOException {
         final List<String> made = ToolRun.client(
-                        cluster, "", "user", "billing", "streams", "manage=orders*", "add=secret")
+                        cluster, "", "user", "billing", "streams", "manage=orders*", "add=secret", "read=dead")
                 .output()
                 .lines()
                 .toList();
@@ -49,6 +49,23 @@ final class StreamRightsIT {
         assertEquals(new ToolRun(0, "1\n0\n"), client("xinfo lag orders 0\nxinfo lag orders 1\n"));
         client("groups\nwaiting\nmembers\nstatus\n").expect(0, "orders\tg\t");
         client("", "xrange", "secret").expect(1, "read=secret");
+        try (RespClient admin = cluster.client(1)) {
+            admin.call(
+                    "XADD",
+                    "dead",
+                    "*",
+                    "a",
+                    "b",
+                    "dead-letter-stream",
+                    "orders",
+                    "dead-letter-id",
+                    "1798000000000-0",
+                    "dead-letter-group",
+                    "g",
+                    "dead-letter-deliveries",
+                    1);
+            client("", "requeue", "dead").expect(1, "manage=dead");
+        }
         client("", "metrics").expect(1, "NOPERM");
         client("xlen secret\n".repeat(REFUSALS) + "del orders\n").expect(1, "\n1\n");
 

@@ -12,6 +12,7 @@ import io.quorumlog.client.UncertainException;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.text.Spelling;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,6 +20,27 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ClusterCommands {
     static final int MAX_MEMBER_ID = 65535;
+
+    /** What the clients of other message brokers call our commands. */
+    private static final Map<String, String> SYNONYMS = Map.of(
+            "list",
+            "streams",
+            "ls",
+            "streams",
+            "delete",
+            "del",
+            "rm",
+            "del",
+            "create",
+            "xadd",
+            "publish",
+            "xadd",
+            "produce",
+            "xadd",
+            "consume",
+            "xreadgroup",
+            "subscribe",
+            "xtail");
 
     private ClusterCommands() {}
 
@@ -99,7 +121,8 @@ final class ClusterCommands {
         if (reply instanceof Reply.Failure failure) {
             boolean misspelt =
                     failure.text().startsWith("ERR unknown command") && !CliCommands.NAMES.contains(command(words));
-            String meant = misspelt ? Spelling.closest(command(words), CliCommands.NAMES) : null;
+            final String meant = SYNONYMS.getOrDefault(
+                    command(words), misspelt ? Spelling.closest(command(words), CliCommands.NAMES) : null);
             throw new CommandFailure(failure.text() + (meant == null ? "" : "; did you mean '" + meant + "'?"));
         }
         return reply;

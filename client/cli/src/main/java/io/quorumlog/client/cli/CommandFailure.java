@@ -15,7 +15,7 @@ final class CommandFailure extends RuntimeException {
     /** The messages, of the client or of a node, that the right form of the command helps with. */
     private static final Pattern USAGE_ERROR = Pattern.compile(
             "wrong number of arguments|invalid arguments|syntax error"
-                    + "|Invalid stream ID|not an integer|not a message ID|unknown subcommand|Unbalanced|digits expected|Missing GROUP",
+                    + "|Invalid stream ID|not an integer|not a message ID|unknown subcommand|Unbalanced|whole number|Missing GROUP",
             Pattern.CASE_INSENSITIVE);
 
     private final int status;
@@ -37,6 +37,9 @@ final class CommandFailure extends RuntimeException {
     /** What went wrong with a command, and its right form if the words were at fault. */
     static String inWords(final RuntimeException e, final List<byte[]> words) {
         final String text = inWords(e);
+        if (text.startsWith("NOGROUP")) {
+            return text + "; groups lists the groups, and xgroup create makes one";
+        }
         return USAGE_ERROR.matcher(text).find() ? text + HelpText.usage(words) : text;
     }
 

@@ -18,27 +18,28 @@ final class MisplacedOptions {
      * @throws CommandFailure with the exit status 2.
      */
     static void check(final List<byte[]> words) {
-        if (words.stream().noneMatch(MisplacedOptions::hasDashes)) {
+        if (words.stream().noneMatch(MisplacedOptions::looksLikeOption)) {
             return;
         }
         final List<Integer> keywords = Keywords.positions(words);
         for (final int position : streams(words, keywords)) {
-            if (position < words.size() && hasDashes(words.get(position))) {
+            if (position < words.size() && looksLikeOption(words.get(position))) {
                 throw refusal(words, position, "stream");
             }
         }
         if (Words.command(words).equals(StreamWrites.XADD) && !keywords.isEmpty()) {
             final int id = keywords.get(keywords.size() - 1);
             for (int position = id; position < words.size(); position += position == id ? 1 : 2) {
-                if (hasDashes(words.get(position)) && CliCommands.isOption(Words.text(words.get(position)))) {
+                if (looksLikeOption(words.get(position)) && CliCommands.isOption(Words.text(words.get(position)))) {
                     throw refusal(words, position, "field");
                 }
             }
         }
     }
 
-    private static boolean hasDashes(final byte[] word) {
-        return word.length >= 2 && word[0] == '-' && word[1] == '-';
+    /** Whether it starts with two dashes, or asks for help. */
+    private static boolean looksLikeOption(final byte[] word) {
+        return word.length >= 2 && word[0] == '-' && (word[1] == '-' || (word[1] == 'h' && word.length == 2));
     }
 
     private static List<Integer> streams(final List<byte[]> words, final List<Integer> keywords) {

@@ -21,9 +21,17 @@ public final class StreamActions {
             List.of("dead-letter-stream", "dead-letter-id", "dead-letter-group", "dead-letter-deliveries");
 
     private final QuorumLogClient client;
+    private boolean checksOrigin;
+    private byte @Nullable [] deletable;
 
     public StreamActions(QuorumLogClient client) {
         this.client = client;
+    }
+
+    /** Makes it requeue only what a group's policy can have put there, because any producer can imitate a dead letter's fields. */
+    public StreamActions checkingOrigin() {
+        checksOrigin = true;
+        return this;
     }
 
     /** Sends a command at most once. */
@@ -100,6 +108,13 @@ public final class StreamActions {
         if (groups == null || groups.stream().noneMatch(found -> Arrays.equals(found.name(), group))) {
             throw new StreamException("the group of dead letter " + letter.id() + " no longer exists");
         }
+        if (checksOrigin
+                && !Arrays.equals(new GroupReader(client, stream).policy(group).deadLetters(), deadLetters)) {
+            throw new StreamException(
+                    "message " + letter.id()
+                            + " names a group whose policy has no dead letters in this stream; if the policy has changed since, use the CLI's requeue");
+        }
+        requireRightToDelete(deadLetters);
         // A copy is the last message that a trim removes, so it is the better choice if no other group gets it.
         boolean prefersOriginal = !id.isTime() || groups.size() > 1;
         String obstacle = prefersOriginal ? redeliver(stream, group, new Message(id, all.subList(0, at))) : "";
@@ -154,6 +169,16 @@ public final class StreamActions {
             }
         });
         return left[0];
+    }
+
+    /** A dead letter that was returned but not deleted would be returned again. No message has the ID 0-0. */
+    private void requireRightToDelete(final byte[] stream) {
+        if (!Arrays.equals(stream, deletable)
+                && client.command(words("XDEL", stream, MessageId.ZERO)) instanceof Reply.Failure failure
+                && failure.code().equals("NOPERM")) {
+            throw new StreamException(failure.text());
+        }
+        deletable = stream;
     }
 
     private boolean isVersionWithoutLossCount() {

@@ -22,7 +22,7 @@ final class StreamEdits {
 
     static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
         try {
-            String outcome = run(request, new StreamActions(client));
+            String outcome = run(request, new StreamActions(client).checkingOrigin());
             request.answer(json -> json.writeStringField("text", outcome));
         } catch (StreamException e) {
             String text = String.valueOf(e.getMessage());
@@ -103,7 +103,14 @@ final class StreamEdits {
 
     /** The body has the names and values in Base64, separated by commas. */
     private static MessageId add(Request request, byte[] stream, StreamActions actions) throws IOException, Refusal {
-        actions.requireTimeIds(stream);
+        try {
+            actions.requireTimeIds(stream);
+        } catch (StreamException e) {
+            if (!String.valueOf(e.getMessage()).startsWith("NOPERM")) {
+                throw e;
+            }
+            // A producer may add to a stream that it may not read.
+        }
         List<Object> command = new ArrayList<>(List.of("XADD", stream, "*"));
         for (String word :
                 new String(request.body(QuorumLogClient.MAX_PAYLOAD_BYTES), StandardCharsets.US_ASCII).split(",", -1)) {

@@ -187,7 +187,7 @@ final class StreamSurvey {
                 (state, reply) -> StreamReplies.messages(reply).forEach(first -> state.onOldestUnread(first.id())));
     }
 
-    /** Pipelines a request per item. One that was deleted meanwhile, or whose reply is too long, must not hide the others. */
+    /** Pipelines a request per item. One that was deleted meanwhile, that the user may not read, or whose reply is too long, must not hide the others. */
     private static <T> void ask(
             QuorumLogClient log, List<T> items, int atOnce, Function<T, byte[][]> request, BiConsumer<T, Reply> taker) {
         for (int done = 0; done < items.size(); ) {
@@ -195,7 +195,7 @@ final class StreamSurvey {
                     .map(request)
                     .toList())) {
                 if (!(reply instanceof Reply.Failure failure
-                        && Set.of("ERR", "NOGROUP").contains(failure.code()))) {
+                        && Set.of("ERR", "NOGROUP", "NOPERM").contains(failure.code()))) {
                     taker.accept(items.get(done), reply);
                 }
                 done++;

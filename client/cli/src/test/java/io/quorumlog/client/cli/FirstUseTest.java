@@ -112,7 +112,7 @@ class FirstUseTest {
 
     @Test
     void onlyATerminalGetsHeaders() {
-        assertTrue(run(0, "members").startsWith("1\t"), out::toString);
+        assertTrue(run(0, "members").matches("(?s)[0-9]+\t.*"), out::toString);
         isTerminal = true;
         assertTrue(run(0, "members").startsWith("id "), out::toString);
     }

@@ -81,6 +81,7 @@ class NamesAndOptionsTest {
         "2, del s --json",
         "2, del s --timeout=3",
         "2, del prices --dry-run",
+        "2, del prices -h",
         "2, xlen --verbose",
         "2, xtail --follow s",
         "2, groups --all",
