@@ -331,7 +331,9 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 return "the key of " + messages + " has the heads " + heads;
             }
             final Message head = heads.get(0);
+            // A client can force a message into the group before the earlier ones have arrived.
             if (isQueued(before)
+                    && !was("XNACK", name, head.id())
                     && before.deliveries().getOrDefault(head.id(), 0L) == 0
                     && after.deliveries().get(head.id()) > 0
                     && messages.stream()
