@@ -677,6 +677,12 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
+                <configuration>
+                  <!-- The JUnit extension has the daemon as a resource. -->
+                  <excludes>
+                    <exclude>**/*.jar</exclude>
+                  </excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>
