@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Real nodes with the default settings gather interleaved streams. Their disks are mounted, because a low one would pause that. */
+/** Real nodes with the default settings gather interleaved streams, of which version 0.4 has written the first half. Their disks are mounted, because a low one would pause that. */
 @Tag("faults")
 final class GatheringIT {
     private static final int STREAMS = 500;
@@ -27,10 +27,18 @@ final class GatheringIT {
     @Test
     void packsSurviveKillsABackupAndTheOfflineTools() throws IOException {
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB));
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.giveVersion(id, Version.released("c505a60")));
         cluster.startAll();
+        cluster.awaitLevel(Level.VERSION_0_4);
+        fill(cluster.awaitLeader(), 1, MESSAGES / 2);
+        cluster.killAll();
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.giveVersion(id, Version.TODAY));
+        cluster.startAll();
+        cluster.awaitAllFollow();
+        ToolRun.client(cluster, "", "level", Integer.toString(Level.NEWEST)).expect(0, "");
         cluster.awaitLevel(Level.NEWEST);
         final int first = cluster.awaitLeader();
-        fill(first);
+        fill(first, MESSAGES / 2 + 1, MESSAGES);
 
         ProcessCluster.untilTrue("the first pack", () -> cluster.figure(first, "gathered_messages_total") > 0);
         cluster.kill(first);
@@ -62,9 +70,9 @@ final class GatheringIT {
         assertStreams(restored, restored.awaitLeader());
     }
 
-    private void fill(final int leader) {
+    private void fill(final int leader, final int from, final int to) {
         try (RespClient client = cluster.client(leader)) {
-            for (int id = 1; id <= MESSAGES; id++) {
+            for (int id = from; id <= to; id++) {
                 for (int stream = 0; stream < STREAMS; stream++) {
                     client.send("XADD", "s" + stream, id, "f", stream + "." + id);
                 }

@@ -71,8 +71,8 @@ final class StreamRightsIT {
 
         ProcessCluster.untilTrue(
                 "the count of the refusals that were left out",
-                () -> cluster.output(1).contains("similar messages suppressed"));
-        final String log = cluster.output(1);
+                () -> cluster.node(1).output().contains("similar messages suppressed"));
+        final String log = cluster.node(1).output();
         assertTrue(log.matches("(?s).*command=\"DEL orders\" from=127.0.0.1:[0-9]+ user=\"billing\".*"), log);
         assertTrue(log.lines().filter(line -> line.contains("refused=")).count() < REFUSALS, log);
     }
