@@ -289,17 +289,12 @@ public final class MetricsText {
                 groups.add(group);
             }
         }
-        if (!groups.isEmpty()) {
-            metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
-            groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
-        }
+        metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
+        groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
         groups.removeIf(group -> group.keyMessages() == 0);
-        if (!groups.isEmpty()) {
-            metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
-            groups.forEach(group -> sample(
-                    labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"",
-                    group.keyMessages()));
-        }
+        metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
+        groups.forEach(group -> sample(
+                labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"", group.keyMessages()));
     }
 
     private void schedules(final ScheduleFigures all) {
@@ -312,8 +307,8 @@ public final class MetricsText {
                 all.errors());
         metric("scheduled_overdue_seconds", GAUGE, "On the leader: how late the most overdue message is.");
         sample(all.overdueMs() / MS_PER_SECOND);
+        metric("stream_overdue_seconds", GAUGE, "On the leader: the same, with that message's stream.");
         if (all.overdueMs() >= MS_PER_SECOND) {
-            metric("stream_overdue_seconds", GAUGE, "On the leader: the same, with that message's stream.");
             sample("stream=\"" + escaped(all.overdueStream()) + "\"", all.overdueMs() / 1000);
         }
     }

@@ -135,7 +135,7 @@ class MetricsTextTest {
         assertEquals("9", samples.get("quorumlog_group_lag_messages" + labels));
         assertEquals("8", samples.get("quorumlog_group_pending_messages" + labels));
         assertEquals("0", samples(text("leader", 3)).get("quorumlog_groups"));
-        assertFalse(text("leader", 3).contains("quorumlog_group_"));
+        assertFalse(text("leader", 3).contains("\nquorumlog_group_"));
         assertFalse(text("follower", 3).contains("quorumlog_group"));
     }
 

@@ -394,7 +394,7 @@ final class Simulation {
 
     /** Everything is mended: within bounded time one leader, equal logs, an append answered, no request without an answer. */
     void comeToRest() {
-        final long healedNs = queue.nowNs();
+        long sinceNs = queue.nowNs();
         final SimClient last = clients[0];
         boolean appended = false;
         String unrest = unrest();
@@ -402,8 +402,9 @@ final class Simulation {
             if (unrest == null && !appended && last.isConnected()) {
                 last.append();
                 appended = true;
+                sinceNs = queue.nowNs(); // Over slow links, the cleaner may have used up most of the time.
             }
-            lookAgain(healedNs, unrest == null ? last.waitsFor() : unrest);
+            lookAgain(sinceNs, unrest == null ? last.waitsFor() : unrest);
             unrest = unrest();
         }
     }

@@ -61,6 +61,7 @@ class SimulationTest {
             1798595432350 | fast-failovers,streams,groups,policies,transactions,forwarding,finite-disks,deferred-reads,membership-changes,long-outages,gathering,queues | a transaction looks for its own message in the log
             1798595929064 | groups,deferred-reads,membership-changes,backups,queues | XINFO WAITING read a key that its prefetch had only found in a cache
             1798597660701 | backups,queues | a forced message is no breach of the order
+            1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

@@ -91,6 +91,7 @@ final class MetricsIT {
             cluster.awaitLevel(Level.NEWEST);
             leaveAMessagePending();
             assertEquals("OK", askLeader("BACKUP", "DONE", "1"));
+            assertEquals("OK", askLeader("XCFGSET", "later", "SCHEDULE", "at", "other"));
             try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);

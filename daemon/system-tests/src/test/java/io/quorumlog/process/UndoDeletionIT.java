@@ -2,6 +2,7 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.backup.Chain;
@@ -127,10 +128,7 @@ final class UndoDeletionIT {
                     .toString()
                     .contains("schedule-field, at, schedule-target, r:jobs"));
             assertTrue(client.call("XINFO", "CONFIG", "r:jobs", "g").toString().contains("orderby, k"));
-            assertEquals(
-                    "[[r:jobs, [[1-0, [k, a]], [3-0, [k, b]]]]]",
-                    client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">")
-                            .toString());
+            assertNull(client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">"), "2-0 waits for 1-0");
             ToolRun.client(cluster, "", "waiting", "r:jobs").expect(0, "\ta\t");
             client.call("XACK", "r:jobs", "g", "1-0");
             assertEquals(
