@@ -410,7 +410,7 @@ final class ConsolePageIT {
         page.keyboard().press("Enter");
         assertThat(page.locator("#group-chart")).containsText("Lag 7");
 
-        link("failed").click();
+        link("failed").first().click();
         button("Requeue all dead letters").click();
         button("Requeue").click();
         assertThat(page.locator("#message-list")).containsText("There are no messages.");

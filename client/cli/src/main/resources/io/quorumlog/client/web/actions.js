@@ -20,13 +20,13 @@ export function showOutcome(output, {status, text}) {
     output.replaceChildren(...status === 200 ? [make('b', {}, text)] : [make('b', {}, status === 504 ? 'Uncertain:' : 'Failed:'), ` ${text}`]);
 }
 
-/** @type {(action: Action, refresh: () => void) => HTMLElement} */
+/** @type {(action: Action, refresh: (isDone: boolean) => void) => HTMLElement} */
 export function actionButton(action, refresh) {
     return fill(button(action.label ?? action.verb, () => ask(action, refresh)),
         {'aria-label': `${action.verb} ${action.subject}`, 'data-key': `${location.search} ${action.verb} ${action.subject}`});
 }
 
-/** @type {(action: Action, refresh: () => void) => void} */
+/** @type {(action: Action, refresh: (isDone: boolean) => void) => void} */
 function ask({verb, subject, consequence, input, check, preview, run}, refresh) {
     const dialog = $('confirm', HTMLDialogElement);
     const field = $('confirm-input', HTMLInputElement);
@@ -55,8 +55,9 @@ function ask({verb, subject, consequence, input, check, preview, run}, refresh) 
     dialog.onsubmit = async event => {
         event.preventDefault();
         dialog.close();
-        showOutcome($('outcome'), await run(field.value));
-        refresh();
+        const answer = await run(field.value);
+        refresh(answer.status === 200); // It may open another view, which clears the outcome.
+        showOutcome($('outcome'), answer);
     };
     dialog.showModal();
 }

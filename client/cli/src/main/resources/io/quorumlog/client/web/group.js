@@ -46,9 +46,9 @@ export class GroupView {
             },
             run: () => this.#source.change('seek', {stream, group, id: position}),
         }), actionButton({
-            verb: 'Delete', subject: 'this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
+            verb: 'Delete', subject: 'this group', label: 'Delete this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
             run: () => this.#source.change('delete-group', {stream, group}),
-        }, () => go({stream})));
+        }, isDone => isDone ? go({stream}) : this.#poll.now()));
         this.#poll.now();
     }
 

@@ -48,7 +48,7 @@ export class StreamView {
         this.#typed.value = textOf(text);
         render('stream-title', link({view: 'streams'}, 'Streams'), new Text(' / '), named(nameOf(stream)));
         render('group-create', this.#button({
-            verb: 'Create', subject: 'a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
+            verb: 'Create', subject: 'a group', label: 'Create a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
             run: typed => this.#source.change('create-group', {stream, group: utf8(typed)}),
         }));
         this.#showActions(false);
@@ -67,10 +67,10 @@ export class StreamView {
             verb: 'Requeue', subject: 'all dead letters', label: 'Requeue all', run: () => this.#source.change('requeue-all', {stream}),
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
         }), actionButton({
-            verb: 'Delete', subject: 'this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
+            verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
             consequence: 'All its messages and consumer groups are lost. Only a backup can bring them back.',
             run: () => this.#source.change('delete-stream', {stream}),
-        }, () => go({view: 'streams'})));
+        }, isDone => isDone ? go({view: 'streams'}) : this.#refresh()));
     }
 
     #refresh() {
