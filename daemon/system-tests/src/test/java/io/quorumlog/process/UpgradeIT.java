@@ -354,10 +354,10 @@ final class UpgradeIT {
     private Set<String> flagsAndCommands(final Version version, final String script) {
         final Outcome help = run(version, script, "--help");
         assertEquals(0, help.status, help.output);
-        // Today's --help of the client is an overview.
+        // Today's --help of the client is an overview. The pattern expects spaces after a command.
         final String text = help.output
                 + (version == Version.TODAY && script.equals("client")
-                        ? run(version, script, "help", "all").output
+                        ? run(version, script, "help", "all").output.replace("\n", "  \n")
                         : "");
         return found("--[a-z-]+|(?m)^  (scripts/cluster )?[a-z]+(?= [A-Z\\[]|  )", text);
     }
