@@ -57,8 +57,8 @@ record StartCommand(Installation installation, Environment environment, Terminal
                 + leader + " leads. Clients connect to:");
         addresses.forEach(address -> out.println("  " + address));
         out.println("Next, try:");
-        out.println("  " + client + " xadd orders '*' item lamp");
-        out.println("  " + client + " xrange orders");
+        out.println("  " + client + " xadd demo '*' text hello");
+        out.println("  " + client + " xrange demo");
         out.println("  " + client + " web             # open the web console");
     }
 }
