@@ -62,6 +62,7 @@ class SimulationTest {
             1798595929064 | groups,deferred-reads,membership-changes,backups,queues | XINFO WAITING read a key that its prefetch had only found in a cache
             1798597660701 | backups,queues | a forced message is no breach of the order
             1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
+            1798598864333 | plain-entries | a start failed an assertion, because the file after a lost one replaced some of its entries
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

@@ -216,7 +216,8 @@ final class IndexedStart {
     private boolean isConsistentIndex(final DirectBuffer bytes) {
         return fileIndex.wrap(bytes).isWellFormed()
                 && fileIndex.isConsistent()
-                && fileIndex.firstIndex() > state.commitIndex()
+                // If earlier files are lost, this one may replace entries from before the log's start.
+                && fileIndex.firstIndex() > Math.max(state.commitIndex(), state.baseIndex())
                 && fileIndex.firstIndex() <= replay.nextIndex()
                 && (fileIndex.runCount() == 0
                         || fileIndex.runTerm(0) >= state.terms().termAt(fileIndex.firstIndex() - 1));
