@@ -461,8 +461,13 @@ final class ConsolePageIT {
         button("Delete 1-0").click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#stream-state")).containsText("1 message.");
+        run(
+                "XADD audit 3 user 48312 dead-letter-stream audit dead-letter-id 1-0 dead-letter-group readers dead-letter-deliveries 1");
         button("Create a group").click();
         enter("#confirm-input", "readers");
+        button("Requeue 3-0").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).containsText("policy has no dead letters in this stream");
         link("readers").click();
         button("Delete this group").click();
         page.locator("#confirm-yes").click();

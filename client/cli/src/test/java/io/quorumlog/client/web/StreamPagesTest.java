@@ -78,8 +78,11 @@ class StreamPagesTest {
         });
     }
 
-    /** The stream s2998 has the groups g10 to g29 with those lags, and s2 has too many for a reply. */
+    /** The stream s2998 has the groups g10 to g29 with those lags, s2 has too many for a reply, and s3 is forbidden. */
     private static String groupsOf(String stream) {
+        if (stream.equals("s3")) {
+            return "-NOPERM the right has just been removed\r\n";
+        }
         if (!stream.equals("s2998")) {
             return stream.equals("s2") ? "-ERR the reply would exceed 4 MiB\r\n" : "*0\r\n";
         }
