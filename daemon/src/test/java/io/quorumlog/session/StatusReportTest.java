@@ -74,7 +74,7 @@ class StatusReportTest {
             """;
 
     private static final String SERVER =
-            "# Server\nredis_version:7.0.0\narch_bits:64\nredis_mode:standalone\nread_only:no\n";
+            "# Server\nredis_version:7.0.0\narch_bits:64\nread_only:no\nredis_mode:standalone\n";
     private static final String REPLICATION = """
             # Replication
             loading:0

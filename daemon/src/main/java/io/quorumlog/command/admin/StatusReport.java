@@ -51,8 +51,8 @@ final class StatusReport {
             report.line().append("# Server");
             report.key("redis_version").append(HelloCommand.REDIS_VERSION);
             report.key("arch_bits").append(Long.SIZE);
-            report.key("redis_mode").append(redisMode);
             report.key("read_only").append(context.node().isReadOnly ? "yes" : "no");
+            report.key("redis_mode").append(redisMode);
         }
         if (isWanted(request, ascii("CLIENTS"))) {
             report.line().append("# Clients");
