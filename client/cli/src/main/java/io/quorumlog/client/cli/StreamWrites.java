@@ -86,14 +86,10 @@ final class StreamWrites {
     /** The position of the time after xreadgroup's last BLOCK option; -1 if there is none. */
     private static int blockTime(List<byte[]> words) {
         int found = -1;
-        int at = 1;
-        while (at < words.size() - 1) {
-            String option = Words.command(words.subList(at, at + 1));
-            if (option.equals("streams")) {
-                break;
+        for (final int at : Keywords.positions(words)) {
+            if (Keywords.at(words, at).equals("block") && at + 1 < words.size()) {
+                found = at + 1;
             }
-            found = option.equals("block") ? at + 1 : found;
-            at += option.equals("group") ? 3 : option.equals("noack") ? 1 : 2;
         }
         return found;
     }

@@ -73,12 +73,11 @@ public final class StreamReplies {
 
     /** A value in an array of keys and values. */
     public static Reply value(List<Reply> map, String key) {
-        for (int i = 0; i + 1 < map.size(); i += 2) {
-            if (text(map.get(i)).equals(key)) {
-                return map.get(i + 1);
-            }
+        final Reply found = optional(map, key);
+        if (found == null) {
+            throw unexpected("the key " + key);
         }
-        throw unexpected("the key " + key);
+        return found;
     }
 
     static StreamException unexpected(String expected) {
