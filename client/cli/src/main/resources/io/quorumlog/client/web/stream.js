@@ -131,7 +131,7 @@ export class StreamView {
 /** @param {GroupPage} page */
 function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
-        !maxAgeMs && trimAcked === undefined && !schedule ? ' No setting removes them.' : '',
+        !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
