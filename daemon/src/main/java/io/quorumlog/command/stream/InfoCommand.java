@@ -18,6 +18,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
+import org.jspecify.annotations.Nullable;
 
 /** XINFO. */
 public final class InfoCommand implements Handler {
@@ -39,6 +40,9 @@ public final class InfoCommand implements Handler {
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
             """;
 
+    /** The reply of XINFO WAITING. It is made while reads may wait, because they can evict each other from the caches. */
+    private @Nullable ReplyPlan waiting;
+
     @Override
     public Route route(final Request request) {
         return Keyword.HELP.isAt(request, 1) ? Route.LOCAL : Route.of(Command.XINFO);
@@ -53,7 +57,7 @@ public final class InfoCommand implements Handler {
         if (Keyword.STREAM.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             firstId(streams.tree());
         } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
-            WaitingInfo.prefetch(request, streams, call.newPlan());
+            waiting = WaitingInfo.describe(request, streams, call.newPlan());
         }
         return true;
     }
@@ -78,9 +82,7 @@ public final class InfoCommand implements Handler {
             return ConfigCommand.describe(request, streams, plan, result);
         }
         if (Keyword.WAITING.isAt(request, 1)) {
-            return WaitingInfo.describe(request, streams, plan)
-                    ? result.plan(plan)
-                    : result.error(Lookups.noGroup(request));
+            return waiting == null ? result.error(Lookups.noGroup(request)) : result.plan(waiting);
         }
         if (Keyword.LAG.isAt(request, 1)) {
 

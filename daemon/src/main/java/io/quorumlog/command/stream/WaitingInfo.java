@@ -11,6 +11,7 @@ import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** XINFO WAITING, for the selected stream. */
 final class WaitingInfo {
@@ -20,34 +21,16 @@ final class WaitingInfo {
 
     private WaitingInfo() {}
 
-    /** Reads all twice, because the first pass may find an entry in a cache from which its later reads evict it. */
-    static void prefetch(final Request request, final Streams streams, final ReplyPlan unused) {
-        final boolean isGroup = request.argumentCount() > GROUP;
-        final List<KeyQueues.Queue> queues =
-                isGroup && Lookups.selectGroup(request, GROUP, streams) ? longest(streams.groups()) : List.of();
-        for (int pass = 0; pass < 2; pass++) {
-            queues.forEach(queue -> new MessageKeys(streams).shown(queue));
-            if (!isGroup) {
-                schedule(streams, unused.replies);
-            }
-        }
-    }
-
-    private static List<KeyQueues.Queue> longest(final Groups groups) {
-        return groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
-    }
-
-    /** Returns false if the request names a group that does not exist. */
-    static boolean describe(final Request request, final Streams streams, final ReplyPlan plan) {
+    /** Returns null if the request names a group that does not exist. */
+    static @Nullable ReplyPlan describe(final Request request, final Streams streams, final ReplyPlan plan) {
         if (request.argumentCount() == GROUP) {
             schedule(streams, plan.replies);
-            return true;
-        }
-        final boolean exists = Lookups.selectGroup(request, GROUP, streams);
-        if (exists) {
+        } else if (Lookups.selectGroup(request, GROUP, streams)) {
             group(streams, plan.replies);
+        } else {
+            return null;
         }
-        return exists;
+        return plan;
     }
 
     private static void schedule(final Streams streams, final Replies replies) {
@@ -71,7 +54,8 @@ final class WaitingInfo {
 
     private static void group(final Streams streams, final Replies replies) {
         final Groups groups = streams.groups();
-        final List<KeyQueues.Queue> queues = longest(groups);
+        final List<KeyQueues.Queue> queues =
+                groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
         replies.mapHeader(4);
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());
