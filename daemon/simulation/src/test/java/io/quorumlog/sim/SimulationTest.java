@@ -63,6 +63,8 @@ class SimulationTest {
             1798597660701 | backups,queues | a forced message is no breach of the order
             1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
             1798598864333 | plain-entries | a start failed an assertion, because the file after a lost one replaced some of its entries
+            1798609230270 | plain-entries,fast-failovers,groups,policies,forwarding,deferred-reads,membership-changes,gathering | retain-ms trims more often than slow links can commit
+            1798609230987 | groups,policies,forwarding,finite-disks,upgrades,backups,gathering | COMPACTION repeats the level of a new cluster after a restart with a lower max-level
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

@@ -32,7 +32,8 @@ final class LevelNeedsCommand extends SimulationInvariant {
 
     @Override
     void onEntry(final ObservedMember member, final ObservedEntry entry) {
-        if (entry.kind() == RecordKind.CLUSTER && member.maxLevel() <= HIGHEST_AUTOMATIC) {
+        // A start only reads the entry again, perhaps after max-level was lowered in a cluster that was new.
+        if (entry.kind() == RecordKind.CLUSTER && !member.isRestarting() && member.maxLevel() <= HIGHEST_AUTOMATIC) {
             existingClusters.add(entry.term());
         }
         if (entry.kind() == RecordKind.LEVEL
