@@ -248,8 +248,13 @@ public final class ReplicaLog implements RaftLog {
     }
 
     @Override
-    public boolean hasSpaceForClientEntry(final boolean isReplicated) {
-        return !(isReplicated ? stream.isReserveLow() : stream.isUsingReserve());
+    public boolean hasSpaceForClientEntry() {
+        return !stream.isUsingReserve();
+    }
+
+    @Override
+    public boolean hasSpaceToReplicate(final int batchBytes) {
+        return !stream.isReserveLow(batchBytes);
     }
 
     public LogTrimming trimming() {

@@ -34,6 +34,8 @@ final class Follower extends Role {
     /** The last entry that {@link #mayUseReserve} has left to the other members. */
     private long declinedIndex;
 
+    private int refusedBatchBytes;
+
     private long refusedPrevIndex;
     private long refusedPrevTerm;
     /** Whether the leader hands over to this member, and has sent no entries or heartbeat since. */
@@ -166,8 +168,7 @@ final class Follower extends Role {
                 isInBatch = entry.hasMore();
                 raft.appendReplicated(entry);
             } else if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
-                if (!log.acceptsEntries()
-                        || !(log.hasSpaceForClientEntry(true) || mayUseReserve(entry, prevIndex, message))) {
+                if (!log.acceptsEntries()) {
                     return index;
                 }
                 isInBatch = entry.hasMore();
@@ -175,6 +176,11 @@ final class Follower extends Role {
                 if (isInBatch ? batchBytes == 0 : !entry.isIntact(crc)) {
                     throw new ProtocolException("entry " + entry + " has a wrong checksum");
                 }
+                if (!log.hasSpaceToReplicate(batchBytes) && !mayUseReserve(entry, prevIndex, message)) {
+                    refusedBatchBytes = batchBytes;
+                    return index;
+                }
+                refusedBatchBytes = 0;
                 Invariant.checkAgreement(
                         index + 1 > raft.commitIndex(),
                         "a committed entry would be overwritten (index, commit)",
@@ -289,6 +295,10 @@ final class Follower extends Role {
                 declinedIndex > Math.max(prevIndex, message.leaderCommit()) && declinedIndex <= entry.index();
         declinedIndex = isAwaited ? declinedIndex : entry.index();
         return isAwaited;
+    }
+
+    int refusedBatchBytes() {
+        return refusedBatchBytes;
     }
 
     private static boolean isClientData(final LogRecord entry) {

@@ -85,7 +85,7 @@ final class Leader extends Role {
     }
 
     boolean acceptsProposals() {
-        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry(false);
+        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry();
     }
 
     /** The limit is higher than for clients, so that heavy load cannot block the entry that trims the log. */

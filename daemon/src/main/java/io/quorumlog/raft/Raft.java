@@ -347,12 +347,17 @@ public final class Raft {
             unflushedSinceNs = nowNs;
         }
         // A log that refuses entries although its disk has space is waiting for a file to be allocated.
-        if (log.acceptsEntries() || !log.hasSpaceForClientEntry(false)) {
+        if (log.acceptsEntries() || !log.hasSpaceForClientEntry()) {
             refusingSinceNs = NEVER;
         } else if (refusingSinceNs == NEVER) {
             refusingSinceNs = nowNs;
         }
         role.sendPending();
+    }
+
+    /** The size of the atomic batch for which this follower last had no space; 0 once it has stored an entry. */
+    public int refusedBatchBytes() {
+        return role instanceof Follower follower ? follower.refusedBatchBytes() : 0;
     }
 
     // The log.

@@ -45,12 +45,17 @@ public interface RaftLog {
      */
     boolean acceptsEntries();
 
+    /** Whether a leader's client entry may use disk space. On a full disk, the remaining space is for the entries that trim the log. */
+    default boolean hasSpaceForClientEntry() {
+        return true;
+    }
+
     /**
-     * Whether a client entry may use disk space. On a full disk, the remaining space is for the entries that trim the log.
+     * The same on a follower, which may use a part of the reserve, because it needs the client entries before such an entry.
      *
-     * @param isReplicated true on a follower, which needs the client entries before such an entry
+     * @param batchBytes the size of an atomic batch; 0 for a single entry
      */
-    default boolean hasSpaceForClientEntry(final boolean isReplicated) {
+    default boolean hasSpaceToReplicate(final int batchBytes) {
         return true;
     }
 

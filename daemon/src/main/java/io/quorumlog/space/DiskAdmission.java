@@ -57,10 +57,10 @@ final class DiskAdmission {
         nextWarningNs = nowNs;
     }
 
-    void onCheck(final long nowNs) {
+    void onCheck(final long nowNs, final int refusedBatchBytes) {
         allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
         majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
-        if (capacity.hasStreams() && !log.hasSpaceForClientEntry(true) && nowNs >= nextFullWarningNs) {
+        if (capacity.hasStreams() && !log.hasSpaceToReplicate(refusedBatchBytes) && nowNs >= nextFullWarningNs) {
             nextFullWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept(
                     "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");

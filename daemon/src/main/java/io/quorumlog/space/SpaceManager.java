@@ -112,7 +112,7 @@ public final class SpaceManager implements BackgroundTask {
             trimmedFiles.onIteration(raft, capacity, nowNs);
             warnings.onIteration(nowNs);
             planning.onIteration(nowNs);
-            admission.onCheck(nowNs);
+            admission.onCheck(nowNs, raft.refusedBatchBytes());
             if (pressure.isAnyNearlyFull() || (capacity.hasStreams() && needsSpaceSoon())) {
                 checkpointer.hurry();
             }

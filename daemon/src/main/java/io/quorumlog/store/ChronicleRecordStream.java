@@ -196,8 +196,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     @Override
-    public boolean isReserveLow() {
-        return space.reserve().isLow();
+    public boolean isReserveLow(final int batchBytes) {
+        return space.reserve().isLow(batchBytes);
     }
 
     @Override

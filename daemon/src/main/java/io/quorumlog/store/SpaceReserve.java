@@ -54,9 +54,9 @@ public final class SpaceReserve {
         return Math.max(0, UNITS * unitBytes - bytes);
     }
 
-    /** Whether so little is left that client entries must not be written. */
-    boolean isLow() {
-        return bytes < UNITS_FOR_A_START * unitBytes;
+    /** Whether so little is left that client entries must not be written. A batch can take several units at once. */
+    boolean isLow(final int batchBytes) {
+        return isInUse() && bytes < (UNITS_FOR_A_START + batchBytes / unitBytes) * unitBytes;
     }
 
     /**

@@ -136,7 +136,7 @@ public final class Proposer {
         return reserve(0, 0, effectBytes)
                 || (!staged.isOpen()
                         && log.checkpointStart() > 0
-                        && !log.hasSpaceForClientEntry(false)
+                        && !log.hasSpaceForClientEntry()
                         && reserveControl(0, 0, effectBytes));
     }
 

@@ -37,7 +37,7 @@ public final class FakeDisk implements DiskSpace {
             try {
                 return switch (method.getName()) {
                     case "isUsingReserve" -> isUsingReserve();
-                    case "isReserveLow" -> remaining() < -RESERVE_BYTES / 2;
+                    case "isReserveLow" -> isUsingReserve() && remaining() - (int) arguments[0] < -RESERVE_BYTES / 2;
                     default -> method.invoke(stream, arguments);
                 };
             } catch (final InvocationTargetException e) {

@@ -188,6 +188,27 @@ class DiskAdmissionTest {
         assertTrue(leader.replica.isLeader());
     }
 
+    @ParameterizedTest
+    @CsvSource({"4,true", "12,false"})
+    void followerOnItsReserveStoresATransactionOnlyIfEnoughIsLeft(final int messages, final boolean isStored) {
+        start("off", 2048, 2048, 2048);
+        write(1, BACKLOG);
+        final Member full = cluster.members.get(2);
+        full.disk.fill();
+        full.disk.otherBytes += FakeDisk.RESERVE_BYTES / 4;
+        final long before = full.log.lastIndex();
+
+        find(
+                "(\\*" + messages + ") ",
+                leader.ask(("MULTI\n" + (BACKLOG + "\n").repeat(messages) + "EXEC").split("\n")));
+        cluster.run(RECLAIM_MS);
+        assertEquals(isStored, full.log.lastIndex() > before);
+        assertEquals(!isStored, full.environment.notices().toString().contains("disk is full"));
+
+        full.disk.otherBytes = 0;
+        assertAllServe("XLEN backlog");
+    }
+
     @Test
     void fullFollowerKeepsItsReserveUnlessTheMajorityWaitsForIt() {
         start("off", 2048, 2048, 2048);

@@ -456,8 +456,8 @@ final class SimDisk extends ForwardingRecordStream {
     }
 
     @Override
-    public boolean isReserveLow() {
-        return room.isReserveLow();
+    public boolean isReserveLow(final int batchBytes) {
+        return room.isReserveLow(batchBytes);
     }
 
     @Override

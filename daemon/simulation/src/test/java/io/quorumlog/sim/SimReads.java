@@ -150,7 +150,7 @@ final class SimReads extends ForwardingRecordStream {
     }
 
     @Override
-    public boolean isReserveLow() {
-        return disk.isReserveLow();
+    public boolean isReserveLow(final int batchBytes) {
+        return disk.isReserveLow(batchBytes);
     }
 }

@@ -33,6 +33,8 @@ final class SimRoom implements DiskSpace {
     private long storedBytes;
 
     private long peakBytes;
+    /** The largest batch that the member has asked about since it stored an entry. */
+    private int offeredBytes;
     /** Nothing more can be reserved; so many bytes are left. */
     private boolean full;
 
@@ -80,8 +82,19 @@ final class SimRoom implements DiskSpace {
         return totalBytes - storedBytes - reserveUnits * (totalBytes / UNITS_PER_DISK);
     }
 
+    boolean isReserveLow(final int batchBytes) {
+        offeredBytes = Math.max(offeredBytes, batchBytes);
+        return isLowAfter(batchBytes);
+    }
+
+    /** Whether the member refuses what its leader offers. */
     boolean isReserveLow() {
-        return bytesAbove(LOW_RESERVE_UNITS) < 0;
+        return isLowAfter(offeredBytes);
+    }
+
+    private boolean isLowAfter(final int batchBytes) {
+        return isUsingReserve()
+                && bytesAbove(LOW_RESERVE_UNITS + (int) (batchBytes / (totalBytes / UNITS_PER_DISK))) < 0;
     }
 
     boolean wasHalfFull() {
@@ -185,6 +198,7 @@ final class SimRoom implements DiskSpace {
             }
             promised = false;
             isInBatch = hasMore;
+            offeredBytes = 0;
         }
         if (leftBytes < length) {
             checkNotFull();

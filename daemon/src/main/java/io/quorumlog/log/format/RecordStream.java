@@ -75,8 +75,8 @@ public interface RecordStream {
         return false;
     }
 
-    /** Whether so much of the reserve is used that no client entry may be written. */
-    default boolean isReserveLow() {
+    /** Whether so much of the reserve is used that client entries, or an atomic batch of this size, may not be written. */
+    default boolean isReserveLow(final int batchBytes) {
         return false;
     }
 
