@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * The oldest request of a connection gets a reply, or the connection closes, within the time that {@code
  * docs/concepts/guarantees.md} names. The time starts again whenever the node gets on: it finds a leader, loads a part of its table,
- * or works off a backlog of entries. It does not run while the node is paused or the client does not read.
+ * or works off a backlog of entries. It does not run while the node is paused, the client does not read, or the request gets its reads from a slow disk.
  */
 final class ReplyDeadline {
     private static final Pattern BLOCK = Pattern.compile("\r\nBLOCK\r\n\\$\\d+\r\n(\\d+)\r\n");
@@ -32,6 +32,7 @@ final class ReplyDeadline {
     private final SimNode node;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
     private long progressNs;
+    private long checkedNs;
     private long commitIndex;
 
     /** An entry that the leader had at some time, to see how long it takes until this node has it committed. */
@@ -65,14 +66,22 @@ final class ReplyDeadline {
         }
     }
 
-    void check() {
+    /** @param awaitsDisk whether the request waits for a read of the disk now */
+    void check(final boolean awaitsDisk) {
+        final long nowNs = simulation.queue().nowNs();
+        final long previousNs = checkedNs;
+        checkedNs = nowNs;
         final Request oldest = requests.peek();
         if (oldest == null || oldest.blockMs() == 0 || !node.isUp()) {
             return;
         }
         followBacklog();
         final long sinceNs = Math.max(Math.max(oldest.sentNs(), progressNs), node.waitsSinceNs());
-        final long waitedNs = simulation.queue().nowNs() - sinceNs;
+        if (awaitsDisk && !node.disk().hangs()) {
+            progressNs = sinceNs + nowNs - Math.max(sinceNs, previousNs);
+            return;
+        }
+        final long waitedNs = nowNs - sinceNs;
         if (waitedNs > WAIT_TIMEOUTS * simulation.plan().electionTimeoutNs && waitedNs > limitNs(oldest, sinceNs)) {
             throw new BrokenInvariant(
                     "RepliesInTime",

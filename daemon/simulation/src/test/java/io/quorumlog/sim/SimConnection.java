@@ -87,7 +87,8 @@ final class SimConnection implements ReplyOutput {
         if (isStalled) {
             deadline.onProgress();
         } else if (session != null) {
-            deadline.check();
+            deadline.check(session.context().diskWait().isWaiting()
+                    || session.context().replyDiskWait().isWaiting());
         }
     }
 
