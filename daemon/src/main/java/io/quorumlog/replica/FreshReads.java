@@ -33,7 +33,10 @@ final class FreshReads {
     private final Levels levels;
     private final PeerTransport transport;
     private final ReadIndexMessage message = new ReadIndexMessage();
-    private final PerMember<Pending> pending = new PerMember<>(id -> new Pending());
+
+    /** Two for each member. If a repeated request replaced the earlier one, a slow round might never confirm any. */
+    private final PerMember<Pending[]> pending = new PerMember<>(id -> new Pending[] {new Pending(), new Pending()});
+
     private boolean hasPending;
 
     // Request IDs: wanted >= sent >= answered >= awaited >= satisfied, except that a resend may take sent beyond
@@ -129,7 +132,7 @@ final class FreshReads {
 
     private void onRequest(final int from, final long id) {
         if (raft.role() == RoleKind.LEADER) {
-            final Pending request = pending.of(from);
+            final Pending request = freeOrNewer(pending.of(from));
             request.id = id;
             request.term = raft.term();
             request.index = raft.hasCommittedInCurrentTerm() ? raft.commitIndex() : 0;
@@ -137,6 +140,10 @@ final class FreshReads {
             trace.onReadRequested(request.round);
             hasPending = true;
         }
+    }
+
+    private static Pending freeOrNewer(final Pending[] two) {
+        return two[0].round == 0 || (two[1].round != 0 && two[0].id > two[1].id) ? two[0] : two[1];
     }
 
     /** Called before {@link #sendRequest}, and again after Raft has sent its messages, for a cluster of one. */
@@ -148,14 +155,15 @@ final class FreshReads {
         trace.onReadConfirmed(confirmed);
         hasPending = false;
         for (int i = 0; i < pending.size(); i++) {
-            final Pending request = pending.at(i);
-            if (request.term != raft.term() || raft.role() != RoleKind.LEADER) {
-                request.round = 0;
-            } else if (request.round != 0 && confirmed >= request.round) {
-                request.round = 0;
-                send(pending.id(i), request.id, request.index != 0 ? request.index : raft.commitIndex());
+            for (final Pending request : pending.at(i)) {
+                if (request.term != raft.term() || raft.role() != RoleKind.LEADER) {
+                    request.round = 0;
+                } else if (request.round != 0 && confirmed >= request.round) {
+                    request.round = 0;
+                    send(pending.id(i), request.id, request.index != 0 ? request.index : raft.commitIndex());
+                }
+                hasPending |= request.round != 0;
             }
-            hasPending |= request.round != 0;
         }
     }
 
