@@ -26,16 +26,11 @@ final class GatheringLiveness {
         if (writes) {
             writeScattered(simulation, 2 * limits.fanOut());
         }
-        // Each slice takes bounded time, but their number depends on the streams.
-        while (!FINAL_STATES.contains(status(simulation).state())) {
-            final NodeStatus.Gathering earlier = status(simulation);
-            simulation.pass(TimeUnit.MILLISECONDS.toNanos(limits.gatherAfterMs()));
-            simulation.await(
-                    "gathering is stuck at " + earlier,
-                    () -> FINAL_STATES.contains(status(simulation).state())
-                            || status(simulation).bytes() > earlier.bytes());
-        }
-        simulation.comeToRest();
+        // A pause ends when a distant member reports its disk.
+        do {
+            awaitFinalState(simulation, limits);
+            simulation.comeToRest();
+        } while (!FINAL_STATES.contains(status(simulation).state()));
         if (simulation.invariants().copies().gathered() > 0) {
             simulation.reached(Outcome.MESSAGES_GATHERED);
         }
@@ -46,6 +41,18 @@ final class GatheringLiveness {
         // A trim may move one of two messages, and leave the other one alone.
         if (writes && pausedBy.isEmpty() && committed.trimmedBefore(committed.lastIndex()) <= before) {
             simulation.invariants().copies().checkPacked(SCATTERED);
+        }
+    }
+
+    /** Each slice takes bounded time, but their number depends on the streams. */
+    private static void awaitFinalState(final Simulation simulation, final TableLimits limits) {
+        while (!FINAL_STATES.contains(status(simulation).state())) {
+            final NodeStatus.Gathering earlier = status(simulation);
+            simulation.pass(TimeUnit.MILLISECONDS.toNanos(limits.gatherAfterMs()));
+            simulation.await(
+                    "gathering is stuck at " + earlier,
+                    () -> FINAL_STATES.contains(status(simulation).state())
+                            || status(simulation).bytes() > earlier.bytes());
         }
     }
 
