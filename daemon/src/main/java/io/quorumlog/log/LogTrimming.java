@@ -18,6 +18,11 @@ public final class LogTrimming {
     /** Files before this one have been deleted or are scheduled for deletion. */
     private int oldestOnDisk;
 
+    // The release whose flush is awaited: the index of its entry, and how far it releases the log.
+    private long awaitedIndex;
+    private long awaitedBefore;
+    private long durableBefore;
+
     LogTrimming(
             final ReplicaLog log,
             final RecordStream stream,
@@ -72,12 +77,9 @@ public final class LogTrimming {
      */
     public boolean dropTrimmed(final long neededIndex) {
         final LogFiles files = state.files();
-        final boolean isTrimSafe = state.releaseIndex() <= writer.flushedWatermark();
-        final long first = Math.min(state.releasedBefore(), neededIndex);
+        final long first = Math.min(durablyReleasedBefore(), neededIndex);
         int kept = files.oldest();
-        for (int file = kept + 1;
-                isTrimSafe && file <= files.newest() && state.entries().firstIndex(file) <= first;
-                file++) {
+        for (int file = kept + 1; file <= files.newest() && state.entries().firstIndex(file) <= first; file++) {
             if (hasDurableSnapshot(file)) {
                 kept = file;
             }
@@ -91,6 +93,18 @@ public final class LogTrimming {
             return true;
         }
         return false;
+    }
+
+    /** What a recovery would see as released. With frequent trims, the newest one is never durable, so it follows an older one. */
+    private long durablyReleasedBefore() {
+        if (awaitedIndex <= writer.flushedWatermark()) {
+            durableBefore = awaitedBefore;
+            awaitedIndex = state.releaseIndex();
+            awaitedBefore = state.releasedBefore();
+        }
+        return state.releaseIndex() <= writer.flushedWatermark()
+                ? state.releasedBefore()
+                : Math.min(durableBefore, state.releasedBefore());
     }
 
     /** Whether any file is fully trimmed, or is due for deletion for another reason. */
@@ -143,6 +157,18 @@ public final class LogTrimming {
     public boolean hasTrimmedEntries() {
         return state.files().oldest() > oldestOnDisk
                 || log.lastClientIndexAtMost(Math.max(0, log.firstIndex() - 1)) > state.baseIndex();
+    }
+
+    /** Whether a trimmed client entry would stay on disk even if all released files were deleted. */
+    public boolean hasUnreleasedTrimmedEntries() {
+        final LogFiles files = state.files();
+        int kept = files.newest();
+        while (kept > files.oldest()
+                && (state.entries().firstIndex(kept) > state.releasedBefore() || files.stateOffset(kept) == 0)) {
+            kept--;
+        }
+        return log.lastClientIndexAtMost(Math.max(0, log.firstIndex() - 1))
+                >= Math.max(state.baseIndex() + 1, state.entries().firstIndex(kept));
     }
 
     /** Index of the newest committed entry that trimmed the log, or 0 if unknown. */

@@ -112,13 +112,14 @@ final class Retention {
     /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
     boolean mustErase() {
         // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
-        return !host.mostGenerous().isLimited() || hasTrimmedContent();
+        return !host.mostGenerous().isLimited() || hasUnreleasedContent();
     }
 
-    private boolean hasTrimmedContent() {
+    /** Files that are released may wait for a reader or a flush, but further copies would not delete them sooner. */
+    private boolean hasUnreleasedContent() {
         return commandedBefore > log.releasedBefore()
                 || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
-                || log.trimming().hasTrimmedEntries();
+                || log.trimming().hasUnreleasedTrimmedEntries();
     }
 
     /** Trims up to an index that no plain entry precedes. Returns false if Raft accepts nothing now. */
@@ -270,7 +271,9 @@ final class Retention {
             return;
         }
         // After compaction, the next backup needs the cluster's own entries too.
-        final long held = hasTrimmedContent() ? BackupHold.NONE : Math.max(first, heldForBackup.getAsLong());
+        final long held = hasUnreleasedContent() || log.trimming().hasTrimmedEntries()
+                ? BackupHold.NONE
+                : Math.max(first, heldForBackup.getAsLong());
         final long next = Math.min(held, log.nextReadableIndex(unreadableBefore));
         if (next > unreadableBefore && next <= raft.commitIndex()) {
             // The search may have paused. A trim into the middle of a checkpoint would cause another one, for ever.

@@ -118,6 +118,19 @@ class TrimmedReplicaTest {
         assertTrue(written > before, "commit index " + written + " in the files");
     }
 
+    /** The newest trim is then never the one that the files show as committed. */
+    @Test
+    void filesAreDeletedWhileTrimsKeepComing() {
+        start(Level.NEWEST);
+        for (int i = 0; i < 1000; i++) {
+            client.send("TRIM " + log.commitWatermark());
+            client.send("APPEND " + "x".repeat(100));
+            nowNs -= HEARTBEAT_NS - 1_000_000; // A turn takes a millisecond.
+            turns(1);
+        }
+        assertTrue(log.baseIndex() > log.lastIndex() / 2, log.baseIndex() + " of " + log.lastIndex() + " are deleted");
+    }
+
     @Test
     void lastAndConditionsHoldAsIfNothingHadBeenTrimmed() {
         start(Level.NEWEST);

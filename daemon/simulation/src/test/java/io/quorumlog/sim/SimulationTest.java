@@ -69,6 +69,7 @@ class SimulationTest {
             1798610861688 | writers,groups,policies,forwarding,deferred-reads,membership-changes,queues | a READ that needs many reads of a slow disk is not overdue
             1798611157579 | plain-entries,streams,deferred-reads | a repeated request for the read index discards the round that would confirm the first one
             1798612075904703 | transactions,gathering | gathering pauses only until a distant member has reported its disk
+            1798612075905697 | plain-entries,writers,groups,policies,forwarding,gathering,queues | the cleaner copies without end while released files wait for a flush
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
