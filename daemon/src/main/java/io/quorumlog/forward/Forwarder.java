@@ -235,6 +235,9 @@ final class Forwarder implements LogListener, Router {
     }
 
     void onMessage(final int from, final ForwardMessage message) {
+        if (opening != NONE && message.type() == ForwardMessage.RESET && message.channel() == opening) {
+            onRefused();
+        }
         if (channel == NONE || from != leader || message.term() != term || message.channel() != channel) {
             return;
         }
@@ -250,6 +253,16 @@ final class Forwarder implements LogListener, Router {
                 receive(message.segments(segment), OriginSession.NOT_LOGGED);
             }
         }
+    }
+
+    /** The leader cannot log the barrier, because its disk hangs. */
+    private void onRefused() {
+        closeChannel();
+        forEachConnection(connection -> {
+            if (connection.forwarded > 0) {
+                connection.giveUp();
+            }
+        });
     }
 
     private void readLog(final long commitIndex) {

@@ -87,6 +87,12 @@ final class RemoteClients {
         transport.send(channel.member, ForwardMessage.RESET, channel.index, 0);
     }
 
+    /** The origin would wait for the barrier without end, because its probes need no table. */
+    private void refuse(final Channel channel) {
+        closeChannel(channel.member);
+        transport.send(channel.member, ForwardMessage.RESET, channel.barrier, 0);
+    }
+
     private @Nullable Channel channelOf(final int member) {
         for (int i = 0; i < channels.size(); i++) {
             if (channels.get(i).member == member) {
@@ -131,7 +137,9 @@ final class RemoteClients {
     void run() {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
-            if (channels.get(i).index == 0) {
+            if (channels.get(i).index == 0 && sessions.isTableLoadStuck()) {
+                refuse(channels.get(i--));
+            } else if (channels.get(i).index == 0) {
                 logBarrier(channels.get(i));
             }
         }

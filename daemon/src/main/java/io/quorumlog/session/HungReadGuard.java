@@ -21,6 +21,9 @@ final class HungReadGuard {
     // The reads that had started and finished at each of the last ticks. A pause of this process is only one tick.
     private final long[] started = new long[TICKS];
     private final long[] finished = new long[TICKS];
+    /** How many reads had finished when all others were found stuck. */
+    private long finishedWhenStuck = -1;
+
     private int slot;
     private long tickNs = Long.MAX_VALUE;
 
@@ -46,13 +49,13 @@ final class HungReadGuard {
 
     /** @param areAllStuck whether no read has finished meanwhile, so that newer ones will not either */
     private void endRequests(final List<ClientSession> sessions, final long lastOverdue, final boolean areAllStuck) {
-        final boolean isTableLoading = node.ports().streams().isLoading();
+        finishedWhenStuck = areAllStuck ? reads.finished() : -1;
         int ended = 0;
         for (final ClientSession session : sessions) {
             final CommandContext context = session.context();
             final boolean isStuck = Stream.of(context.diskWait(), context.replyDiskWait())
                     .anyMatch(wait -> areAllStuck ? wait.isWaiting() : wait.awaitsReadUpTo(lastOverdue));
-            if ((isStuck && session.isWaiting()) || (isTableLoading && areAllStuck && session.polls())) {
+            if ((isStuck && session.isWaiting()) || (isTableLoadStuck() && session.polls())) {
                 context.closing().kill();
                 ended++;
             }
@@ -64,6 +67,10 @@ final class HungReadGuard {
                             + " election timeouts, so the requests of " + ended
                             + " connections were ended; check the disk");
         }
+    }
+
+    boolean isTableLoadStuck() {
+        return finishedWhenStuck == reads.finished() && node.ports().streams().isLoading();
     }
 
     long deadlineNs() {

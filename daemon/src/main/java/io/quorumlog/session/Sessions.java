@@ -146,6 +146,11 @@ public final class Sessions {
         fullFollowers.onIteration(open);
     }
 
+    /** Whether the table's load has waited for the disk for longer than a request may. */
+    public boolean isTableLoadStuck() {
+        return hungReads.isTableLoadStuck();
+    }
+
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
     public void wakeBlockedReaders() {
         node.blockedReaders().onIteration();

@@ -73,6 +73,30 @@ class HungReadTest {
         assertEquals(":300", leader.ask("XLEN s"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void requestEndsIfTheLeaderCannotLoadItsTable(final boolean isForwarded) {
+        final SlowDisk disk = new SlowDisk(follower.stream);
+        disk.dropCache();
+        disk.delay = Integer.MAX_VALUE;
+        follower.files = disk;
+        cluster.cutOff(follower);
+        follower.restart();
+        cluster.heal();
+        cluster.run(TIMEOUT_MS);
+        assertEquals("+OK", leader.ask("TRANSFER " + follower.id));
+
+        final ReplicaClient client = (isForwarded ? leader : follower).connect();
+        client.send("XADD other 1 f v");
+        cluster.run(12 * TIMEOUT_MS);
+        assertTrue(follower.replica.isLeader());
+        assertTrue(isForwarded ? client.replies().startsWith("-NOLEADER") : client.session.isFinished());
+
+        disk.delay = 0;
+        cluster.run(TIMEOUT_MS);
+        assertEquals("$3 1-0", leader.connect().ask("XADD other 1 f v"));
+    }
+
     @Test
     void interruptedTailLeavesNoWaitToTheNextReply() {
         disks.get(leader).delay = Integer.MAX_VALUE;
