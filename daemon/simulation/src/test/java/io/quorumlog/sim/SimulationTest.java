@@ -17,6 +17,7 @@ class SimulationTest {
     private static final long PLAIN_SEEDS = 400;
     private static final long MIXED_SEEDS = 300;
     private static final long UPGRADE_SEEDS = 120;
+    private static final long SLOW_TAIL_SEEDS = 120;
     private static final long SAMPLE_SEEDS = 40;
     private static final int MISTAKE_SEEDS = 30;
 
@@ -36,6 +37,11 @@ class SimulationTest {
         tally.add(run(1, MIXED_SEEDS, Mix::draw));
         // Few drawn seeds break an upgrade off.
         tally.add(run(1, UPGRADE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.UPGRADES)));
+        // Nor do many let a trim overtake a TAIL.
+        tally.add(run(
+                1,
+                SLOW_TAIL_SEEDS,
+                seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.FAST_FAILOVERS, Feature.DEFERRED_READS)));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
