@@ -101,15 +101,14 @@ final class SimNetwork {
         }
         lastArrivalNs[from][to] = Math.max(arrivalNs, lastArrivalNs[from][to]);
         final int sentIn = generation[from][to];
-        final int wipesBefore = wipes(from, to);
+        // Until it is greeted, the sender still writes to the connection before.
+        final int wipesBefore =
+                simulation.node(from).wipes() + simulation.node(from).greetedWipes(to);
         final byte[] arriving = damage(frame);
         simulation.queue().at(arrivalNs, () -> {
             final boolean late = sentIn != generation[from][to];
-            if (!late
-                    || plan.lateFrames
-                            && !simulation.isHealed()
-                            && wipes(from, to) == wipesBefore
-                            && simulation.happens(Fault.LATE_FRAME)) {
+            if (wipes(from, to) == wipesBefore
+                    && (!late || (plan.lateFrames && !simulation.isHealed() && simulation.happens(Fault.LATE_FRAME)))) {
                 simulation.node(to).onFrame(from, arriving, arriving != frame);
             }
         });

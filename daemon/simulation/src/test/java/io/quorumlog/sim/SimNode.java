@@ -134,6 +134,8 @@ final class SimNode implements ReplicaEnvironment {
     /** By member: what it spoke when it was connected last. */
     private final int[] theirLevels;
 
+    private final int[] greetedWipes;
+
     private int toldLevel;
     private final List<SimConnection> clients = new ArrayList<>();
 
@@ -164,6 +166,7 @@ final class SimNode implements ReplicaEnvironment {
         transport = new SimTransport(simulation, this, limits);
         believedConnected = new boolean[plan.nodes + 1];
         theirLevels = new int[plan.nodes + 1];
+        greetedWipes = new int[plan.nodes + 1];
     }
 
     private ReplicaConfig config(final int timeouts) {
@@ -702,6 +705,7 @@ final class SimNode implements ReplicaEnvironment {
         onConnection(other, false);
         peerInput(() -> {
             theirLevels[other] = settings.speaks();
+            greetedWipes[other] = theirWipes;
             consent.onGreeting(other, settings);
             simulation
                     .invariants()
@@ -717,6 +721,11 @@ final class SimNode implements ReplicaEnvironment {
             }
         });
         onConnection(other, true);
+    }
+
+    /** How many disks another member had lost when it last greeted this one. */
+    int greetedWipes(final int other) {
+        return greetedWipes[other];
     }
 
     /** What its handshake says. */
