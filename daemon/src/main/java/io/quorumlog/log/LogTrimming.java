@@ -95,7 +95,7 @@ public final class LogTrimming {
         return false;
     }
 
-    /** What a recovery would see as released. With frequent trims, the newest one is never durable, so it follows an older one. */
+    /** The index below which a recovery would see the log as released. If trims are frequent, only an older one is durable. */
     private long durablyReleasedBefore() {
         if (awaitedIndex <= writer.flushedWatermark()) {
             durableBefore = awaitedBefore;

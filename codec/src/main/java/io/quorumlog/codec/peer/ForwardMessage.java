@@ -30,7 +30,7 @@ public final class ForwardMessage extends PeerMessage {
     public static final int CLOSE = 3;
 
     public static final int REPLIES = 4;
-    /** The leader does not have this channel. With the ID from {@link #OPEN}, it cannot open it. */
+    /** The leader does not have this channel. In reply to {@link #OPEN}, it means that the leader refuses the channel. */
     public static final int RESET = 5;
 
     private static final int CHANNEL_OFFSET = HEADER_LENGTH;

@@ -267,9 +267,8 @@ final class FaultPlan {
                 : usualFileBytes;
         payloadBytes = trims ? Math.max(usualPayloadBytes, (int) random.between(100, 900)) : usualPayloadBytes;
         retainBytes = trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : 0;
-        // While a stream has messages, the leader trims 20 times in this period. The members agree on the log only
-        // between
-        // two trims, so those must be two round trips apart.
+        // While a stream has messages, the leader trims 20 times in this period. The members agree on the log
+        // only between two trims, so those must be two round trips apart.
         final long leastRetainMs = mix.usesStreams()
                 ? 20
                         * Math.min(2 * electionTimeoutNs, 2 * ways.longestRoundTripNs() + 2 * mostDelayNs + mostFlushNs)
