@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fresh reads in a minority whose leader does not know that it has been replaced. */
+/** Fresh reads when the leader's confirmation fails or is slow. */
 class FreshReadsTest {
     private final ScriptedCluster cluster = new ScriptedCluster(5);
 
@@ -33,5 +33,19 @@ class FreshReadsTest {
         assertTrue(reply.matches("-(NOTLEADER|NOLEADER) .*"), reply);
         cluster.connect(cluster.members);
         assertEquals(newer, asked.ask("LAST FRESH"));
+    }
+
+    /** A member repeats its request after an election timeout. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readIsAnsweredAlthoughTheRoundTripExceedsAnElectionTimeout(final boolean asksLeader) {
+        final Member leader = cluster.leader(cluster.members);
+        final String index = leader.ask("APPEND a");
+        for (int ms = 20; ms <= ScriptedCluster.ELECTION_TIMEOUT_MS / 2 + 10; ms += 20) {
+            cluster.delayFrames(ms);
+            cluster.run(100);
+        }
+
+        assertEquals(index, (asksLeader ? leader : cluster.except(leader).get(0)).ask("LAST FRESH"));
     }
 }

@@ -49,7 +49,7 @@ public final class ScriptedCluster {
     /** A checkpoint appends one row per iteration, and streams' indexes grow high. */
     private static final TableLimits LIMITS = new TableLimits(1, 4096, 16, 100, 100).withStreams(1 << 20, 3, 4);
 
-    private record Frame(Member from, byte[] bytes) {}
+    private record Frame(Member from, byte[] bytes, long dueMs) {}
 
     public final List<Member> members = new ArrayList<>();
 
@@ -59,6 +59,7 @@ public final class ScriptedCluster {
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));
     private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[512 * 1024]);
     private long wallMs = 1_700_000_000_000L;
+    private int delayMs;
 
     public ScriptedCluster(final int size) {
         this(size, UnaryOperator.identity());
@@ -130,6 +131,11 @@ public final class ScriptedCluster {
                 outside.reachable.remove(inside);
             }
         }
+    }
+
+    /** Sets how long each frame takes from now on. */
+    public void delayFrames(final int ms) {
+        delayMs = ms;
     }
 
     /** Silently drops the frames in one direction. */
@@ -360,7 +366,7 @@ public final class ScriptedCluster {
                 return;
             }
             replica.time(nowNs, wallMs + clockOffsetMs);
-            while (!inbox.isEmpty()) {
+            while (!inbox.isEmpty() && inbox.element().dueMs() <= wallMs) {
                 final Frame frame = inbox.remove();
                 if (reachable.contains(frame.from())) {
                     final UnsafeBuffer buffer = new UnsafeBuffer(frame.bytes());
@@ -401,7 +407,9 @@ public final class ScriptedCluster {
         @Override
         public void commit(final int length) {
             if (length > 0 && claimedFor <= members.size()) {
-                members.get(claimedFor - 1).inbox.add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length)));
+                members.get(claimedFor - 1)
+                        .inbox
+                        .add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length), wallMs + delayMs));
             }
         }
     }
