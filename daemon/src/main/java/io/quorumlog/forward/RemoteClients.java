@@ -82,15 +82,10 @@ final class RemoteClients {
         return own > memory.budgetBytes() && memory.takenBytes() - own > 2L * memory.budgetBytes();
     }
 
+    /** Until the barrier is logged, the origin knows the channel only by that ID. */
     private void reset(final Channel channel) {
         closeChannel(channel.member);
-        transport.send(channel.member, ForwardMessage.RESET, channel.index, 0);
-    }
-
-    /** The origin would wait for the barrier without end, because its probes need no table. */
-    private void refuse(final Channel channel) {
-        closeChannel(channel.member);
-        transport.send(channel.member, ForwardMessage.RESET, channel.barrier, 0);
+        transport.send(channel.member, ForwardMessage.RESET, channel.index == 0 ? channel.barrier : channel.index, 0);
     }
 
     private @Nullable Channel channelOf(final int member) {
@@ -138,7 +133,7 @@ final class RemoteClients {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
             if (channels.get(i).index == 0 && sessions.isTableLoadStuck()) {
-                refuse(channels.get(i--));
+                reset(channels.get(i--)); // The origin would wait without end, because its probes need no table.
             } else if (channels.get(i).index == 0) {
                 logBarrier(channels.get(i));
             }
