@@ -112,14 +112,15 @@ final class Retention {
     /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
     boolean mustErase() {
         // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
-        return !host.mostGenerous().isLimited() || hasUnreleasedContent();
+        // Released files may wait for a reader or a flush, but further copies would not delete them sooner.
+        return !host.mostGenerous().isLimited()
+                || erasesUnreleasedFiles()
+                || log.trimming().hasUnreleasedTrimmedEntries();
     }
 
-    /** Files that are released may wait for a reader or a flush, but further copies would not delete them sooner. */
-    private boolean hasUnreleasedContent() {
+    private boolean erasesUnreleasedFiles() {
         return commandedBefore > log.releasedBefore()
-                || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
-                || log.trimming().hasUnreleasedTrimmedEntries();
+                || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()));
     }
 
     /** Trims up to an index that no plain entry precedes. Returns false if Raft accepts nothing now. */
@@ -202,7 +203,7 @@ final class Retention {
             fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
         } else if (nowNs >= fullDiskDeadlineNs) {
             fullDiskDeadlineNs = Long.MAX_VALUE;
-            if (raft.role() != RoleKind.LEADER && !log.hasSpaceToReplicate(0)) {
+            if (raft.role() != RoleKind.LEADER && !log.hasSpaceToReplicate(raft.refusedBatchBytes())) {
                 host.onWarning("this member has no space for the entries that precede the next trim. Free"
                         + " some space; or, if all other members are running and up to date, wipe this member");
             }
@@ -271,7 +272,7 @@ final class Retention {
             return;
         }
         // After compaction, the next backup needs the cluster's own entries too.
-        final long held = hasUnreleasedContent() || log.trimming().hasTrimmedEntries()
+        final long held = erasesUnreleasedFiles() || log.trimming().hasTrimmedEntries()
                 ? BackupHold.NONE
                 : Math.max(first, heldForBackup.getAsLong());
         final long next = Math.min(held, log.nextReadableIndex(unreadableBefore));
