@@ -36,7 +36,7 @@ public final class Sessions {
     private final TailSweep tails = new TailSweep();
 
     private final HungReadGuard hungReads;
-    private final FullFollowerGuard fullFollowers;
+    private final StalledCommitGuard stalledCommits;
     private final Subscribers subscribers;
     private final RedisClientSessions libraries;
     /** In an order that does not depend on addresses in memory. */
@@ -69,7 +69,7 @@ public final class Sessions {
         this.node = new NodeContext(ports, settings.transferTimeoutNs(), settings.limits());
         this.dispatcher = new CommandDispatcher(node);
         this.hungReads = new HungReadGuard(node);
-        this.fullFollowers = new FullFollowerGuard(ports);
+        this.stalledCommits = new StalledCommitGuard(ports);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(ports);
     }
@@ -143,7 +143,7 @@ public final class Sessions {
         visitWaiting();
         tails.onIteration(ports.consensus().nowNs());
         hungReads.onIteration(open);
-        fullFollowers.onIteration(open);
+        stalledCommits.onIteration(open);
     }
 
     /** Whether the table's load has waited for the disk for longer than a request may. */
@@ -235,7 +235,7 @@ public final class Sessions {
         return Math.min(
                 Math.min(
                         Math.min(deadlineNs, hungReads.deadlineNs()),
-                        Math.min(fullFollowers.deadlineNs(), libraries.deadlineNs())),
+                        Math.min(stalledCommits.deadlineNs(), libraries.deadlineNs())),
                 Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
     }
 

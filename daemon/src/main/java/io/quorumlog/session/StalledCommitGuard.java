@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * has committed in its term can readmit a blank member.
  */
 @NullMarked
-final class FullFollowerGuard {
+final class StalledCommitGuard {
     private static final int TICKS = NodeContext.FAILOVER_TIMEOUTS;
 
     private final Ports ports;
@@ -23,7 +23,7 @@ final class FullFollowerGuard {
     /** A pause of this process is only one tick. */
     private int ticks;
 
-    FullFollowerGuard(final Ports ports) {
+    StalledCommitGuard(final Ports ports) {
         this.ports = ports;
     }
 
