@@ -40,8 +40,12 @@ public interface Consensus {
      */
     boolean knowsWhatIsCommitted();
 
-    /** Whether this leader has uncommitted entries that a follower with a full disk lacks. */
-    boolean awaitsFullFollower();
+    /** Why the followers of this leader can't store its uncommitted entries now; null if no reason is known. */
+    @Nullable
+    String commitObstacle();
+
+    /** Makes this leader answer {@link #NOT_NOW} until its commit index rises. It must have uncommitted entries. */
+    void pauseAppendsUntilCommit();
 
     /** The cluster's {@link io.quorumlog.codec.record.Level}. */
     int level();

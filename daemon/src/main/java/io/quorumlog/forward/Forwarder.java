@@ -255,7 +255,7 @@ final class Forwarder implements LogListener, Router {
         }
     }
 
-    /** The leader cannot log the barrier, because its disk hangs. */
+    /** The leader cannot commit the barrier, because its disk hangs or its majority is behind. */
     private void onRefused() {
         closeChannel();
         forEachConnection(connection -> {

@@ -132,8 +132,8 @@ final class RemoteClients {
     void run() {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
-            if (channels.get(i).index == 0 && sessions.isTableLoadStuck()) {
-                reset(channels.get(i--)); // The origin would wait without end, because its probes need no table.
+            if (sessions.isCommitStalled() || (channels.get(i).index == 0 && sessions.isTableLoadStuck())) {
+                reset(channels.get(i--)); // The origin would wait without end, because its probes still succeed.
             } else if (channels.get(i).index == 0) {
                 logBarrier(channels.get(i));
             }

@@ -30,6 +30,8 @@ final class Leader extends Role {
     /** When followers are told the commit index if no other message has carried it by then. */
     private long commitNoticeDeadlineNs = Long.MAX_VALUE;
 
+    private boolean areProposalsPaused;
+
     private LeadershipTransfer transfer;
     /** The target of an aborted transfer that already has this leader's consent, and so can still win. */
     private int abortedTargetSlot = Membership.NO_SLOT;
@@ -85,7 +87,11 @@ final class Leader extends Role {
     }
 
     boolean acceptsProposals() {
-        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry();
+        return !areProposalsPaused && acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry();
+    }
+
+    void pauseProposalsUntilCommit() {
+        areProposalsPaused = true;
     }
 
     /** The limit is higher than for clients, so that heavy load cannot block the entry that trims the log. */
@@ -143,6 +149,7 @@ final class Leader extends Role {
         if (index <= raft.commitIndex() || log.termAt(index) != raft.term()) {
             return;
         }
+        areProposalsPaused = false;
         raft.commitUpTo(index);
         bytes.onCommit(index, log.lastIndex());
         if (commitNoticeDeadlineNs == Long.MAX_VALUE) {

@@ -66,10 +66,12 @@ final class ProgressTracker {
                 <= raft.config().electionTimeoutNs();
     }
 
-    /** Returns true if a connected majority has all committed entries, so no commit waits for a lagging follower. */
+    /** Returns true if a majority that answers has all committed entries, so no commit waits for a lagging follower. */
     boolean isMajorityUpToDate() {
+        final long sinceNs = raft.nowNs() - raft.config().electionTimeoutNs();
         for (int slot = 0; slot < members.size(); slot++) {
-            perMember[slot] = followers[slot].isConnected() ? followers[slot].countedIndex() : 0;
+            final Progress follower = followers[slot];
+            perMember[slot] = follower.isConnected() && follower.lastHeardNs() >= sinceNs ? follower.countedIndex() : 0;
         }
         perMember[self] = raft.commitIndex();
         return quorum.reachedByMajority(perMember) >= raft.commitIndex();

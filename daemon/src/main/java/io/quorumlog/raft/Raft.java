@@ -656,6 +656,18 @@ public final class Raft {
         return role instanceof Leader leader && leader.acceptsProposals();
     }
 
+    /** Makes a leader refuse proposals, but not control entries, until its commit index rises. */
+    public void pauseProposalsUntilCommit() {
+        if (role instanceof Leader leader) {
+            leader.pauseProposalsUntilCommit();
+        }
+    }
+
+    /** Whether this member leads, and no commit has to wait for a follower that is catching up. */
+    public boolean isMajorityUpToDate() {
+        return role instanceof Leader leader && leader.progress().isMajorityUpToDate();
+    }
+
     /** The size of the entries that this leader has appended in its term; 0 on other members. */
     public long appendedBytes() {
         return role instanceof Leader leader ? leader.appendedBytes() : 0;

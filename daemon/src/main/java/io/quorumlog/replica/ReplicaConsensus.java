@@ -94,8 +94,18 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public boolean awaitsFullFollower() {
-        return raft.commitIndex() < log.lastIndex() && space.firstRefusedIndex() <= log.lastIndex();
+    public @Nullable String commitObstacle() {
+        if (space.firstRefusedIndex() <= log.lastIndex()) {
+            return "a follower's disk is full: free some space on that disk";
+        }
+        return raft.isMajorityUpToDate()
+                ? null
+                : "a follower must catch up first: wait for it, or bring the missing members back";
+    }
+
+    @Override
+    public void pauseAppendsUntilCommit() {
+        raft.pauseProposalsUntilCommit();
     }
 
     @Override

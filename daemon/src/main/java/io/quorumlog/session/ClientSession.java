@@ -370,9 +370,11 @@ public final class ClientSession {
                 && (!isBetweenCommands() || outcome != Outcome.TAKEN || !pending.isEmpty() || lateError != null);
     }
 
-    /** Whether a request waits for its outcome or its turn, as opposed to a read that blocks or streams entries. */
-    boolean awaitsConsensus() {
-        return !isClosed && (!pending.isEmpty() || (outcome != Outcome.TAKEN && context.active() == null));
+    /** Whether a request waits for its outcome, or since that time for its turn. Reads that block or stream entries do not count. */
+    boolean awaitsConsensus(final long sinceNs) {
+        final boolean awaitsTurn = outcome != Outcome.TAKEN && context.active() == null;
+        return !isClosed
+                && (!pending.isEmpty() || (awaitsTurn && context.request().arrivedNs() <= sinceNs));
     }
 
     /** When the request arrived that waits for the log to accept entries; {@link Long#MAX_VALUE} if none does. */

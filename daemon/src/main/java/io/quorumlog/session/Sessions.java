@@ -151,6 +151,11 @@ public final class Sessions {
         return hungReads.isTableLoadStuck();
     }
 
+    /** Whether this leader has waited for its followers for longer than a request may. */
+    public boolean isCommitStalled() {
+        return stalledCommits.isStalled();
+    }
+
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
     public void wakeBlockedReaders() {
         node.blockedReaders().onIteration();

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Ends the requests on a leader that has committed nothing for ten election timeouts while a follower refuses its entries for
- * lack of space. Such a follower still answers heartbeats, so the leader stays in office. It must, because only a leader that
- * has committed in its term can readmit a blank member.
+ * Ends the requests on a leader that has committed nothing for ten election timeouts, because its majority needs a follower that is
+ * catching up or has a full disk. Such a follower answers heartbeats, so the leader stays in office. It must, because only a leader
+ * can bring that follower up to date.
  */
 @NullMarked
 final class StalledCommitGuard {
@@ -23,35 +23,54 @@ final class StalledCommitGuard {
     /** A pause of this process is only one tick. */
     private int ticks;
 
+    private boolean isStalled;
+
     StalledCommitGuard(final Ports ports) {
         this.ports = ports;
     }
 
     void onIteration(final Collection<ClientSession> sessions) {
         final Consensus consensus = ports.consensus();
-        if (ports.log().commitIndex() != commitIndex || !consensus.awaitsFullFollower()) {
-            commitIndex = ports.log().commitIndex();
+        final long committed = ports.log().commitIndex();
+        if (committed != commitIndex || committed >= ports.log().lastIndex() || !consensus.isLeader()) {
+            commitIndex = committed;
             tickNs = Long.MAX_VALUE;
             ticks = 0;
+            isStalled = false;
         } else if (tickNs == Long.MAX_VALUE || consensus.nowNs() >= tickNs) {
             tickNs = consensus.nowNs() + consensus.electionTimeoutNs();
             if (ticks < TICKS) {
                 ticks++;
             } else {
-                endRequests(
-                        sessions.stream().filter(ClientSession::awaitsConsensus).toList());
+                endRequests(sessions, consensus);
             }
         }
     }
 
-    private void endRequests(final List<ClientSession> sessions) {
-        sessions.forEach(session -> session.context().closing().kill());
-        if (!sessions.isEmpty()) {
-            ports.admin()
-                    .onClientWarning("nothing has been committed for " + TICKS
-                            + " election timeouts, and a follower's disk is full, so the requests of " + sessions.size()
-                            + " connections were ended; free some space on that disk");
+    private void endRequests(final Collection<ClientSession> sessions, final Consensus consensus) {
+        // Without an obstacle, a large entry is on its way over a slow link.
+        final String obstacle = consensus.commitObstacle();
+        if (obstacle == null) {
+            return;
         }
+        isStalled = true;
+        // Otherwise each retry would add another copy of its write to the log.
+        consensus.pauseAppendsUntilCommit();
+        final long overdueNs = consensus.nowNs() - TICKS * consensus.electionTimeoutNs();
+        final List<ClientSession> overdue = sessions.stream()
+                .filter(session -> session.awaitsConsensus(overdueNs))
+                .toList();
+        overdue.forEach(session -> session.context().closing().kill());
+        if (!overdue.isEmpty()) {
+            ports.admin()
+                    .onClientWarning(
+                            "nothing has been committed for " + TICKS + " election timeouts, so the requests of "
+                                    + overdue.size() + " connections were ended; " + obstacle);
+        }
+    }
+
+    boolean isStalled() {
+        return isStalled;
     }
 
     long deadlineNs() {

@@ -229,9 +229,12 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
-    public boolean awaitsFullFollower() {
-        return false;
+    public String commitObstacle() {
+        return null;
     }
+
+    @Override
+    public void pauseAppendsUntilCommit() {}
 
     @Override
     public int level() {

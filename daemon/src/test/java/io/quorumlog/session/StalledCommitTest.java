@@ -1,0 +1,96 @@
+package io.quorumlog.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.ReplicaClient;
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader whose majority answers heartbeats, but does not store its entries. */
+class StalledCommitTest {
+    private static final int TIMEOUT_MS = ScriptedCluster.ELECTION_TIMEOUT_MS;
+
+    private final ScriptedCluster cluster = new ScriptedCluster(3).forwarding();
+    private final Member leader = cluster.awaitAllFollow();
+    private final Member lagging = cluster.except(leader).get(0);
+    private final Member other = cluster.except(leader).get(1);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "silent"})
+    void writesEndWhileAFollowerCatchesUpAndRetriesAddNoCopies(final String otherFollower) {
+        lagging.losesEntries = true;
+        leader.ask("XADD s * f old");
+        if (otherFollower.equals("killed")) {
+            cluster.kill(other);
+        } else {
+            cluster.cutOff(other);
+        }
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            final ReplicaClient client = leader.connect();
+            client.send("XADD s * f new");
+            run(cluster, leader, 9);
+            assertFalse(client.session.isFinished(), "attempt " + attempt);
+            run(cluster, leader, 3);
+            assertTrue(client.session.isFinished(), "attempt " + attempt);
+        }
+
+        final ReplicaClient last = leader.connect();
+        last.send("XADD s 9999999999999 f last", "XLEN s");
+        run(cluster, leader, 1);
+        lagging.losesEntries = false;
+        last.await();
+        assertEquals("$15 9999999999999-0 :3", last.replies());
+    }
+
+    @Test
+    void forwardedWriteIsUncertainAndItsRetryDoesNotRun() {
+        final ScriptedCluster five = new ScriptedCluster(5).forwarding();
+        final Member head = five.awaitAllFollow();
+        final Member origin = five.except(head).get(0);
+        five.except(head).get(1).losesEntries = true;
+        origin.ask("XADD s * f old");
+        five.kill(five.except(head).get(2));
+        five.kill(five.except(head).get(3));
+
+        origin.client.send("XADD s * f new");
+        run(five, head, 12);
+
+        final String reply = origin.client.replies();
+        assertTrue(reply.startsWith("-UNCERTAIN"), "reply: " + reply);
+        origin.client.send("XADD s * f new");
+        run(five, head, 2);
+        assertTrue(origin.client.replies().startsWith("-NOLEADER"));
+        five.except(head).get(1).losesEntries = false;
+        five.run(TIMEOUT_MS);
+        assertEquals("$15 9999999999999-0 :3", origin.ask("XADD s 9999999999999 f last", "XLEN s"));
+    }
+
+    @Test
+    void writeWaitsForSlowLinksWhileTheFollowersHaveAllCommittedEntries() {
+        for (int ms = 100; ms <= 7 * TIMEOUT_MS; ms += 100) {
+            cluster.delayFrames(ms);
+            cluster.run(2 * TIMEOUT_MS);
+        }
+
+        assertTrue(leader.ask("APPEND a").matches(":\\d+"));
+    }
+
+    /** The followers that get no entries send keep-alives, as while large messages cross a slow link. */
+    private static void run(final ScriptedCluster cluster, final Member leader, final int timeouts) {
+        for (int ms = 0; ms < timeouts * TIMEOUT_MS; ms++) {
+            for (final Member member : cluster.members) {
+                if (member.losesEntries) {
+                    leader.replica.onPeerAlive(member.id);
+                }
+            }
+            cluster.run(1);
+        }
+        assertTrue(leader.replica.isLeader());
+    }
+}
