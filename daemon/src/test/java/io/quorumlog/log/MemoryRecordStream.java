@@ -433,6 +433,13 @@ public final class MemoryRecordStream implements RecordStream {
         bytes.putByte(at, (byte) (bytes.getByte(at) ^ 1 << (bit & 7)));
     }
 
+    /** Undoes {@link #flipBit}. A start in between may have taken the damage for the end of the file. */
+    public void repairBit(final int file, final long bit) {
+        flipBit(file, bit);
+        final File repaired = fileOf(file);
+        repaired.end = Math.max(repaired.end, endOfRecords(repaired.bytes));
+    }
+
     /** Sets the bytes from {@code from} to before {@code to} to zero. */
     public void zero(final int file, final int from, final int to) {
         bytes(file).setMemory(from, Math.min(to, fileBytes) - from, (byte) 0);

@@ -111,7 +111,7 @@ final class BitRot {
         if (damaged && restoration != null) {
             restoration.run();
         } else if (damaged) {
-            stream.flipBit(file, bit);
+            stream.repairBit(file, bit);
         }
         damaged = false;
         restoration = null;

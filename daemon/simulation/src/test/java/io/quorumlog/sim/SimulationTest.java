@@ -79,6 +79,8 @@ class SimulationTest {
             1798613039787 | groups,policies,transactions,pipelines,forwarding,deferred-reads,membership-changes,upgrades,long-outages,gathering,queues | a forwarded request waits without end for a leader whose table load hangs
             1798616234223 | writers,long-outages,queues | a frame for a lost disk reaches its successor before the greeting
             1798623941380 | writers,forwarding,deferred-reads,backups,long-outages,queues | a write waits without a limit while the majority needs a follower that catches up
+            1798623941923 | groups | a simulated file ends at a damaged record, although that was repaired
+            1798623942076 | plain-entries,writers,streams,transactions,pipelines,forwarding,deferred-reads,membership-changes,backups,gathering | the same, found by READ
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
