@@ -37,6 +37,8 @@ final class SimNetwork {
     /** By lower and higher ID: whether an attempt to connect is scheduled. Only used where members change. */
     private final boolean[][] isConnecting;
 
+    private int heals;
+
     SimNetwork(final Simulation simulation, final SimRandom random) {
         this.simulation = simulation;
         plan = simulation.plan();
@@ -337,9 +339,13 @@ final class SimNetwork {
         cut[one][other] = true;
         cut[other][one] |= !oneWay;
         noticeLater(one, other);
+        final int healsBefore = heals;
         simulation.queue().after(lengthNs, () -> {
-            cut[one][other] = false;
-            cut[other][one] = false;
+            // Once it was healed, this cut must not end a later one.
+            if (heals == healsBefore) {
+                cut[one][other] = false;
+                cut[other][one] = false;
+            }
         });
     }
 
@@ -375,6 +381,7 @@ final class SimNetwork {
 
     /** Joins everything that was cut for a time. */
     void heal() {
+        heals++;
         for (int one = 1; one <= members; one++) {
             for (int other = 1; other <= members; other++) {
                 cut[one][other] = false;
