@@ -1,15 +1,23 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.CommittedLog;
 import io.quorumlog.sim.invariant.StreamsAreLinearizable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** Fills finite disks with a backlog and a capped stream, and reacts to OOM errors as their text advises. */
 final class SimProducer {
     private static final String BACKLOG = "backlog";
     private static final Pattern ADVICE = Pattern.compile("send (TRIM \\d+|COMPACTION \\w+) to release");
     private static final int PADDING_BYTES = 1_500;
+
+    /** What the smallest disk surely has beside the third that it must accept, its reserve, and the room for cleaning. */
+    private static final long SPARE_BYTES = DiskPlan.MIN_DISK_BYTES / 6;
+
     private static final long MEAN_PAUSE_NS = 8_000_000;
     private static final long RETRY_NS = 100_000_000;
     /** Longer than a leader lets a write wait for the cleaner. */
@@ -43,7 +51,10 @@ final class SimProducer {
         }
     }
 
-    /** Fills a healed cluster. After a deletion and at most one command, it must accept a third of a disk again. */
+    /**
+     * Fills a healed cluster. After a deletion and at most one command, it must accept a third of a disk again. The advice spares
+     * plain entries, so it may take further commands while those occupy that space.
+     */
     void checkThatWritesResume() {
         String refusal = "";
         for (long bytes = 0; refusal.isEmpty(); bytes += PADDING_BYTES) {
@@ -54,22 +65,34 @@ final class SimProducer {
         check(refusal.isEmpty(), "a deletion is told " + refusal);
 
         final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
-        boolean hasFollowedAdvice = false;
+        String followed = "";
         long bytes = 0;
         while (bytes < DiskPlan.MIN_DISK_BYTES / 3) {
             final String error = await(() -> add(false, PADDING_BYTES));
+            final Matcher advice = ADVICE.matcher(error);
             if (error.isEmpty()) {
                 bytes += PADDING_BYTES;
-            } else if (!hasFollowedAdvice && ADVICE.matcher(error).find()) {
-                hasFollowedAdvice = true;
+            } else if (advice.find()
+                    && (followed.isEmpty() || (!followed.equals(advice.group(1)) && plainBytes() > SPARE_BYTES))) {
+                followed = advice.group(1);
                 check(await(() -> follow(error)).isEmpty(), "the command is refused that is named by " + error);
             } else {
                 checkProgress(deadlineNs, "long after a deletion, XADD is told " + error);
                 simulation.pass(RETRY_NS);
             }
         }
-        simulation.reached(hasFollowedAdvice ? Outcome.RESUMED_AFTER_COMMAND : Outcome.RESUMED_AFTER_DELETION);
+        simulation.reached(followed.isEmpty() ? Outcome.RESUMED_AFTER_DELETION : Outcome.RESUMED_AFTER_COMMAND);
         awaitFullFollowers();
+    }
+
+    /** The size of the plain entries that are not trimmed. */
+    private long plainBytes() {
+        final CommittedLog log = simulation.invariants().committed();
+        return LongStream.rangeClosed(log.trimmedBefore(log.lastIndex()), log.lastIndex())
+                .mapToObj(log::entry)
+                .filter(entry -> entry.kind() == RecordKind.CLIENT)
+                .mapToLong(entry -> LogRecord.HEADER_LENGTH + entry.payload().length)
+                .sum();
     }
 
     /** They recover once the leader has deleted files. That may take the command in STATUS, and 45 seconds with a slow reader. */
