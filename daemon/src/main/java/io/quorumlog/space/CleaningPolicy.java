@@ -26,6 +26,9 @@ final class CleaningPolicy {
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
+    /** A transfer that fails holds writes up for an election timeout. */
+    private static final long HAND_OVER_PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long URGENT_RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Raft raft;
@@ -51,6 +54,7 @@ final class CleaningPolicy {
     private long erasedBefore;
     private long nextErasureNs;
     private long nextWarningNs;
+    private long nextHandOverNs = Long.MIN_VALUE;
 
     CleaningPolicy(
             final Raft raft,
@@ -131,6 +135,8 @@ final class CleaningPolicy {
         }
         if (!isStepOpen && raft.acceptsControlEntries()) {
             startStep(nowNs);
+        } else if (cleaner.isRunning() && !log.hasSpaceToReplicate(0)) {
+            handOver(nowNs);
         }
     }
 
@@ -168,9 +174,11 @@ final class CleaningPolicy {
         final long end = Math.min(
                 goal, isFull ? samples.endAfterLive(fullDiskBytes * 3 / 4) - 1 : samples.endAfterLive(stepBytes()));
         // On a full disk, a step must release a file with the space that is left.
-        if (end <= log.releasedBefore()
-                || (isFull && end < Math.min(goal, log.trimming().endOfClosedFile(log.releasedBefore())))
-                || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
+        if (isFull && end < Math.min(goal, log.trimming().endOfClosedFile(log.releasedBefore()))) {
+            handOver(nowNs);
+            return;
+        }
+        if (end <= log.releasedBefore() || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
             return;
         }
         if (end > held && nowNs >= nextWarningNs) {
@@ -184,6 +192,16 @@ final class CleaningPolicy {
         isStepOpen = true;
         isErasing = end > worthwhile;
         cleaner.start(end);
+    }
+
+    /** Otherwise writes would stay refused, although the other members have the room to clean. */
+    private void handOver(final long nowNs) {
+        final int successor = capacity.betterCleaner();
+        if (successor != 0 && nowNs >= nextHandOverNs && raft.transferLeadership(successor) == null) {
+            nextHandOverNs = nowNs + HAND_OVER_PAUSE_NS;
+            warnings.accept("this member's disk is too full to reclaim space, so it transfers the leadership to member "
+                    + successor);
+        }
     }
 
     /**

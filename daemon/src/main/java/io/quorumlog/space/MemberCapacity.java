@@ -277,6 +277,18 @@ final class MemberCapacity {
         return lacking <= spare;
     }
 
+    /** If only this leader's disk keeps the cleaner from copying, the follower with the most room for that; otherwise 0. */
+    int betterCleaner() {
+        Capacity best = own;
+        int able = 0;
+        for (int i = 1; i < known.size(); i++) {
+            final long room = room(known.get(i), DiskUse.COPIES);
+            able += room >= 0 ? 1 : 0;
+            best = room > room(best, DiskUse.COPIES) ? known.get(i) : best;
+        }
+        return room(own, DiskUse.COPIES) < 0 && 2 * able > voters ? best.member : 0;
+    }
+
     /** See {@code Consensus.largeBatchObstacle}. */
     @Nullable
     String largeBatchObstacle() {

@@ -166,6 +166,25 @@ class DiskAdmissionTest {
         find("QUEUED (\\*1 :1|-EXECABORT .*OOM)", leader.ask("MULTI", "DEL backlog", "EXEC"));
     }
 
+    /** A negative amount of free space is taken from the reserve. */
+    @ParameterizedTest
+    @ValueSource(longs = {1000, -1, -FakeDisk.RESERVE_BYTES / 2 - 1})
+    void leaderWithoutRoomForCopiesHandsOverToAMemberThatCanClean(final long freeBytes) {
+        start("auto", 512, 512, 512);
+        write(30, "XADD kept" + MESSAGE);
+        untilRefused(i -> BACKLOG + "v".repeat(1500));
+        final Member full = leader;
+        full.disk.fill();
+        full.disk.otherBytes -= freeBytes + 1;
+
+        write(1, "DEL backlog");
+        cluster.run(2 * RECLAIM_MS);
+        leader = cluster.leader(cluster.except(full));
+        find("(transfers the leadership)", full.environment.notices());
+        write(50, BACKLOG);
+        assertAllServe("XRANGE kept - +");
+    }
+
     /** Other programs take a member's disk, and so much of its reserve that it refuses messages. */
     private static void exhaust(final Member member) {
         member.disk.fill();

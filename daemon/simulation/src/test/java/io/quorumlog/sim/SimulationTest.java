@@ -83,6 +83,7 @@ class SimulationTest {
             1798623942076 | plain-entries,writers,streams,transactions,pipelines,forwarding,deferred-reads,membership-changes,backups,gathering | the same, found by READ
             1798624467850009 | plain-entries,fast-failovers,streams | the timer of a healed cut ends a later one
             1798623942179 | plain-entries,finite-disks,gathering | plain entries fill the disks, so that it takes a second TRIM
+            1798625261349659 | plain-entries,streams,pipelines,finite-disks,backups,long-outages,gathering,queues | a leader without room for copies stays, although the others could clean
             33 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
