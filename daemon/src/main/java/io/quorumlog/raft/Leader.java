@@ -90,6 +90,10 @@ final class Leader extends Role {
         return !areProposalsPaused && acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry();
     }
 
+    boolean awaitsCatchUp() {
+        return !progress.isMajorityUpToDate() && progress.hearsMajority(blankFollowers);
+    }
+
     void pauseProposalsUntilCommit() {
         areProposalsPaused = true;
     }

@@ -663,9 +663,9 @@ public final class Raft {
         }
     }
 
-    /** Whether this member leads, and no commit has to wait for a follower that is catching up. */
-    public boolean isMajorityUpToDate() {
-        return role instanceof Leader leader && leader.progress().isMajorityUpToDate();
+    /** Whether this member leads and hears a majority, but can't commit before a follower has caught up. */
+    public boolean awaitsCatchUp() {
+        return role instanceof Leader leader && leader.awaitsCatchUp();
     }
 
     /** The size of the entries that this leader has appended in its term; 0 on other members. */

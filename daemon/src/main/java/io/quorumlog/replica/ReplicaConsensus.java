@@ -98,9 +98,9 @@ final class ReplicaConsensus implements Consensus {
         if (space.firstRefusedIndex() <= log.lastIndex()) {
             return "a follower's disk is full: free some space on that disk";
         }
-        return raft.isMajorityUpToDate()
-                ? null
-                : "a follower must catch up first: wait for it, or bring the missing members back";
+        return raft.awaitsCatchUp()
+                ? "a follower must catch up first: wait for it, or bring the missing members back"
+                : null;
     }
 
     @Override

@@ -48,7 +48,7 @@ final class StalledCommitGuard {
     }
 
     private void endRequests(final Collection<ClientSession> sessions, final Consensus consensus) {
-        // Without an obstacle, a large entry is on its way over a slow link.
+        // Without an obstacle, the leader is about to step down, or a large entry is crossing a slow link.
         final String obstacle = consensus.commitObstacle();
         if (obstacle == null) {
             return;
