@@ -27,6 +27,11 @@ public interface ActiveCommand {
         return false;
     }
 
+    /** Since when it has waited for the log to accept its change; {@link Long#MAX_VALUE} if it does not. */
+    default long heldBackSinceNs() {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether part of a reply is written, so that no push message may be inserted. */
     default boolean isMidReply() {
         return false;

@@ -429,6 +429,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void fireTimers() {
+        sessions.resumeOldestWrite();
         forwarding.onIteration();
         sessions.wakeBlockedReaders();
         proposer.endBatch();

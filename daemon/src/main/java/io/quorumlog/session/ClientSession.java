@@ -372,9 +372,11 @@ public final class ClientSession {
 
     /** Whether a request waits for its outcome, or since that time for its turn. Reads that block or stream entries do not count. */
     boolean awaitsConsensus(final long sinceNs) {
-        final boolean awaitsTurn = outcome != Outcome.TAKEN && context.active() == null;
-        return !isClosed
-                && (!pending.isEmpty() || (awaitsTurn && context.request().arrivedNs() <= sinceNs));
+        final ActiveCommand active = context.active();
+        final boolean isOverdue = active != null
+                ? active.heldBackSinceNs() <= sinceNs
+                : outcome != Outcome.TAKEN && context.request().arrivedNs() <= sinceNs;
+        return !isClosed && (!pending.isEmpty() || isOverdue);
     }
 
     /** When the request arrived that waits for the log to accept entries; {@link Long#MAX_VALUE} if none does. */

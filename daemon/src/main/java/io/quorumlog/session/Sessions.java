@@ -169,15 +169,11 @@ public final class Sessions {
     private void visitWaiting() {
         final boolean due = isTextAwaited || ports.consensus().nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
         final boolean haveMembersChanged = subscribers.haveMembersChanged();
-        final boolean acceptedAppends = seenAcceptsAppends;
         if (!hasChanged() && !haveMembersChanged && !due) {
             return;
         }
         deadlineNs = Long.MAX_VALUE;
         isTextAwaited = false;
-        if (seenAcceptsAppends && !acceptedAppends) {
-            favorOldestWrite();
-        }
         // From the end: a session that does not wait any more is replaced by the last one, which has had its turn. A
         // session that begins to wait meanwhile has just looked for itself.
         for (int i = waitingCount - 1; i >= 0; i--) {
@@ -197,19 +193,20 @@ public final class Sessions {
         libraries.onProgress();
     }
 
-    /** Lets the write that has waited longest go first. Otherwise the same connections could use up the room each time. */
-    private void favorOldestWrite() {
-        final int last = waitingCount - 1;
-        int oldest = last;
-        for (int i = 0; i < last; i++) {
-            oldest = waiting[i].heldBackSinceNs() < waiting[oldest].heldBackSinceNs() ? i : oldest;
+    /**
+     * Lets the write that has waited longest go first when the log accepts entries again. Otherwise the same connections could use up
+     * the room each time. To be called once a turn, before forwarded requests run.
+     */
+    public void resumeOldestWrite() {
+        if (seenAcceptsAppends || waitingCount == 0 || !ports.consensus().acceptsAppends()) {
+            return;
         }
-        if (oldest != last) {
-            final ClientSession first = waiting[oldest];
-            waiting[oldest] = waiting[last];
-            waiting[oldest].waitingSlot = oldest;
-            waiting[last] = first;
-            first.waitingSlot = last;
+        ClientSession oldest = waiting[0];
+        for (int i = 1; i < waitingCount; i++) {
+            oldest = waiting[i].heldBackSinceNs() < oldest.heldBackSinceNs() ? waiting[i] : oldest;
+        }
+        if (oldest.heldBackSinceNs() != Long.MAX_VALUE) {
+            oldest.onNodeProgress();
         }
     }
 

@@ -48,6 +48,34 @@ class StalledCommitTest {
         assertEquals("$15 9999999999999-0 :3", last.replies());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XREADGROUP GROUP g c STREAMS s >",
+                "XREADGROUP GROUP g c BLOCK 0 STREAMS s >",
+                "XREADGROUP GROUP g c STREAMS s 0",
+                "XCLAIM s g d 0 1",
+                "XAUTOCLAIM s g d 0 0",
+                "XACK s g 1",
+                "MULTI;XADD s * f v;EXEC",
+                "APPEND a",
+                "XREAD STREAMS s 0",
+                "XRANGE s - +"
+            })
+    void requestsThatArriveDuringTheStallEndToo(final String requests) {
+        lagging.losesEntries = true;
+        leader.ask("XADD s 1 f v", "XADD s 2 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+        cluster.kill(other);
+        leader.client.send("XADD s 3 f v");
+        run(cluster, leader, 12);
+
+        final ReplicaClient client = leader.connect();
+        client.send(requests.split(";", -1));
+        run(cluster, leader, 12);
+
+        assertTrue(client.session.isFinished() || !client.isBusy());
+    }
+
     @Test
     void forwardedWriteIsUncertainAndItsRetryDoesNotRun() {
         final ScriptedCluster five = new ScriptedCluster(5).forwarding();

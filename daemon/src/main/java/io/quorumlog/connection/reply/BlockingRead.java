@@ -49,6 +49,7 @@ public final class BlockingRead extends FreshReply {
     private boolean isLeaving;
 
     private long electionStartNs = NEVER;
+    private long heldBackSinceNs = NEVER;
 
     BlockingRead(final LongRequest attempts, final CommandContext context) {
         super(context);
@@ -100,6 +101,8 @@ public final class BlockingRead extends FreshReply {
         context.proposer().expectReply(0);
         isEmpty = result.value() == EMPTY;
         final boolean isRetry = result.outcome() != Outcome.TAKEN;
+        heldBackSinceNs =
+                result.outcome() == Outcome.AFTER_APPENDS_RESUME ? Math.min(heldBackSinceNs, consensus.nowNs()) : NEVER;
         pin(attempts.partial());
         take(attempts.bytes());
         hasChangedParts |= isRetry && result.changes() > 0 && !isKept;
@@ -116,6 +119,9 @@ public final class BlockingRead extends FreshReply {
             reader().parkFor(context.diskWait(), result.changes() == 0);
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
+            if (heldBackSinceNs != NEVER && isParked()) {
+                reader().wakeWhenAppendsResume();
+            }
         } else if (waits) {
             hasBlocked = true;
             hasChangedParts = false;
@@ -314,6 +320,11 @@ public final class BlockingRead extends FreshReply {
     @Override
     public boolean isBlocked() {
         return isParked();
+    }
+
+    @Override
+    public long heldBackSinceNs() {
+        return heldBackSinceNs;
     }
 
     @Override
