@@ -76,7 +76,8 @@ final class ReplyDeadline {
             return;
         }
         followBacklog();
-        final long sinceNs = Math.max(Math.max(oldest.sentNs(), progressNs), node.waitsSinceNs());
+        final long sinceNs =
+                Math.max(Math.max(oldest.sentNs(), progressNs), Math.max(node.waitsSinceNs(), lastStartOnHungDiskNs()));
         if (awaitsDisk && !node.disk().hangs()) {
             progressNs = sinceNs + nowNs - Math.max(sinceNs, previousNs);
             return;
@@ -88,6 +89,15 @@ final class ReplyDeadline {
                     "member " + node.id() + " has not answered " + oldest.what() + " for " + waitedNs / 1_000_000
                             + " ms");
         }
+    }
+
+    /** Such a process begins anew to detect the hang. A real one would not get through its start. */
+    private long lastStartOnHungDiskNs() {
+        long lastNs = 0;
+        for (int id = 1; id <= simulation.plan().nodes; id++) {
+            lastNs = Math.max(lastNs, simulation.node(id).startOnHungDiskNs());
+        }
+        return lastNs;
     }
 
     /** Entries that commit steadily but late are a queue on a slow disk, in which a request waits for its turn. */

@@ -118,6 +118,8 @@ final class SimNode implements ReplicaEnvironment {
     private long lastTurnNs;
     private boolean paused;
     private long progressNs;
+
+    private long startOnHungDiskNs;
     private boolean stopping;
     /** Damage was met or found, and the next start is to read everything. */
     private boolean isLogToBeVerified;
@@ -243,6 +245,7 @@ final class SimNode implements ReplicaEnvironment {
             if (recovered == null) {
                 return;
             }
+            startOnHungDiskNs = disk.hangs() ? simulation.queue().nowNs() : startOnHungDiskNs;
             trace("starts: " + recovered.report().summary(), 0, null);
             simulation.reached(process == 1 ? Outcome.STARTED : Outcome.RESTARTED);
             final String repair = recovered.report().repair();
@@ -608,6 +611,10 @@ final class SimNode implements ReplicaEnvironment {
     /** When it last resumed, found a leader or loaded a part of its table; the current time while it is paused. */
     long waitsSinceNs() {
         return paused ? simulation.queue().nowNs() : progressNs;
+    }
+
+    long startOnHungDiskNs() {
+        return startOnHungDiskNs;
     }
 
     SimClock clock() {
