@@ -174,7 +174,8 @@ final class SimConnection implements ReplyOutput {
         int offset = 0;
         int consumed = 1;
         while (consumed > 0 && offset < inputLength && session.wantsInput()) {
-            consumed = session.onInput(inputView, offset, inputLength);
+            final int from = offset;
+            consumed = node.serve(() -> session.onInput(inputView, from, inputLength));
             offset += consumed;
         }
         System.arraycopy(input, offset, input, 0, inputLength - offset);

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -867,6 +868,15 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     // The turn.
+
+    /** Runs a client's requests. A trim that they cause is not the node's own, even if its timers have let them go on. */
+    int serve(final IntSupplier requests) {
+        final boolean wasFiringTimers = isFiringTimers;
+        isFiringTimers = false;
+        final int consumed = requests.getAsInt();
+        isFiringTimers = wasFiringTimers;
+        return consumed;
+    }
 
     private void turn() {
         try {
