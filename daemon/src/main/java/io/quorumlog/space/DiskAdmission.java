@@ -52,6 +52,7 @@ final class DiskAdmission {
         this.capacity = capacity;
         this.warnings = warnings;
         releasedNs = nowNs;
+        firstReleasedNs = nowNs - 3 * LONGEST_WAIT_NS; // Long ago, whatever the clock's origin is.
         allHadRoomNs = nowNs;
         majorityHadRoomNs = nowNs;
         nextWarningNs = nowNs;

@@ -152,7 +152,6 @@ class DiskAdmissionTest {
         assertAllServe("XLEN backlog");
 
         write(1, deletion);
-        cluster.run(RECLAIM_MS);
         write(50, BACKLOG);
         assertAllServe("XRANGE quiet - +");
     }
