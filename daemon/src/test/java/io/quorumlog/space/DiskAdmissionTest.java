@@ -152,8 +152,26 @@ class DiskAdmissionTest {
         assertAllServe("XLEN backlog");
 
         write(1, deletion);
+        cluster.run(RECLAIM_MS);
         write(50, BACKLOG);
         assertAllServe("XRANGE quiet - +");
+    }
+
+    /** The monotonic clock counts from the boot. */
+    @Test
+    void writeWaitsForTheFirstDeletionSoonAfterABoot() {
+        start("auto", 512, 512, 512);
+        write(100, BACKLOG + "v".repeat(1500));
+        cluster.members.forEach(each -> each.disk.fill());
+        cluster.run(20_000);
+        cluster.members.forEach(cluster::cutOff);
+        cluster.members.forEach(Member::restart);
+        cluster.connect(cluster.members);
+        leader = cluster.awaitAllFollow();
+        assertTrue(leader.ask(BACKLOG).startsWith("-OOM"));
+
+        write(1, "DEL backlog");
+        write(1, BACKLOG);
     }
 
     @Test
