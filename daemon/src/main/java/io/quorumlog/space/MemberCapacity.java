@@ -30,7 +30,7 @@ final class MemberCapacity {
     private final PeerDirectory directory;
     private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
     private final Capacity own;
-    /** This member, and if it leads, the connected voters that have reported in its term. */
+    /** This member, and if it leads, the voters that have reported in its term and are connected, or needed for a majority. */
     private final List<Capacity> known = new ArrayList<>();
     /** How many of those may lack room. */
     private int spare;
@@ -147,17 +147,26 @@ final class MemberCapacity {
             }
             voters++;
             unknownVoter = host.isConnected(id) && reports.of(id).term == term ? unknownVoter : id;
-            if (host.isConnected(id)) {
-                connected++;
-                final Capacity report = reports.of(id);
-                report.freeBytes = report.reportedFreeBytes
-                        - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
-                if (report.term == term) {
-                    known.add(report);
-                }
-            }
+            connected += host.isConnected(id) ? 1 : 0;
         }
         spare = Math.max(0, connected - (voters / 2 + 1));
+        // Without a majority, the last reports still count. Otherwise all writes that wait for space would be appended
+        // at once.
+        final boolean hasMajority = 2 * connected > voters;
+        for (int slot = 0; slot < members.size(); slot++) {
+            final int id = members.id(slot);
+            if (id != own.member && members.isVoter(id) && (host.isConnected(id) || !hasMajority)) {
+                addReport(reports.of(id), term);
+            }
+        }
+    }
+
+    private void addReport(final Capacity report, final long term) {
+        if (report.term == term) {
+            report.freeBytes = report.reportedFreeBytes
+                    - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
+            known.add(report);
+        }
     }
 
     /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
