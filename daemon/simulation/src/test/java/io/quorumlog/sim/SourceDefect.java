@@ -323,7 +323,7 @@ enum SourceDefect implements KnownMistake {
             "",
             "a leader trims although it has never learned the settings of a member",
             Mix.of(PLAIN_ENTRIES),
-            344,
+            455,
             100,
             Set.of("RetentionNeedsConsent"),
             "space/Retention.java",
