@@ -42,6 +42,12 @@ class SimulationTest {
                 1,
                 SLOW_TAIL_SEEDS,
                 seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.FAST_FAILOVERS, Feature.DEFERRED_READS)));
+        // Writes stop so early that a member rarely needs its reserve.
+        tally.add(run(
+                1798625261349659L,
+                1,
+                seed -> Mix.parse(
+                        "plain-entries,streams,pipelines,finite-disks,backups,long-outages,gathering,queues")));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
