@@ -3,6 +3,7 @@ package io.quorumlog.sim;
 import io.quorumlog.client.internal.ReplyParser;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A client's pipelined connection: passes each reply to the handler of its request. Handlers are dropped when it closes. */
@@ -17,6 +18,7 @@ final class SimCaller implements SimConnection.Client {
     private ReplyParser parser;
     private int likelyLeader = 1;
     private long lastAnswerNs;
+    private long busySinceNs;
 
     SimCaller(final Simulation simulation, final int id, final SimRandom random) {
         this.simulation = simulation;
@@ -76,7 +78,10 @@ final class SimCaller implements SimConnection.Client {
     /** @param what describes the request in the trace */
     void send(final Object what, final byte[] request, final Consumer<Reply> handler) {
         simulation.trace(connection.member(), "is asked by client", id, 0, 0, what);
-        lastAnswerNs = isIdle() ? simulation.queue().nowNs() : lastAnswerNs;
+        if (isIdle()) {
+            busySinceNs = simulation.queue().nowNs();
+            lastAnswerNs = busySinceNs;
+        }
         handlers.add(handler);
         connection.send(what, request);
     }
@@ -89,7 +94,7 @@ final class SimCaller implements SimConnection.Client {
             case "NOLEADER", "UNCERTAIN" -> likelyLeader = anyMember();
 
             default -> {
-                return isOutOfSpace(failure);
+                return isOutOfSpace(failure) || isTimedOut(failure);
             }
         }
         if (simulation.isHealed() || random.percent(failure.code().equals("NOTLEADER") ? 50 : 10)) {
@@ -103,6 +108,12 @@ final class SimCaller implements SimConnection.Client {
         return (failure.code().equals("OOM")
                         || failure.text().startsWith("EXECABORT Transaction discarded because of: OOM"))
                 && simulation.mayLackSpace();
+    }
+
+    /** Whether an error rightly says that a transaction took too long. A pause of the leader counts as run time. */
+    boolean isTimedOut(final Reply.Failure failure) {
+        return failure.text().startsWith("EXECABORT this transaction may run for at most 10 s")
+                && simulation.queue().nowNs() - busySinceNs > TimeUnit.SECONDS.toNanos(10);
     }
 
     void tryAnotherMember() {

@@ -197,7 +197,8 @@ final class SimSequenceClient {
             if (reply instanceof Reply.Failure failure
                     && (failure.code().endsWith("LEADER")
                             || failure.code().equals("UNCERTAIN")
-                            || caller.isOutOfSpace(failure))) {
+                            || caller.isOutOfSpace(failure)
+                            || caller.isTimedOut(failure))) {
                 caller.hangUp();
                 return;
             }

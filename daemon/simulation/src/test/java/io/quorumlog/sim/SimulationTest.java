@@ -94,6 +94,7 @@ class SimulationTest {
             1798627410469 | transactions,forwarding,backups,long-outages,gathering | a follower restarts on a hung disk, and detects the hang later
             1798631367130060 | plain-entries,pipelines,forwarding,finite-disks,membership-changes,backups,long-outages,gathering,queues | soon after a boot, writes do not wait for the first deletion to free space
             1798631660242106 | plain-entries,fast-failovers,groups,transactions,finite-disks,gathering | a leader that has lost its majority appends the writes that waited for space
+            1798638672443 | writers,transactions,gathering | a paused leader exceeds the time limit of a transaction
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
