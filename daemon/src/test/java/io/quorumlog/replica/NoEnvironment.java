@@ -8,16 +8,20 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Says nothing of interest, and collects what retention reports.
  *
  * @param connected whether all members are connected
+ * @param disconnected the members that are an exception to that
  */
 public record NoEnvironment(
         boolean connected,
+        Set<Integer> disconnected,
         DiskSpace diskSpace,
         List<String> notices,
         TableLimits tableLimits,
@@ -35,6 +39,7 @@ public record NoEnvironment(
             final Compaction initialCompaction) {
         this(
                 connected,
+                new HashSet<>(),
                 diskSpace,
                 notices,
                 limits,
@@ -45,7 +50,8 @@ public record NoEnvironment(
     }
 
     NoEnvironment withReadOnly(final boolean value) {
-        return new NoEnvironment(connected, diskSpace, notices, tableLimits, audits, policy, initialCompaction, value);
+        return new NoEnvironment(
+                connected, disconnected, diskSpace, notices, tableLimits, audits, policy, initialCompaction, value);
     }
 
     public NoEnvironment(
@@ -68,7 +74,7 @@ public record NoEnvironment(
 
     @Override
     public boolean isConnected(final int member) {
-        return connected;
+        return connected && !disconnected.contains(member);
     }
 
     @Override

@@ -224,6 +224,35 @@ class DiskAdmissionTest {
         assertTrue(leader.replica.isLeader());
     }
 
+    @Test
+    void writeThatWaitsForSpaceIsNotAppendedWhenTheMajorityIsLost() {
+        start("off", 2048, 2048, 2048);
+        write(1, BACKLOG);
+        cluster.except(leader).forEach(each -> each.disk.otherBytes = each.disk.freeBytes() - FakeDisk.RESERVE_BYTES);
+        cluster.run(ScriptedCluster.ELECTION_TIMEOUT_MS);
+        final long last = leader.log.lastIndex();
+        leader.client.send(BACKLOG);
+        cluster.run(10);
+
+        cluster.cutOff(leader);
+        leader.environment.disconnected().addAll(Set.of(2, 3));
+        cluster.run(3 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+
+        assertEquals(last, leader.log.lastIndex());
+    }
+
+    @Test
+    void followerWithoutSpaceForPlainEntriesSaysWhatToDoBeforeItStops() {
+        start("off", 2048, 2048, 2048);
+        final Member full = cluster.members.get(2);
+        exhaust(full);
+        write(1, "APPEND plain");
+
+        cluster.run(11_000);
+
+        find("(?s)(WARN this member has no space .* wipe this member.*STOP)", full.environment.notices());
+    }
+
     @ParameterizedTest
     @CsvSource({"4,true", "12,false"})
     void followerOnItsReserveStoresATransactionOnlyIfEnoughIsLeft(final int messages, final boolean isStored) {
