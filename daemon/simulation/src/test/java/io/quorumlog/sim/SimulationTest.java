@@ -42,7 +42,8 @@ class SimulationTest {
                 1,
                 SLOW_TAIL_SEEDS,
                 seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.FAST_FAILOVERS, Feature.DEFERRED_READS)));
-        // Writes stop so early that a member rarely needs its reserve.
+        // Writes stop so early that a member rarely needs its reserve. This is also the regression seed of a
+        // leader that stayed without room for copies, although the others could clean.
         tally.add(run(
                 1798625261349659L,
                 1,
@@ -89,7 +90,6 @@ class SimulationTest {
             1798623942076 | plain-entries,writers,streams,transactions,pipelines,forwarding,deferred-reads,membership-changes,backups,gathering | the same, found by READ
             1798624467850009 | plain-entries,fast-failovers,streams | the timer of a healed cut ends a later one
             1798623942179 | plain-entries,finite-disks,gathering | plain entries fill the disks, so that it takes a second TRIM
-            1798625261349659 | plain-entries,streams,pipelines,finite-disks,backups,long-outages,gathering,queues | a leader without room for copies stays, although the others could clean
             1798627409012 | fast-failovers,streams,groups,policies,transactions,pipelines,forwarding,membership-changes,backups,gathering,queues | writers use up the room, and an XREADGROUP starves
             1798627410469 | transactions,forwarding,backups,long-outages,gathering | a follower restarts on a hung disk, and detects the hang later
             1798631367130060 | plain-entries,pipelines,forwarding,finite-disks,membership-changes,backups,long-outages,gathering,queues | soon after a boot, writes do not wait for the first deletion to free space
