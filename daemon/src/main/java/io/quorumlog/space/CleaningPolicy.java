@@ -196,7 +196,7 @@ final class CleaningPolicy {
 
     /** Otherwise writes would stay refused, although the other members have the room to clean. */
     private void handOver(final long nowNs) {
-        final int successor = capacity.betterCleaner();
+        final int successor = capacity.successorForCleaning();
         if (successor != 0 && nowNs >= nextHandOverNs && raft.transferLeadership(successor) == null) {
             nextHandOverNs = nowNs + HAND_OVER_PAUSE_NS;
             warnings.accept("this member's disk is too full to reclaim space, so it transfers the leadership to member "

@@ -150,8 +150,7 @@ final class MemberCapacity {
             connected += host.isConnected(id) ? 1 : 0;
         }
         spare = Math.max(0, connected - (voters / 2 + 1));
-        // Without a majority, the last reports still count. Otherwise all writes that wait for space would be appended
-        // at once.
+        // Without a majority, the last reports still count, so that writes keep waiting for space.
         final boolean hasMajority = 2 * connected > voters;
         for (int slot = 0; slot < members.size(); slot++) {
             final int id = members.id(slot);
@@ -287,7 +286,7 @@ final class MemberCapacity {
     }
 
     /** If only this leader's disk keeps the cleaner from copying, the follower with the most room for that; otherwise 0. */
-    int betterCleaner() {
+    int successorForCleaning() {
         Capacity best = own;
         int able = 0;
         for (int i = 1; i < known.size(); i++) {
