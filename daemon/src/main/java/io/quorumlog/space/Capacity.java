@@ -12,6 +12,8 @@ final class Capacity {
 
     final int member;
     boolean isLowOnMemory;
+    /** Whether it is connected, or was when the leader last had a majority. */
+    boolean isPresent;
     /** In which the following were reported; 0 if they never were. */
     long term;
 

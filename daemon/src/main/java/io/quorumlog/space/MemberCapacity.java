@@ -30,7 +30,7 @@ final class MemberCapacity {
     private final PeerDirectory directory;
     private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
     private final Capacity own;
-    /** This member, and if it leads, the voters that have reported in its term and are connected, or needed for a majority. */
+    /** This member, and if it leads, the voters that are present and have reported in its term. */
     private final List<Capacity> known = new ArrayList<>();
     /** How many of those may lack room. */
     private int spare;
@@ -150,18 +150,20 @@ final class MemberCapacity {
             connected += host.isConnected(id) ? 1 : 0;
         }
         spare = Math.max(0, connected - (voters / 2 + 1));
-        // Without a majority, the last reports still count, so that writes keep waiting for space.
+        // The loss of the majority changes nothing: writes keep waiting for space, and older reports stay ignored.
         final boolean hasMajority = 2 * connected > voters;
         for (int slot = 0; slot < members.size(); slot++) {
             final int id = members.id(slot);
-            if (id != own.member && members.isVoter(id) && (host.isConnected(id) || !hasMajority)) {
-                addReport(reports.of(id), term);
+            if (id != own.member && members.isVoter(id)) {
+                final Capacity report = reports.of(id);
+                report.isPresent = host.isConnected(id) || (report.isPresent && !hasMajority);
+                addReport(report, term);
             }
         }
     }
 
     private void addReport(final Capacity report, final long term) {
-        if (report.term == term) {
+        if (report.isPresent && report.term == term) {
             report.freeBytes = report.reportedFreeBytes
                     - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
             known.add(report);

@@ -154,6 +154,31 @@ final class BackupHoldTest {
     }
 
     @Test
+    void fullMemberThatIsDownDoesNotEndTheHoldWhenTheMajorityIsLost() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> TableLimits.DEFAULT);
+        final Member leader = cluster.awaitAllFollow();
+        final Member full = cluster.except(leader).get(0);
+        final Member other = cluster.except(leader).get(1);
+        full.disk.free = 100 << 20;
+        leader.ask("XADD s * f v");
+        cluster.run(100);
+        cluster.cutOff(full);
+        leader.environment.disconnected().add(full.id);
+        final long backup = leader.log.lastIndex();
+        leader.ask("BACKUP DONE " + backup, "COMPACTION auto");
+        for (int i = 0; i < 10; i++) {
+            leader.ask(GARBAGE);
+        }
+        cluster.run(5000);
+
+        cluster.cutOff(other);
+        leader.environment.disconnected().add(other.id);
+        cluster.await("the leader to step down", () -> !leader.replica.isLeader());
+
+        assertTrue(leader.log.nextFirstIndex() <= backup, leader.environment.notices()::toString);
+    }
+
+    @Test
     void backupNeedsLevel7AndAnIndexOfTheLog() {
         new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.VERSION_0_4).assertError("ERR", "BACKUP DONE 1");
         member.assertError("ERR", "BACKUP DONE 1000");
