@@ -77,6 +77,11 @@ final class DiskAdmission {
         }
     }
 
+    /** Lets writes wait as if the disks had just filled, because the previous leader may have taken a deletion. */
+    void onElected(final long nowNs) {
+        majorityHadRoomNs = nowNs;
+    }
+
     /** Lets writes wait again instead of failing, because a command may be about to free space. */
     void onRelease(final long nowNs) {
         // An application that deletes all the time must not make each write of a pipeline wait in turn.

@@ -56,6 +56,7 @@ public final class SpaceManager implements BackgroundTask {
     private final ReadingTask moving;
     private final ReadingTask planning;
     private final ReadingTask gathering;
+    private long ledTerm;
 
     public SpaceManager(
             final SpaceHost host,
@@ -100,6 +101,10 @@ public final class SpaceManager implements BackgroundTask {
     /** To be called before an iteration's requests. */
     public void beforeRequests(final long nowNs) {
         capacity.update(raft, streams, retention.limits().freeBytes(), nowNs);
+        if (raft.role() == RoleKind.LEADER && raft.term() != ledTerm) {
+            ledTerm = raft.term();
+            admission.onElected(nowNs);
+        }
     }
 
     @Override

@@ -202,6 +202,26 @@ class DiskAdmissionTest {
         assertAllServe("XRANGE kept - +");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeWaitsForADeletionThatThePreviousLeaderTook(final boolean crashes) {
+        start("auto", 512, 512, 512);
+        write(100, BACKLOG + "v".repeat(1500));
+        cluster.members.forEach(each -> each.disk.fill());
+        cluster.run(2 * RECLAIM_MS);
+        final Member previous = leader;
+
+        write(1, "DEL backlog");
+        if (crashes) {
+            cluster.kill(previous);
+        } else {
+            write(1, "TRANSFER 2");
+        }
+        leader = cluster.leader(cluster.except(previous));
+
+        write(1, BACKLOG);
+    }
+
     /** Other programs take a member's disk, and so much of its reserve that it refuses messages. */
     private static void exhaust(final Member member) {
         member.disk.fill();
