@@ -370,7 +370,7 @@ public final class ClientSession {
                 && (!isBetweenCommands() || outcome != Outcome.TAKEN || !pending.isEmpty() || lateError != null);
     }
 
-    /** Whether a request waits for its outcome, or since that time for its turn. A read that only waits for messages does not count. */
+    /** Whether a request waits for its outcome, or since that time for its turn. A read that only waits for data or sends it does not count. */
     boolean awaitsConsensus(final long sinceNs) {
         final ActiveCommand active = context.active();
         final boolean isOverdue = active != null

@@ -77,7 +77,7 @@ final class DiskAdmission {
         }
     }
 
-    /** Lets writes wait as if the disks had just filled, because the previous leader may have taken a deletion. */
+    /** Lets writes wait as if the disks had just filled, because the previous leader may have accepted a deletion. */
     void onElected(final long nowNs) {
         majorityHadRoomNs = nowNs;
     }

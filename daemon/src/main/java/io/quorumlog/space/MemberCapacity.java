@@ -150,7 +150,7 @@ final class MemberCapacity {
             connected += host.isConnected(id) ? 1 : 0;
         }
         spare = Math.max(0, connected - (voters / 2 + 1));
-        // The loss of the majority changes nothing: writes keep waiting for space, and older reports stay ignored.
+        // Without a majority, the members that were connected last still count, so that writes keep waiting for space.
         final boolean hasMajority = 2 * connected > voters;
         for (int slot = 0; slot < members.size(); slot++) {
             final int id = members.id(slot);
