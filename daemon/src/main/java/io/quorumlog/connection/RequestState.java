@@ -188,9 +188,9 @@ public final class RequestState {
             case AFTER_EARLIER_REPLIES -> context.pending().isEmpty();
             case AFTER_FREE_SLOT -> !context.pending().isFull();
             case AFTER_OUTPUT_DRAINS -> !context.output().isOverfull();
-            case AFTER_APPENDS_RESUME -> consensus.acceptsAppends() || !consensus.isLeader();
-            case AFTER_FIRST_COMMIT ->
-                (consensus.acceptsAppends() && consensus.knowsWhatIsCommitted()) || !consensus.isLeader();
+            case AFTER_APPENDS_RESUME ->
+                consensus.acceptsAppends() || !consensus.isLeader() || consensus.nowNs() >= deadlineNs(outcome);
+            case AFTER_FIRST_COMMIT -> consensus.knowsWhatIsCommitted() || !consensus.isLeader();
             case AFTER_ELECTION -> consensus.reachableLeaderId() != 0 || consensus.nowNs() >= leaderDeadlineNs();
             case YIELD, POLL, AFTER_DISK_READ -> consensus.nowNs() >= deadlineNs(outcome);
             case AFTER_FRESH_READ -> isFresh() || consensus.nowNs() >= deadlineNs(outcome);
@@ -200,6 +200,8 @@ public final class RequestState {
     /** When the request must be retried at the latest; {@link Long#MAX_VALUE} for never. */
     public long deadlineNs(final Outcome outcome) {
         return switch (outcome) {
+            // On a full disk, appends do not resume. The request must then be refused, or use the reserve.
+            case AFTER_APPENDS_RESUME -> lastAttemptNs + consensus.electionTimeoutNs();
             case AFTER_ELECTION -> leaderDeadlineNs();
             case YIELD -> lastAttemptNs + 1;
             case AFTER_DISK_READ -> lastAttemptNs + (context.diskWait().isWaiting() ? SLOW_READ_NS : 1);

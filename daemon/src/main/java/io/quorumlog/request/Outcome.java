@@ -10,9 +10,9 @@ public enum Outcome {
     AFTER_FREE_SLOT,
     /** Retry when the client has read more of its replies. */
     AFTER_OUTPUT_DRAINS,
-    /** Retry when this leader accepts entries again, or stops leading. */
+    /** Retry when this leader accepts entries again or stops leading, and after each election timeout. */
     AFTER_APPENDS_RESUME,
-    /** The same for a control entry, which a new leader accepts only after it has committed in its term. */
+    /** Retry when this leader has committed in its term, which a control entry needs, or stops leading. */
     AFTER_FIRST_COMMIT,
     /** Retry when a leader is known, or the request has waited too long for one. */
     AFTER_ELECTION,

@@ -222,6 +222,39 @@ class DiskAdmissionTest {
         write(1, BACKLOG);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TRIM 3", "COMPACTION auto"})
+    void commandThatWaitsForANewLeadersFirstCommitRunsOnTheReserve(final String command) {
+        start("off", 512, 512, 512);
+        write(5, BACKLOG);
+        cluster.members.forEach(each -> each.disk.fill());
+        cluster.delayFrames(5);
+        leader.client.send("TRANSFER 2");
+        leader = cluster.leader(cluster.except(leader));
+
+        write(1, command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRIM 3, :3", "COMPACTION auto, \\+OK", "DEL backlog, :1", "XADD backlog * f v, -OOM", "APPEND v, -OOM"
+    })
+    void writeThatWaitsForATransferIsAnsweredIfTheDisksFillMeanwhile(final String write, final String reply) {
+        start("off", 512, 512, 512);
+        write(5, BACKLOG);
+        cluster.members.get(1).isStalled = true;
+        leader.connect().send("TRANSFER 2");
+        cluster.await(
+                "the transfer",
+                () -> !leader.replica.sessions().node().ports().consensus().acceptsAppends());
+        leader.client.send(write);
+        cluster.run(10);
+        cluster.members.forEach(each -> each.disk.fill());
+
+        cluster.run(2 * RECLAIM_MS);
+
+        find("^(" + reply + ")", leader.client.replies());
+    }
+
     /** Other programs take a member's disk, and so much of its reserve that it refuses messages. */
     private static void exhaust(final Member member) {
         member.disk.fill();
