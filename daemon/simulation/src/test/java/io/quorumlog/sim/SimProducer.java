@@ -136,9 +136,9 @@ final class SimProducer {
 
     /** Repeats a request through leader changes. Returns its OOM error, or an empty string if it succeeds. */
     private String await(final Runnable request) {
+        awaitReplies();
         final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
         while (true) {
-            awaitReplies();
             client.takeRefusal();
             final int before = client.successes();
             if (client.maySend()) {
@@ -151,6 +151,11 @@ final class SimProducer {
             }
             checkProgress(deadlineNs, "no leader accepts a request");
             simulation.pass(RETRY_NS);
+            // A random member could be a full follower each time, which cannot forward.
+            final SimNode leader = simulation.leader();
+            if (leader != null) {
+                client.connectTo(leader);
+            }
         }
     }
 

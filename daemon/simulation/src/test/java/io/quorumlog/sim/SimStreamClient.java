@@ -80,6 +80,7 @@ final class SimStreamClient {
     }
 
     void connectTo(final SimNode node) {
+        caller.hangUp();
         if (!caller.connectTo(node.id())) {
             throw new AssertionError("member " + node.id() + " is down");
         }

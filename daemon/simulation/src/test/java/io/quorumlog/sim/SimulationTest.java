@@ -95,6 +95,8 @@ class SimulationTest {
             1798631367130060 | plain-entries,pipelines,forwarding,finite-disks,membership-changes,backups,long-outages,gathering,queues | soon after a boot, writes do not wait for the first deletion to free space
             1798631660242106 | plain-entries,fast-failovers,groups,transactions,finite-disks,gathering | a leader that has lost its majority appends the writes that waited for space
             1798638672443 | writers,transactions,gathering | a paused leader exceeds the time limit of a transaction
+            1798640552123 | writers,streams,groups,policies,pipelines,forwarding,finite-disks,upgrades,long-outages,gathering | a new leader with a full disk never ran a waiting LEVEL
+            1798640550255 | transactions,forwarding,finite-disks,backups | the producer chooses a full follower three times in a row
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
