@@ -2,6 +2,7 @@ package io.quorumlog.sim;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorumlog.connection.CommandContext;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import java.util.ArrayDeque;
 import java.util.regex.Matcher;
@@ -34,6 +35,7 @@ final class ReplyDeadline {
     private long progressNs;
     private long checkedNs;
     private long commitIndex;
+    private Request unconfirmed;
 
     /** An entry that the leader had at some time, to see how long it takes until this node has it committed. */
     private long sampledIndex;
@@ -66,8 +68,7 @@ final class ReplyDeadline {
         }
     }
 
-    /** @param awaitsDisk whether the request waits for a read of the disk now */
-    void check(final boolean awaitsDisk) {
+    void check(final CommandContext context) {
         final long nowNs = simulation.queue().nowNs();
         final long previousNs = checkedNs;
         checkedNs = nowNs;
@@ -76,8 +77,11 @@ final class ReplyDeadline {
             return;
         }
         followBacklog();
+        followConfirmation(oldest, context);
         final long sinceNs =
                 Math.max(Math.max(oldest.sentNs(), progressNs), Math.max(node.waitsSinceNs(), lastStartOnHungDiskNs()));
+        final boolean awaitsDisk =
+                context.diskWait().isWaiting() || context.replyDiskWait().isWaiting();
         if (awaitsDisk && !node.disk().hangs()) {
             progressNs = sinceNs + nowNs - Math.max(sinceNs, previousNs);
             return;
@@ -88,6 +92,16 @@ final class ReplyDeadline {
                     "RepliesInTime",
                     "member " + node.id() + " has not answered " + oldest.what() + " for " + waitedNs / 1_000_000
                             + " ms");
+        }
+    }
+
+    /** A read becomes the active command once a leader with a majority has confirmed it. It then waits for a commit. */
+    private void followConfirmation(final Request oldest, final CommandContext context) {
+        if (context.active() == null) {
+            unconfirmed = oldest;
+        } else if (unconfirmed == oldest) {
+            unconfirmed = null;
+            onProgress();
         }
     }
 

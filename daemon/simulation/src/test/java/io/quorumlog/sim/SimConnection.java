@@ -87,8 +87,7 @@ final class SimConnection implements ReplyOutput {
         if (isStalled) {
             deadline.onProgress();
         } else if (session != null) {
-            deadline.check(session.context().diskWait().isWaiting()
-                    || session.context().replyDiskWait().isWaiting());
+            deadline.check(session.context());
         }
     }
 
