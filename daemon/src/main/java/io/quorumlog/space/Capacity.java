@@ -12,9 +12,7 @@ final class Capacity {
 
     final int member;
     boolean isLowOnMemory;
-    /** Whether it is connected, or was when the leader last had a majority. */
-    boolean isPresent;
-    /** In which the following were reported; 0 if they never were. */
+    /** In which the following were reported; 0 if they never were, or if the member was disconnected since. */
     long term;
 
     long reportedFreeBytes;

@@ -30,7 +30,7 @@ final class MemberCapacity {
     private final PeerDirectory directory;
     private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
     private final Capacity own;
-    /** This member, and if it leads, the voters that are present and have reported in its term. */
+    /** This member, and if it leads, the voters whose report is current. */
     private final List<Capacity> known = new ArrayList<>();
     /** How many of those may lack room. */
     private int spare;
@@ -156,14 +156,14 @@ final class MemberCapacity {
             final int id = members.id(slot);
             if (id != own.member && members.isVoter(id)) {
                 final Capacity report = reports.of(id);
-                report.isPresent = host.isConnected(id) || (report.isPresent && !hasMajority);
+                report.term = host.isConnected(id) || !hasMajority ? report.term : 0;
                 addReport(report, term);
             }
         }
     }
 
     private void addReport(final Capacity report, final long term) {
-        if (report.isPresent && report.term == term) {
+        if (report.term == term) {
             report.freeBytes = report.reportedFreeBytes
                     - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
             known.add(report);

@@ -153,8 +153,9 @@ final class BackupHoldTest {
         cluster.await("compaction", () -> leader.log.baseIndex() > backup);
     }
 
-    @Test
-    void fullMemberThatIsDownDoesNotEndTheHoldWhenTheMajorityIsLost() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldReportOfAFullMemberDoesNotEndTheHoldWhenItReturnsOrTheMajorityIsLost(final boolean returns) {
         final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> TableLimits.DEFAULT);
         final Member leader = cluster.awaitAllFollow();
         final Member full = cluster.except(leader).get(0);
@@ -171,9 +172,20 @@ final class BackupHoldTest {
         }
         cluster.run(5000);
 
-        cluster.cutOff(other);
-        leader.environment.disconnected().add(other.id);
-        cluster.await("the leader to step down", () -> !leader.replica.isLeader());
+        if (returns) {
+            full.disk.free = FakeDisk.TOTAL_BYTES / 2;
+            full.isStalled = true; // It is connected before it reports its new disk.
+            leader.environment.disconnected().remove(full.id);
+            cluster.connect(cluster.members);
+            leader.ask("XADD s * f v");
+            cluster.run(20);
+            full.isStalled = false;
+            cluster.run(4000);
+        } else {
+            cluster.cutOff(other);
+            leader.environment.disconnected().add(other.id);
+            cluster.await("the leader to step down", () -> !leader.replica.isLeader());
+        }
 
         assertTrue(leader.log.nextFirstIndex() <= backup, leader.environment.notices()::toString);
     }
