@@ -140,6 +140,11 @@ public final class Proposer {
                         && reserveControl(0, 0, effectBytes));
     }
 
+    /** Like {@link #reserveDeletion}, for a small change that must leave deletions their part of the disk's reserve. */
+    public boolean reserveSmallChange(final int effectBytes) {
+        return log.hasSpaceToReplicate(0) && reserveDeletion(effectBytes);
+    }
+
     /** Appends the checkpoint of an empty table. */
     void beginTable() {
         endCheckpoint(log.lastIndex() + 1, log.lastIndex() + 1);

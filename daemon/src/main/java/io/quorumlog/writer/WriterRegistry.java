@@ -115,7 +115,7 @@ public final class WriterRegistry {
      * @return null if Raft accepts nothing now
      */
     public @Nullable WriterInfo register(final String name, final long instance) {
-        if (!proposer.reserve(0, 0, EFFECT_BYTES)) {
+        if (!proposer.reserveSmallChange(EFFECT_BYTES)) {
             return null;
         }
         final WriterInfo holder = name.isEmpty() ? null : named(name);
@@ -173,7 +173,7 @@ public final class WriterRegistry {
 
     /** Removes a writer and its name. Returns false if Raft accepts nothing now. */
     public boolean remove(final WriterInfo writer) {
-        if (!proposer.reserve(0, 0, EFFECT_BYTES)) {
+        if (!proposer.reserveSmallChange(EFFECT_BYTES)) {
             return false;
         }
         if (writer.isNamed()) {

@@ -107,7 +107,7 @@ public final class Writers {
 
     /** Gives up all unused numbers up to one above {@link #lastSeq}. Returns false if Raft accepts nothing now. */
     public boolean giveUp(final long seq) {
-        if (!proposer.reserve(0, 0, EFFECT_BYTES)) {
+        if (!proposer.reserveSmallChange(EFFECT_BYTES)) {
             return false;
         }
         patch.putLong(WriterRow.LAST_SEQ, seq, LITTLE_ENDIAN);

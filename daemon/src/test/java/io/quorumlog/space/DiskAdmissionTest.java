@@ -255,6 +255,24 @@ class DiskAdmissionTest {
         find("^(" + reply + ")", leader.client.replies());
     }
 
+    @Test
+    void writersAreRegisteredAndSettledOnTheReserveUntilItIsLow() {
+        start("off", 512, 512, 512);
+        write(1, BACKLOG);
+        cluster.members.forEach(each -> each.disk.fill());
+
+        final String writer = find("(\\d+)", leader.register());
+        assertEquals(":0", leader.ask("OUTCOME " + writer + " 1"));
+        assertEquals("+OK", leader.ask("WRITEREND " + writer));
+
+        exhaust(leader);
+        final long lastIndex = leader.log.lastIndex();
+        leader.connect().send("WRITER");
+        cluster.run(100);
+        assertEquals(lastIndex, leader.log.lastIndex());
+        write(1, "DEL backlog");
+    }
+
     /** Other programs take a member's disk, and so much of its reserve that it refuses messages. */
     private static void exhaust(final Member member) {
         member.disk.fill();
