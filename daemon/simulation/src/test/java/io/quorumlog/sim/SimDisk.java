@@ -186,6 +186,7 @@ final class SimDisk extends ForwardingRecordStream {
         mend();
         room.onHangEnded();
         room.make();
+        room.isShort(false);
     }
 
     private void durable(final long seq) {

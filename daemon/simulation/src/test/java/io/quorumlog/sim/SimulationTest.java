@@ -98,6 +98,7 @@ class SimulationTest {
             1798640552123 | writers,streams,groups,policies,pipelines,forwarding,finite-disks,upgrades,long-outages,gathering | a new leader with a full disk never ran a waiting LEVEL
             1798640550255 | transactions,forwarding,finite-disks,backups | the producer chooses a full follower three times in a row
             1798660282124 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,deferred-reads,gathering,queues | a read waits for its confirmation, and then for a commit
+            1798660282031846 | plain-entries,writers,fast-failovers,streams,groups,transactions,forwarding,deferred-reads,membership-changes,backups,gathering | a learner's disk stays short of space after the healing
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
