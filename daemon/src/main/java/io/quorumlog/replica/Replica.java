@@ -188,8 +188,8 @@ public final class Replica implements ReplicaPort {
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
-        consensus =
-                new ReplicaConsensus(config, log, raft, trace, surroundings, space, proposer, freshReads, directory);
+        consensus = new ReplicaConsensus(
+                config, log, raft, trace, surroundings, space, proposer, freshReads, directory, levels);
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
                 raft,

@@ -29,6 +29,7 @@ final class ReplicaConsensus implements Consensus {
     private final Proposer proposer;
     private final FreshReads freshReads;
     private final PeerDirectory directory;
+    private final Levels levels;
     private long nowNs;
 
     ReplicaConsensus(
@@ -40,7 +41,8 @@ final class ReplicaConsensus implements Consensus {
             final SpaceManager space,
             final Proposer proposer,
             final FreshReads freshReads,
-            final PeerDirectory directory) {
+            final PeerDirectory directory,
+            final Levels levels) {
         this.config = config;
         this.log = log;
         this.raft = raft;
@@ -50,6 +52,7 @@ final class ReplicaConsensus implements Consensus {
         this.proposer = proposer;
         this.freshReads = freshReads;
         this.directory = directory;
+        this.levels = levels;
     }
 
     void time(final long now) {
@@ -97,6 +100,10 @@ final class ReplicaConsensus implements Consensus {
     public @Nullable String commitObstacle() {
         if (space.firstRefusedIndex() <= log.lastIndex()) {
             return "a follower's disk is full: free some space on that disk";
+        }
+        if (levels.spokenByAll() < log.nextLevel()) {
+            return "a follower does not allow feature level " + log.nextLevel()
+                    + ", to which the cluster is rising: upgrade it, or raise its max-level";
         }
         return raft.awaitsCatchUp()
                 ? "a follower must catch up first: wait for it, or bring the missing members back"

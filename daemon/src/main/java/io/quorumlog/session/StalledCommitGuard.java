@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Ends the requests on a leader that has committed nothing for ten election timeouts, because its majority needs a follower that is
- * catching up or has a full disk. Such a follower answers heartbeats, so the leader stays in office. It must, because only a leader
- * can bring that follower up to date.
+ * catching up, has a full disk, or does not allow the new feature level. Such a follower answers heartbeats, so the leader stays in
+ * office. It must, because only a leader can bring that follower up to date.
  */
 @NullMarked
 final class StalledCommitGuard {
