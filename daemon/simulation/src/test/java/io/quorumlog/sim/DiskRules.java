@@ -46,10 +46,13 @@ final class DiskRules {
     /** A member has begun to use its reserve. */
     void onOutOfSpace(final boolean isMessage) {
         simulation.reached(Outcome.RESERVE_USED);
-        final List<Integer> full = simulation.members().stream()
+        // A learner's disk may be too small for the log that it joins.
+        final List<Integer> voters =
+                simulation.invariants().memberships().committed().voters();
+        final List<Integer> full = voters.stream()
                 .filter(id -> simulation.node(id).disk().room().isUsingReserve())
                 .toList();
-        if (isMessage && 2 * full.size() > simulation.members().size()) {
+        if (isMessage && 2 * full.size() > voters.size()) {
             throw new BrokenInvariant("MajorityHasSpace", "the disks of members " + full + " are full");
         }
     }

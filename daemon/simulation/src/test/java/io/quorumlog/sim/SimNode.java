@@ -119,6 +119,7 @@ final class SimNode implements ReplicaEnvironment {
     private long lastTurnNs;
     private boolean paused;
     private long progressNs;
+    private boolean wasLeader;
 
     private long startOnHungDiskNs;
     private boolean stopping;
@@ -609,7 +610,7 @@ final class SimNode implements ReplicaEnvironment {
         }
     }
 
-    /** When it last resumed, found a leader or loaded a part of its table; the current time while it is paused. */
+    /** When it last resumed, found a leader, stepped down or loaded a part of its table; the current time while it is paused. */
     long waitsSinceNs() {
         return paused ? simulation.queue().nowNs() : progressNs;
     }
@@ -1120,7 +1121,8 @@ final class SimNode implements ReplicaEnvironment {
     @Override
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         trace("is " + role + " in term " + term + ": " + reason, leaderId, null);
-        progressNs = leaderId != 0 ? simulation.queue().nowNs() : progressNs;
+        progressNs = leaderId != 0 || wasLeader ? simulation.queue().nowNs() : progressNs;
+        wasLeader = role == RoleKind.LEADER;
         if (lacksJoin && role != RoleKind.FOLLOWER) {
             throw new BrokenInvariant("NoSecondCluster", "the empty node " + id + " campaigns to bootstrap a cluster");
         }

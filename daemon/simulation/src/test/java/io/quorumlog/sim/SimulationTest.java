@@ -99,6 +99,9 @@ class SimulationTest {
             1798640550255 | transactions,forwarding,finite-disks,backups | the producer chooses a full follower three times in a row
             1798660282124 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,deferred-reads,gathering,queues | a read waits for its confirmation, and then for a commit
             1798660282031846 | plain-entries,writers,fast-failovers,streams,groups,transactions,forwarding,deferred-reads,membership-changes,backups,gathering | a learner's disk stays short of space after the healing
+            1798663036405 | plain-entries,forwarding,membership-changes,upgrades,long-outages | a request waits without end for a follower that was downgraded while the level was rising
+            1798663033378972 | groups,pipelines,forwarding,deferred-reads,long-outages | a write waits for a follower that catches up, and then for a new leader
+            1798663036026 | groups,policies,finite-disks,deferred-reads,membership-changes,gathering | two learners with small disks are no majority
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
