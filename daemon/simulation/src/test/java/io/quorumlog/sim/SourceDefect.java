@@ -313,7 +313,7 @@ enum SourceDefect implements KnownMistake {
             "",
             "after a restart, a member assumes that the others have its own settings",
             Mix.of(PLAIN_ENTRIES),
-            153,
+            584,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/PeerSettings.java",
