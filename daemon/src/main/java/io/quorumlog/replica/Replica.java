@@ -237,7 +237,7 @@ public final class Replica implements ReplicaPort {
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
         final DeliveryTimeWriter deliveryTimes = new DeliveryTimeWriter(
                 raft, table.rows(), proposer, streams, sessions.node().blockedReaders()::wakeAll, config.heartbeatNs());
-        final BooleanSupplier hasRoom = () -> space.refusal(DiskUse.UPDATES, 0) == null;
+        final BooleanSupplier hasRoom = () -> space.hasRoom(DiskUse.UPDATES);
         outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::update);
         final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler);

@@ -103,7 +103,7 @@ final class DiskAdmission {
                         && capacity.leastRoom(use, 0) < 0;
     }
 
-    private boolean isFull(final DiskUse use, final int bytes) {
+    boolean isFull(final DiskUse use, final int bytes) {
         return (capacity.hasStreams() || use != DiskUse.DELIVERIES) && capacity.room(use) < bytes;
     }
 

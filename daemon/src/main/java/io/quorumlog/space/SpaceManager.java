@@ -197,6 +197,11 @@ public final class SpaceManager implements BackgroundTask {
         return capacity.isTight() && admission.mustWait(use, arrivedNs, nowNs);
     }
 
+    /** Whether such a write gets no {@link #refusal}. That one's advice is too costly for every iteration. */
+    public boolean hasRoom(final DiskUse use) {
+        return !capacity.isTight() || !admission.isFull(use, 0);
+    }
+
     /** The error if the disks have no room for such a write, with this many bytes beyond the usual; otherwise null. */
     public @Nullable String refusal(final DiskUse use, final int bytes) {
         return capacity.isTight() || bytes > 0 ? admission.refusal(use, bytes) : null;
