@@ -112,6 +112,17 @@ final class SimProducer {
         }
     }
 
+    /** Sends the command that the leader's STATUS names, and returns whether there is one. The leader may be null. */
+    boolean reclaim(final SimNode leader) {
+        final String command = leader == null ? "" : leader.reclaimCommand();
+        if (command.isEmpty()) {
+            return false;
+        }
+        client.connectTo(leader);
+        check(await(() -> send(command)).isEmpty(), command + " is refused");
+        return true;
+    }
+
     private void add(final boolean isBacklog, final int padding) {
         client.add(isBacklog ? BACKLOG : "capped", null, isBacklog ? "1000000" : "8", padding);
     }

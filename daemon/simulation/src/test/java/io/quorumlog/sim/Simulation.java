@@ -363,13 +363,19 @@ final class Simulation {
      * from then on nobody takes its place (mistakes 11 to 13).
      */
     private void comeToServe() {
-        final long healedNs = queue.nowNs();
+        long healedNs = queue.nowNs();
+        boolean mayReclaim = plan.disks.isFinite();
         final long servedIndex = invariants.committed().lastClientIndex();
         // What is committed may be what a leader had begun that is cut off since.
         while (invariants.committed().lastClientIndex() == servedIndex
                 || soundLeader() == null
                 || Arrays.stream(clients).anyMatch(SimClient::awaitsTransfer)
                 || queue.nowNs() < healedNs + SETTLING_TIMEOUTS * plan.longestTimeoutNs()) {
+            // The sound majority may need a member whose full disk did not matter before.
+            if (mayReclaim && isOverdue(healedNs) && !isMajorityLostToDisks()) {
+                mayReclaim = false;
+                healedNs = producers.get(0).reclaim(soundLeader()) ? queue.nowNs() : healedNs;
+            }
             lookAgain(healedNs, "no append is committed by a sound majority");
             if (invariants.committed().lastClientIndex() == servedIndex) {
                 probe();

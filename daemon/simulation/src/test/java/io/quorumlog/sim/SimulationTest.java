@@ -102,6 +102,7 @@ class SimulationTest {
             1798663036405 | plain-entries,forwarding,membership-changes,upgrades,long-outages | a request waits without end for a follower that was downgraded while the level was rising
             1798663033378972 | groups,pipelines,forwarding,deferred-reads,long-outages | a write waits for a follower that catches up, and then for a new leader
             1798663036026 | groups,policies,finite-disks,deferred-reads,membership-changes,gathering | two learners with small disks are no majority
+            1798665795738 | plain-entries,writers,fast-failovers,groups,policies,transactions,forwarding,finite-disks,deferred-reads,upgrades,backups,gathering | the last majority needs a nearly full member, and so a TRIM
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
