@@ -197,7 +197,7 @@ public final class SpaceManager implements BackgroundTask {
         return capacity.isTight() && admission.mustWait(use, arrivedNs, nowNs);
     }
 
-    /** Whether such a write gets no {@link #refusal}. That one's advice is too costly for every iteration. */
+    /** Whether the disks have room for such a write. Unlike {@link #refusal}, it builds no error text, which is costly. */
     public boolean hasRoom(final DiskUse use) {
         return !capacity.isTight() || !admission.isFull(use, 0);
     }

@@ -105,8 +105,7 @@ final class SimProducer {
             final SimNode leader = simulation.leader();
             if (command.isEmpty() && leader != null) {
                 command = leader.reclaimCommand();
-                final String named = command;
-                check(named.isEmpty() || await(() -> send(named)).isEmpty(), named + " is refused");
+                sendUnlessEmpty(command);
             }
             simulation.pass(RETRY_NS);
         }
@@ -119,8 +118,12 @@ final class SimProducer {
             return false;
         }
         client.connectTo(leader);
-        check(await(() -> send(command)).isEmpty(), command + " is refused");
+        sendUnlessEmpty(command);
         return true;
+    }
+
+    private void sendUnlessEmpty(final String command) {
+        check(command.isEmpty() || await(() -> send(command)).isEmpty(), command + " is refused");
     }
 
     private void add(final boolean isBacklog, final int padding) {
