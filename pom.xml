@@ -50,8 +50,16 @@
     <!-- Most unit tests end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jit.level>1</test.jit.level>
     <!-- Class-data archives for the released daemons, which the default tier starts too rarely to repay them. -->
-    <test.archives>false</test.archives>
+    <quorumlog.test.archives>false</quorumlog.test.archives>
     <test.heap>1g</test.heap>
+    <!-- System properties of the tests. The test runner in .ci passes on every property that starts with "quorumlog.". -->
+    <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
+    <quorumlog.version>${project.version}</quorumlog.version>
+    <quorumlog.daemon.jar>${quorumlog.root}/daemon/target/quorumlog-daemon.jar</quorumlog.daemon.jar>
+    <quorumlog.client.jar>${quorumlog.root}/client/cli/target/quorumlog-client.jar</quorumlog.client.jar>
+    <!-- Only -Plint binds Spotless and japicmp to a phase. A build without tests also makes the Javadoc, to publish it. -->
+    <lint.phase>none</lint.phase>
+    <javadoc.phase>verify</javadoc.phase>
     <!-- With -Dtest or -Dit.test, the other modules have no test of that name. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -487,7 +495,7 @@
           <executions>
             <execution>
               <id>check-format</id>
-              <phase>verify</phase>
+              <phase>${lint.phase}</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -509,7 +517,7 @@
               <include>**/*Test.java</include>
             </includes>
             <systemPropertyVariables>
-              <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
+              <quorumlog.root>${quorumlog.root}</quorumlog.root>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -532,11 +540,11 @@
               <include>**/*IT.java</include>
             </includes>
             <systemPropertyVariables>
-              <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
-              <quorumlog.version>${project.version}</quorumlog.version>
-              <quorumlog.test.archives>${test.archives}</quorumlog.test.archives>
-              <quorumlog.daemon.jar>${maven.multiModuleProjectDirectory}/daemon/target/quorumlog-daemon.jar</quorumlog.daemon.jar>
-              <quorumlog.client.jar>${maven.multiModuleProjectDirectory}/client/cli/target/quorumlog-client.jar</quorumlog.client.jar>
+              <quorumlog.root>${quorumlog.root}</quorumlog.root>
+              <quorumlog.version>${quorumlog.version}</quorumlog.version>
+              <quorumlog.test.archives>${quorumlog.test.archives}</quorumlog.test.archives>
+              <quorumlog.daemon.jar>${quorumlog.daemon.jar}</quorumlog.daemon.jar>
+              <quorumlog.client.jar>${quorumlog.client.jar}</quorumlog.client.jar>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -637,7 +645,7 @@
           <executions>
             <execution>
               <id>released-api</id>
-              <phase>verify</phase>
+              <phase>${lint.phase}</phase>
               <goals>
                 <goal>cmp</goal>
               </goals>
@@ -660,7 +668,7 @@
       <id>full</id>
       <properties>
         <excludedGroups></excludedGroups>
-        <test.archives>true</test.archives>
+        <quorumlog.test.archives>true</quorumlog.test.archives>
       </properties>
     </profile>
     <profile>
@@ -733,7 +741,11 @@
       <modules>
         <module>daemon/simulation</module>
         <module>daemon/system-tests</module>
+        <module>.ci/runner</module>
       </modules>
+      <properties>
+        <javadoc.phase>${lint.phase}</javadoc.phase>
+      </properties>
     </profile>
     <profile>
       <!-- scripts/bench compare builds this on demand. No other build downloads Kafka. -->
@@ -743,16 +755,42 @@
       </modules>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway. A build of the product alone does without them. -->
-      <id>static-checks</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>!true</value>
-        </property>
-      </activation>
+      <!-- mvn -B verify -Plint: Error Prone, NullAway, Spotless, Javadoc and japicmp, and no tests. -->
+      <id>lint</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <lint.phase>verify</lint.phase>
+      </properties>
       <build>
         <plugins>
+          <!-- Error Prone runs inside the compiler, which would skip classes that another build has left up to date. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-from-scratch</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/**</include>
+                        <include>maven-status/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
@@ -807,6 +845,47 @@
                   <compilerArgs combine.children="append">
                     <arg>${error-prone.flags}</arg>
                   </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For the test runner in .ci: each module writes its class path and JVM flags to target/test-jvm.properties. -->
+      <id>ci</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputProperty>test.classpath</outputProperty>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>${properties-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>test-jvm</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>write-project-properties</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-jvm.properties</outputFile>
                 </configuration>
               </execution>
             </executions>

@@ -68,7 +68,7 @@
         <executions>
           <execution>
             <id>api-of-b55e79c</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>cmp</goal>
             </goals>
@@ -102,7 +102,7 @@
         <executions>
           <execution>
             <id>javadoc-jar</id>
-            <phase>verify</phase>
+            <phase>${javadoc.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>

@@ -3,6 +3,9 @@ name: Build
 on:
   push:
   pull_request:
+  schedule:
+    - cron: '17 3 * * 0'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -22,11 +25,42 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - run: mvn -B verify -Plint
       - run: mvn -B verify
+
+  all:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    # The tests use Debian 12's packages. They mount loop devices and create network namespaces, and need a /tmp on ext4.
+    container:
+      image: debian:12
+      options: --init --privileged --volume /dev:/dev --volume /tmp:/tmp
+    steps:
+      - name: Install Git, Maven and JDK 17
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq bzip2 ca-certificates curl git maven openjdk-17-jdk-headless unzip
+          git config --system --add safe.directory '*'
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run --all
 
   publish:
     if: github.event_name == 'push' && github.ref_type == 'tag'
-    needs: verify
+    needs: [verify, all]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

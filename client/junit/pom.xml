@@ -72,7 +72,7 @@
         <executions>
           <execution>
             <id>api-of-b55e79c</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>cmp</goal>
             </goals>

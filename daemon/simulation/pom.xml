@@ -20,7 +20,6 @@
     <maven.install.skip>true</maven.install.skip>
     <!-- A few seeds with consumer groups need more than 1 GB. -->
     <test.heap>2g</test.heap>
-    <skipSimulation>${skipTests}</skipSimulation>
   </properties>
 
   <dependencies>
@@ -69,13 +68,6 @@
       </testResource>
     </testResources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <skipTests>${skipSimulation}</skipTests>
-        </configuration>
-      </plugin>
       <!-- The system tests check traces of real nodes against the specification. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
