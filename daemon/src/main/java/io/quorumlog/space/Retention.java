@@ -11,7 +11,7 @@ import io.quorumlog.log.Retained;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.stream.PolicySweeper;
+import io.quorumlog.stream.queue.PolicySweeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

@@ -10,6 +10,8 @@ import io.quorumlog.stream.group.LagRanking;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.stream.queue.PolicyRows;
+import io.quorumlog.stream.queue.WaitingSurvey;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;

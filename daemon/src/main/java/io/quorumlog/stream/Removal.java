@@ -129,7 +129,7 @@ public final class Removal {
     }
 
     /** Plans only the part of a trim before the first message that a group needs. Returns the rank at which the trim must end. */
-    long trimPrefix(final long most, final long endRank) {
+    public long trimPrefix(final long most, final long endRank) {
         tree.find(tree.first());
         final StreamId firstId = tree.id().copy();
         final StreamId delivered = streams.row().lastId().copy();
@@ -224,7 +224,7 @@ public final class Removal {
     }
 
     /** An upper bound on its nodes and effects, even after an added message. */
-    int bytes() {
+    public int bytes() {
         return pendingBytes
                 + inner.size()
                         * (streams.row().height + 2)
@@ -250,7 +250,7 @@ public final class Removal {
         return true;
     }
 
-    void applyReserved() {
+    public void applyReserved() {
         for (int i = 0; i < finished.size(); i++) {
             groups.marks().put(finished.get(i));
         }

@@ -1,5 +1,7 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.stream.queue.PolicyRows;
+import io.quorumlog.stream.queue.Schedule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -129,7 +129,7 @@ public final class StreamWriter {
         return proposer.reserveDeletion(effectBytes);
     }
 
-    int changeBytes() {
+    public int changeBytes() {
         return stream.maxEffectBytes() + StreamIndex.dropBytes(stream);
     }
 

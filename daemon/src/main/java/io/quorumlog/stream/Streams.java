@@ -8,6 +8,8 @@ import io.quorumlog.stream.index.StreamIndex;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.stream.queue.PolicyRows;
+import io.quorumlog.stream.queue.ScheduleRows;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;

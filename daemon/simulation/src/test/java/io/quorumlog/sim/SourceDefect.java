@@ -1254,7 +1254,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/DeadLetter.java",
+            "stream/queue/DeadLetter.java",
             "writer.useReserved(",
             "streams.writer().endBatch(); writer.reserve("),
     DEAD_LETTER_THAT_IS_ONLY_ACKNOWLEDGED(
@@ -1264,7 +1264,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/DeadLetter.java",
+            "stream/queue/DeadLetter.java",
             ".add(id, index, bytes);",
             "!= null && streams.writer().reserve(bytes) ? null : MessageCopy.Obstacle.NOT_ACCEPTED;"),
     DEAD_LETTER_ONE_DELIVERY_EARLY(
@@ -1284,7 +1284,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/Redelivery.java",
+            "stream/queue/Redelivery.java",
             "isTracked || claimMs != NO_CLAIM",
             "claimMs != NO_CLAIM"),
     LEAVING_CONSUMER_THAT_DROPS_MESSAGES(
@@ -1334,7 +1334,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/PolicySweeper.java",
+            "stream/queue/PolicySweeper.java",
             "Math.min(cutoffMs, streams.nowMs() - maxAgeMs)",
             "Math.min(cutoffMs + maxAgeMs / 2, streams.nowMs())"),
     MOVE_IN_TWO_BATCHES(
@@ -1344,7 +1344,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("QueuesKeepTheirPromises"),
-            "stream/Scheduler.java",
+            "stream/queue/Scheduler.java",
             "removal.applyReserved();",
             "proposer.endBatch(); proposer.reserve(0, 0, bytes); removal.applyReserved();"),
     MESSAGE_THAT_IS_READ_WITHOUT_A_ROW(
@@ -1354,7 +1354,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("QueuesKeepTheirPromises"),
-            "stream/Scheduler.java",
+            "stream/queue/Scheduler.java",
             "found.forEach(schedule::add);",
             "found.stream().skip(1).forEach(schedule::add);"),
     MOVE_BEFORE_ITS_TIME(
@@ -1364,7 +1364,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("QueuesKeepTheirPromises"),
-            "stream/Scheduler.java",
+            "stream/queue/Scheduler.java",
             "clock.applyAsLong(iterationNs)",
             "clock.applyAsLong(iterationNs) + 100"),
     DEAD_LETTER_THAT_RELEASES_NO_SUCCESSOR(
@@ -1404,7 +1404,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("QueuesKeepTheirPromises"),
-            "stream/Intake.java",
+            "stream/queue/Intake.java",
             "step.action() == Action.SKIP ? 0 : 1",
             "step.action() == Action.LEAD ? 1 : 0"),
     TRIM_OF_RELEASED_MESSAGES(

@@ -9,13 +9,13 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
-import io.quorumlog.stream.DeadLetter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.DeadLetter;
 import org.jspecify.annotations.Nullable;
 
 /** XNACK. A request with many IDs runs in parts, and each dead letter is a part of its own. */

@@ -3,13 +3,13 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
-import io.quorumlog.stream.MessageKeys;
-import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.MessageKeys;
+import io.quorumlog.stream.queue.ScheduleRows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

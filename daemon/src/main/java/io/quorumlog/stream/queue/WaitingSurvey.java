@@ -1,6 +1,7 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.KeyQueues;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Sums up the messages that wait for their ORDERBY key, and finds the keys that hold up a group. */
-final class WaitingSurvey {
+public final class WaitingSurvey {
     /** A key holds up a full group if it has one of this many pending messages. */
     private static final int HOLDING_SHARE = 10;
 
@@ -23,7 +24,7 @@ final class WaitingSurvey {
     private int heldUpGroups;
 
     /** Adds the selected group. It reads the log before it changes anything. */
-    void add(final Streams streams) {
+    public void add(final Streams streams) {
         final GroupRow group = streams.groups().row();
         final KeyQueues.Queue longest = group.room() > 0
                 ? null
@@ -47,7 +48,7 @@ final class WaitingSurvey {
     }
 
     /** Returns the result, and starts again. */
-    GroupLags.Waiting take() {
+    public GroupLags.Waiting take() {
         final GroupLags.Waiting result = worst.isEmpty()
                 ? GroupLags.Waiting.NONE
                 : new GroupLags.Waiting(messages, heldUpGroups, List.copyOf(worst));

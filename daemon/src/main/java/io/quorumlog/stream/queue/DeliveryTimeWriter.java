@@ -1,6 +1,7 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.raft.Raft;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;

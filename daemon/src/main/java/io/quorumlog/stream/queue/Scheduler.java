@@ -1,4 +1,4 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
@@ -6,6 +6,8 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.ScheduleFigures;
+import io.quorumlog.stream.Removal;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.index.StreamTree;

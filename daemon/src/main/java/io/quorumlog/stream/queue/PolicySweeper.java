@@ -1,7 +1,9 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.Removal;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;

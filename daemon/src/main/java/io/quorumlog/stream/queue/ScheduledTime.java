@@ -1,4 +1,4 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;

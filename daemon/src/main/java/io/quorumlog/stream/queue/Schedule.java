@@ -1,4 +1,4 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import org.agrona.concurrent.UnsafeBuffer;
 

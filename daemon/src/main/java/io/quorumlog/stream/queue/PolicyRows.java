@@ -1,7 +1,8 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
@@ -24,7 +25,7 @@ public final class PolicyRows {
     public static final byte TYPE = 'p';
     private static final byte TRIM_ACKED_TYPE = 'a';
     public static final int KEY_LENGTH = 1 + Long.BYTES;
-    static final int EFFECT_BYTES =
+    public static final int EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + Long.BYTES + MessageEntry.MAX_NAME_LENGTH;
 
     private final RowMap rows;
@@ -33,7 +34,7 @@ public final class PolicyRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[EFFECT_BYTES]);
     private final Row row = new Row();
 
-    PolicyRows(final RowMap rows, final Proposer proposer, final StreamRow stream) {
+    public PolicyRows(final RowMap rows, final Proposer proposer, final StreamRow stream) {
         this.rows = rows;
         this.proposer = proposer;
         this.stream = stream;
@@ -49,7 +50,7 @@ public final class PolicyRows {
         return found.buffer().getLong(found.valueOffset(), ByteOrder.LITTLE_ENDIAN);
     }
 
-    void put(final long maxAgeMs) {
+    public void put(final long maxAgeMs) {
         proposer.put(buffer, KEY_LENGTH, encode(stream, maxAgeMs, buffer));
     }
 
@@ -67,7 +68,7 @@ public final class PolicyRows {
         return rows.count(TRIM_ACKED_TYPE) > 0 && rows.find(buffer, 0, KEY_LENGTH, row);
     }
 
-    void putKeptAcknowledged(final long messages) {
+    public void putKeptAcknowledged(final long messages) {
         findTrimAcked(stream.number);
         buffer.putLong(KEY_LENGTH, messages, ByteOrder.LITTLE_ENDIAN);
         if (messages == KEEPS_ALL) {

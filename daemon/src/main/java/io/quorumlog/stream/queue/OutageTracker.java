@@ -1,4 +1,4 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;

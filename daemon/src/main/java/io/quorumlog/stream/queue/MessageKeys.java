@@ -1,5 +1,6 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.index.StreamId;

@@ -1,8 +1,9 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.index.StreamId;
 import java.util.Arrays;

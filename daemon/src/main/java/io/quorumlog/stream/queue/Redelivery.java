@@ -1,6 +1,7 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;

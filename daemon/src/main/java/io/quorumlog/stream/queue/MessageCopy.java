@@ -1,6 +1,8 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.stream.StreamWriter;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.index.StreamId;
 import java.util.ArrayDeque;

@@ -1,10 +1,11 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
@@ -29,7 +30,7 @@ public final class ScheduleRows {
     public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
     static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
-    static final int CONFIGURE_BYTES = ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
+    public static final int CONFIGURE_BYTES = ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
 
     private static final int STATE_LENGTH = 4 * Long.BYTES;
     static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
@@ -66,7 +67,7 @@ public final class ScheduleRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
-    ScheduleRows(final RowMap rows, final Proposer proposer, final Streams streams) {
+    public ScheduleRows(final RowMap rows, final Proposer proposer, final Streams streams) {
         this.rows = rows;
         this.proposer = proposer;
         this.streams = streams;
@@ -188,7 +189,7 @@ public final class ScheduleRows {
     // Changes. The caller has reserved their effects.
 
     /** The rows of the messages stay if only the target changes. */
-    void configure(final @Nullable Schedule schedule) {
+    public void configure(final @Nullable Schedule schedule) {
         final Schedule old = settings();
         final boolean keepsRows = old != null && schedule != null && old.field().equals(schedule.field()) && load();
         if (!keepsRows) {
@@ -241,7 +242,7 @@ public final class ScheduleRows {
     }
 
     /** Checks offline that each schedule has as many rows as it says. */
-    static void audit(final RowMap rows) {
+    public static void audit(final RowMap rows) {
         final long[] missing = {0};
         rows.forEach(TYPE, found -> {
             final boolean isSettings = found.keyLength() == SETTINGS_KEY_LENGTH;

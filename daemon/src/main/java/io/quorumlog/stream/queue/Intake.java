@@ -1,8 +1,9 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
