@@ -291,6 +291,8 @@ public final class ScriptedCluster {
         public int batchParts;
         /** The number of the part that is lost; 0 for none. */
         public int lostPart;
+        /** The keep-alive frames that have arrived, which are parts without entries. */
+        public int keepAlives;
 
         public final FakeDisk disk = new FakeDisk();
         public final MemoryRecordStream stream = new MemoryRecordStream(fileBytes);
@@ -374,6 +376,9 @@ public final class ScriptedCluster {
                     final PeerMessage message = reader.message(buffer, 0, length);
                     if (message instanceof BatchPart part && !part.isEmpty() && ++batchParts == lostPart) {
                         continue;
+                    }
+                    if (message instanceof BatchPart part && part.isEmpty()) {
+                        keepAlives++;
                     }
                     if (losesEntries && message instanceof AppendEntries entries && entries.entryBytes() > 0) {
                         continue;
