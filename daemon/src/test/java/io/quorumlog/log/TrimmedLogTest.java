@@ -13,13 +13,17 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.FileHeaderRecord;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.log.recovery.StoredFiles;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log whose oldest entries go, and one that begins behind another one's entry. */
 final class TrimmedLogTest {
@@ -247,6 +251,48 @@ final class TrimmedLogTest {
 
         fixture.stream.deleteFile(3);
         assertThrows(DamagedLogException.class, fixture::recover);
+    }
+
+    /** A repair cuts the log off where the damage starts, and removing only the batch would hide the loss. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void logWhoseStartIsLostIsDamagedFromItsStartEvenIfItEndsInATornBatch(final int tornEntries) {
+        found(fixture);
+        fillTo(fixture, 4);
+        fixture.settle();
+        for (int i = 0; i < tornEntries; i++) {
+            log().appendReplicated(LogFixture.batchEntry(log().lastIndex() + 1, 1, "torn"));
+        }
+        fixture.stream.deleteFile(1);
+
+        final DamagedLogException damage = assertThrows(DamagedLogException.class, fixture::recover);
+
+        assertTrue(damage.getMessage().contains("the start of the log is lost"), damage.getMessage());
+        assertEquals(RecordStream.position(2, 0), damage.position());
+        assertEquals(0, damage.lastIntactIndex());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void quickStartReportsALostFirstFileEvenIfTheNextOneReplacesSomeOfItsEntries(final int replaced) {
+        found(fixture);
+        while (fixture.stream.currentFile() < 2) {
+            fixture.append("uncommitted");
+        }
+        final long firstOfSecondFile = log().lastIndex();
+        log().persistHardState(2, 0, false);
+        fixture.replicate(firstOfSecondFile - replaced, 2, "from the next leader");
+        fillTo(fixture, 6);
+        fixture.settle();
+        final Supplier<RecoveredLog> quickStart =
+                () -> Recovery.recover(fixture.stream.storedFiles(), LogFixture.IDENTITY, 2);
+        assertEquals(4, quickStart.get().report().unread());
+        fixture.stream.deleteFile(1);
+
+        final DamagedLogException damage = assertThrows(DamagedLogException.class, quickStart::get);
+
+        assertEquals(0, damage.lastIntactIndex(), damage.getMessage());
+        assertEquals(assertThrows(DamagedLogException.class, fixture::recover).getMessage(), damage.getMessage());
     }
 
     @Test
