@@ -236,6 +236,42 @@ class SlowDiskTest {
     }
 
     @Test
+    void xinfoWaitingDoesNotReadTheDiskOnTheEventLoopForAKeyThatItFirstFoundInMemory() {
+        start(LARGE, 1, "XGROUP CREATE jobs g 0 MKSTREAM", "XGROUP POLICY jobs g REDELIVER 60000 ORDERBY k");
+        cold.ask("APPEND old"); // A search for one of the next entries starts here.
+        disk.dropCache();
+        assertSame("XADD jobs 1 k z", "XADD jobs 2 k a", "XADD jobs 3 k a", "XREADGROUP GROUP g c STREAMS jobs >");
+        // This leaves the cursor just before the key's message, so only a second read of it needs a search.
+        assertSame("XRANGE jobs 1 1");
+        final int cachedPages = disk.cachedPages;
+        disk.cachedPages = 0;
+        cold.iterate();
+        disk.cachedPages = cachedPages;
+
+        assertWaitingKeyIsShown();
+    }
+
+    @Test
+    void xinfoWaitingWaitsForAKeyThatIsOnlyOnDisk() {
+        start(
+                LARGE,
+                1,
+                "XGROUP CREATE jobs g 0 MKSTREAM",
+                "XGROUP POLICY jobs g REDELIVER 60000 ORDERBY k",
+                "XADD jobs 1 k a",
+                "XADD jobs 2 k a",
+                "XREADGROUP GROUP g c STREAMS jobs >");
+
+        assertWaitingKeyIsShown();
+    }
+
+    private void assertWaitingKeyIsShown() {
+        final String reply = cold.ask("XINFO WAITING jobs g");
+        assertTrue(reply.contains("$3 key $1 a $7 waiting :1 "), reply);
+        assertEquals(warm.ask("XINFO WAITING jobs g"), reply);
+    }
+
+    @Test
     void followerGetsABatchThatExceedsTheCache() {
         final ScriptedCluster cluster = new ScriptedCluster(3, 4 << 20, id -> LARGE);
         for (final ScriptedCluster.Member member : cluster.members) {
