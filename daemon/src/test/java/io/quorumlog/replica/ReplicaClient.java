@@ -22,6 +22,9 @@ public final class ReplicaClient implements ReplyOutput {
     /** As if the client had stopped reading, and short replies had piled up. */
     public boolean isOverfull;
 
+    /** Runs when the session can continue. Only a client whose input the iterations do not offer needs it. */
+    public Runnable onReady = () -> {};
+
     private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
@@ -152,6 +155,6 @@ public final class ReplicaClient implements ReplyOutput {
 
     @Override
     public void onSessionReady() {
-        // Every iteration offers the input.
+        onReady.run();
     }
 }
