@@ -8,9 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +32,7 @@ final class ChangedProduct extends ClassLoader {
 
     /**
      * @param source its path below the daemon's {@code src/main/java}
-     * @param text what is replaced; it stands there exactly once
+     * @param text the code to replace, which must occur exactly once
      * @throws IllegalStateException if it does not, if there are no sources or no compiler, or if the change does not compile
      */
     ChangedProduct(final String source, final String text, final String replacement) {
@@ -46,13 +44,7 @@ final class ChangedProduct extends ClassLoader {
 
     /** Returns the changed source. */
     static String edit(final String source, final String text, final String replacement) {
-        final String right = read(source);
-        final int at = right.indexOf(text);
-        if (at < 0 || right.indexOf(text, at + 1) >= 0) {
-            throw new IllegalStateException(source + " must hold this once, and holds it "
-                    + (at < 0 ? "nowhere" : "more than once") + ": " + text);
-        }
-        return right.substring(0, at) + replacement + right.substring(at + text.length());
+        return SourceEdit.replace(source, read(source), text, replacement);
     }
 
     /** Runs seeds with these classes. */
@@ -97,15 +89,9 @@ final class ChangedProduct extends ClassLoader {
 
     private static String read(final String source) {
         try {
-            final URI testClasses = ChangedProduct.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI();
-            final Path module = Path.of(testClasses).resolve("../../..").normalize();
-            return Files.readString(module.resolve("src/main/java").resolve(source));
-        } catch (final IOException | URISyntaxException e) {
-            throw new IllegalStateException("a defect is planted in a source, which must be in this clone: " + e, e);
+            return Files.readString(Checkout.resolve("daemon/src/main/java/" + source));
+        } catch (final IOException e) {
+            throw new IllegalStateException("Cannot read " + source + " (" + e + "). " + SourceDefect.ADVICE, e);
         }
     }
 
@@ -130,7 +116,7 @@ final class ChangedProduct extends ClassLoader {
                 List.of("-proc:none", "-implicit:none", "-cp", System.getProperty("java.class.path"));
         if (!compiler.getTask(messages, files, null, options, null, List.of(new Source(source, text)))
                 .call()) {
-            throw new IllegalStateException("the change to " + source + " does not compile: " + messages);
+            throw new IllegalStateException("The change to " + source + " does not compile. " + SourceDefect.ADVICE + "\n" + messages);
         }
     }
 

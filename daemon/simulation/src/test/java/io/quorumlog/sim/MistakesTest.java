@@ -1,6 +1,7 @@
 package io.quorumlog.sim;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -45,7 +46,8 @@ class MistakesTest {
     /** Much quicker than planting them. */
     @Test
     void everySourceDefectHasItsPlace() {
-        assertAll(Stream.of(SourceDefect.values()).map(defect -> defect::changedSource));
+        assertAll(Stream.of(SourceDefect.values())
+                .map(defect -> () -> assertDoesNotThrow(defect::changedSource, defect.name())));
     }
 
     private Stream<MatchResult> found(final Pattern pattern) {

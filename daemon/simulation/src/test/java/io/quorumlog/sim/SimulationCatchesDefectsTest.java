@@ -53,8 +53,8 @@ class SimulationCatchesDefectsTest {
 
     @Test
     void mistakeWhosePlaceIsNotThereOrNotTheOnlyOneIsNotPlanted() {
-        assertPlantsNothing("holds it nowhere", LEADER, "no such piece");
-        assertPlantsNothing("holds it more than once", LEADER, "final ");
+        assertPlantsNothing("does not contain", LEADER, "no such piece");
+        assertPlantsNothing("has several matches", LEADER, "final ");
         assertPlantsNothing("does not compile", LEADER, "final class Leader ");
         assertPlantsNothing("NoSuch.java", "io/quorumlog/raft/NoSuch.java", "class");
     }
@@ -63,6 +63,7 @@ class SimulationCatchesDefectsTest {
         final IllegalStateException refused =
                 assertThrows(IllegalStateException.class, () -> new ChangedProduct(source, text, "no Java"));
         assertTrue(refused.getMessage().contains(why), refused.getMessage());
+        assertTrue(refused.getMessage().contains(SourceDefect.ADVICE), refused.getMessage());
     }
 
     @Test

@@ -23,9 +23,8 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * The mistakes that stand inside the product, where no seam lets a {@link Defect} in: each is one changed piece of a
- * source, which is compiled anew ({@link ChangedProduct}). A change of the source that makes the piece another one
- * fails the tests, and doesn't take the mistake away unseen.
+ * Seeded bugs inside the product, where no interface lets a {@link Defect} in. Each replaces one piece of a source file,
+ * which {@link ChangedProduct} then compiles. If that code changes, a test fails, so that no bug disappears unnoticed.
  */
 enum SourceDefect implements KnownMistake {
     LEADER_THAT_COUNTS_ITS_OWN_UNFLUSHED_ENTRIES(
@@ -1095,8 +1094,8 @@ enum SourceDefect implements KnownMistake {
             200,
             Set.of("Liveness", "RunsOnceInOrder"),
             "forward/OriginConnection.java",
-            "!isLeader && !requests.lastIs",
-            "!requests.lastIs"),
+            "!isLeader && !requests.",
+            "!requests."),
     RESEND_AFTER_SNAPSHOT(
             "61",
             "requests are sent again although a snapshot has skipped their replies",
@@ -1425,7 +1424,7 @@ enum SourceDefect implements KnownMistake {
             50,
             Set.of("QueuesKeepTheirPromises"),
             "stream/Removal.java",
-            "has = groups.next()) {\n            delivered",
+            "has = groups.next()) { delivered",
             "has = false) { delivered"),
     CATCH_UP_THAT_WAITS_FOR_THE_DISK(
             "62",
@@ -1476,8 +1475,8 @@ enum SourceDefect implements KnownMistake {
             30,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
-            "throw e;\n                    }\n                    batch.fill();",
-            "throw e;\n}\nlist.repoint(slot, list.index(slot), list.index(slot));"),
+            "throw e; } batch.fill();",
+            "throw e; } list.repoint(slot, list.index(slot), list.index(slot));"),
     RESTORE_POINT_WITHOUT_ITS_MESSAGES(
             "64",
             "a backup offers a point whose streams need entries that it lacks",
@@ -1589,6 +1588,9 @@ enum SourceDefect implements KnownMistake {
             " || hasWaited || hasMessageFrom(passYoungFrom)",
             "");
 
+    /** What to do about a row that no longer fits the product's code. */
+    static final String ADVICE = "Update the row in SourceDefect. Never change the product to make a seeded bug match.";
+
     private static final String PACKAGE = "io/quorumlog/";
 
     private final About about;
@@ -1604,7 +1606,7 @@ enum SourceDefect implements KnownMistake {
      * @param seeds among so many from there on is one that finds it
      * @param rules what may find it
      * @param source below {@code io/quorumlog}
-     * @param text what is replaced; it stands there exactly once
+     * @param text whole tokens that occur there exactly once; white space and comments do not matter
      */
     SourceDefect(
             final String rows,
