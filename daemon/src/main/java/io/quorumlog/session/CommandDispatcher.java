@@ -93,10 +93,12 @@ final class CommandDispatcher {
             return Errors.wrongNumberOfArguments(command);
         }
         final String denial = context.auth().refusal(command, request.argumentCount());
-        if (denial == null && context.node().isReadOnly && changes(command, request)) {
-            return Errors.READ_ONLY;
+        if (denial != null) {
+            return denial;
         }
-        return denial != null ? denial : Subcommands.error(command, request);
+        return context.node().isReadOnly && changes(command, request)
+                ? Errors.READ_ONLY
+                : Subcommands.error(command, request);
     }
 
     private static boolean changes(final Command command, final Request request) {

@@ -145,8 +145,7 @@ final class CleaningPolicy {
         final boolean isLow = capacity.lowMember() != null;
         final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
         final long held = Math.max(trimmed, backupHold.firstIndex());
-        final long allowed = mustGiveWay(held, nowNs) ? BackupHold.NONE : held;
-        final long limit = Math.min(allowed, compacts ? firstPlain() : trimmed);
+        final long limit = !compacts ? trimmed : mustGiveWay(held, nowNs) ? firstPlain() : Math.min(held, firstPlain());
         // retain-free-bytes trims a file at a time, and goes on to the garbage after it.
         final long worthwhile =
                 Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit, false));

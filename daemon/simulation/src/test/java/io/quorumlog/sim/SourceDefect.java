@@ -1034,8 +1034,8 @@ enum SourceDefect implements KnownMistake {
             30,
             Set.of("PlainEntriesAreKept"),
             "space/CleaningPolicy.java",
-            "compacts ? firstPlain()",
-            "compacts ? raft.commitIndex() + 1"),
+            "firstPlain() : Math.min(held, firstPlain())",
+            "raft.commitIndex() + 1 : Math.min(held, raft.commitIndex() + 1)"),
     COMPACTION_THAT_IGNORES_OFF(
             "60",
             "a low disk starts compaction although it is off",
@@ -1234,8 +1234,8 @@ enum SourceDefect implements KnownMistake {
             200,
             Set.of("LeaderAuthorizes"),
             "session/CommandDispatcher.java",
-            "return denial != null ?",
-            "return denial != null && context.remote() == null ?"),
+            "return denial;",
+            "if (context.remote() == null) { return denial; }"),
     FILE_DELETED_UNDER_A_PLAN(
             "61",
             "an origin does not keep the files that the leader's plan needs",
