@@ -116,7 +116,8 @@ final class ChangedProduct extends ClassLoader {
                 List.of("-proc:none", "-implicit:none", "-cp", System.getProperty("java.class.path"));
         if (!compiler.getTask(messages, files, null, options, null, List.of(new Source(source, text)))
                 .call()) {
-            throw new IllegalStateException("The change to " + source + " does not compile. " + SourceDefect.ADVICE + "\n" + messages);
+            throw new IllegalStateException(
+                    "The change to " + source + " does not compile. " + SourceDefect.ADVICE + "\n" + messages);
         }
     }
 

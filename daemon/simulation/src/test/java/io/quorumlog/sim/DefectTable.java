@@ -20,10 +20,9 @@ final class DefectTable {
         this.out = out;
     }
 
-    /** Prints all of it. @return whether each defect was found in some seed */
-    boolean print() {
+    /** Prints the table of these defects. @return whether each was found in some seed */
+    boolean print(final List<KnownMistake> mistakes) {
         out.printf("%-48s%8s%8s  %s%n", "defect", "of " + seeds, "first", "found by");
-        final List<KnownMistake> mistakes = KnownMistake.all();
         int found = 0;
         for (final KnownMistake planted : mistakes) {
             found += add(planted) ? 1 : 0;

@@ -20,20 +20,14 @@ interface KnownMistake {
      *
      * @param rows of {@code docs/internals/raft-bugs.md} that it is in; empty if it is in none
      * @param mistake what is wrong, in words
-     * @param seeds among so many from the first one on is one that finds it
      * @param rules what may find it
      */
-    record About(String rows, String mistake, int seeds, Set<String> rules) {}
+    record About(String rows, String mistake, Set<String> rules) {}
 
     About about();
 
     /** The features of the runs that must find it. */
     Mix mix();
-
-    /** The seed with which a short search begins. */
-    default long firstSeed() {
-        return 1;
-    }
 
     /** As it is named among the others. */
     String name();

@@ -26,7 +26,6 @@ enum SeededBug implements KnownMistake {
     FLUSHER_THAT_REPORTS_TOO_EARLY(
             "1, 2",
             "promises leave before what they rest on is on stable storage",
-            10,
             Set.of("PromisesAreDurable"),
             Omissions.NONE,
             () -> new Defect() {
@@ -38,7 +37,6 @@ enum SeededBug implements KnownMistake {
     FLUSH_THAT_FAILED_UNHEARD(
             "19",
             "a flush that failed is ignored, or repeated with success, as its pages are marked clean",
-            100,
             Set.of("PromisesAreDurable", "CommitNeedsMajority"),
             Omissions.NONE,
             () -> new Defect() {
@@ -50,7 +48,6 @@ enum SeededBug implements KnownMistake {
     DISK_THAT_LOSES_WHAT_IT_FLUSHED(
             "19",
             "a flush that was none",
-            10,
             Set.of("FlushedIsKept", "MonotoneState", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -62,7 +59,6 @@ enum SeededBug implements KnownMistake {
     RECOVERY_THAT_FORGETS_THE_VOTE(
             "1",
             "a member that was restarted votes twice in a term",
-            20,
             Set.of("MonotoneState"),
             Omissions.NONE,
             () -> new Defect() {
@@ -74,7 +70,6 @@ enum SeededBug implements KnownMistake {
     LOG_THAT_IS_TRUNCATED_ON_EVERY_APPEND(
             "3",
             "the log is cut at every message with entries, not only at a conflict",
-            20,
             Set.of("StateMachineSafety", "PromisesAreDurable", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -93,7 +88,6 @@ enum SeededBug implements KnownMistake {
     VOTER_THAT_COMPARES_INDEX_BEFORE_TERM(
             "5",
             "the election restriction compares the index before the term",
-            500,
             Set.of("LeaderCompleteness", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -110,7 +104,6 @@ enum SeededBug implements KnownMistake {
     CANDIDATE_THAT_COUNTS_REFUSALS(
             "9",
             "replies are counted, not votes",
-            100,
             Set.of("ElectionSafety", "LeaderCompleteness", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -125,7 +118,6 @@ enum SeededBug implements KnownMistake {
     VOTER_THAT_REFUSES_NOBODY(
             "9, 10",
             "a vote is given to whoever asks, in a term in which another one has it too",
-            100,
             Set.of("PromisesAreDurable", "ElectionSafety", "LeaderCompleteness", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -141,7 +133,6 @@ enum SeededBug implements KnownMistake {
     LEADER_THAT_COUNTS_UNACKNOWLEDGED_ENTRIES(
             "6",
             "a leader counts entries that the follower never acknowledged",
-            100,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety"),
             Omissions.NONE,
             () -> new Defect() {
@@ -156,7 +147,6 @@ enum SeededBug implements KnownMistake {
     FOLLOWER_THAT_ACKNOWLEDGES_WHATEVER_IT_HOLDS(
             "6, 8",
             "a follower acknowledges its last entry, not the last that it knows to be the leader's",
-            100,
             Set.of("PromisesAreDurable", "CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety"),
             Omissions.NONE,
             () -> new Defect() {
@@ -172,7 +162,6 @@ enum SeededBug implements KnownMistake {
     FOLLOWER_THAT_COMMITS_WHATEVER_IT_HOLDS(
             "8",
             "a follower commits what it holds, not what the leader has committed",
-            100,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety"),
             Omissions.NONE,
             () -> new Defect() {
@@ -186,7 +175,6 @@ enum SeededBug implements KnownMistake {
     CLIENT_THAT_REPEATS_AN_APPEND(
             "17",
             "a client repeats an append by itself after its connection broke",
-            50,
             Set.of("ToldTruth", "LastIsLinearizable"),
             Omissions.NONE,
             () -> new Defect() {
@@ -198,7 +186,6 @@ enum SeededBug implements KnownMistake {
     READ_THAT_DOES_NOT_SHOW_THE_OWN_APPEND(
             "",
             "a READ ends before the entries that its own client has appended, as if it did not wait for what is in front of it",
-            20,
             Set.of("ReadsSeeWhatWasTold"),
             Omissions.NONE,
             () -> new Defect() {
@@ -219,7 +206,6 @@ enum SeededBug implements KnownMistake {
     UNCERTAINTY_THAT_IS_TOLD_AS_FAILURE(
             "16",
             "'failed' is said of an append that may still be committed",
-            500,
             Set.of("ToldTruth"),
             Omissions.NONE,
             () -> new Defect() {
@@ -234,7 +220,6 @@ enum SeededBug implements KnownMistake {
     REPLY_OF_THE_REQUEST_BEFORE(
             "18",
             "a reply goes to the request before its own",
-            20,
             Set.of("ToldTruth", "LastIsLinearizable", "ReadsSeeWhatWasTold"),
             Omissions.NONE,
             () -> new Defect() {
@@ -253,14 +238,12 @@ enum SeededBug implements KnownMistake {
     DAMAGE_THAT_NO_CHECKSUM_SHOWS(
             "20",
             "records without checksums, or with one that nobody looks at",
-            200,
             Set.of("DamageIsNamed", "LogMatching", "ReadsAreStable"),
             Omissions.NONE,
             SeededBug::noChecksums),
     MEMBER_THAT_FORGETS_THAT_IT_LOST_ENTRIES(
             "21",
             "a member that cut off what was damaged votes as if it had never had it",
-            100,
             Set.of(
                     "BlanknessEndsWhole",
                     "CommitNeedsMajority",
@@ -277,7 +260,6 @@ enum SeededBug implements KnownMistake {
     MEMBER_THAT_BELIEVES_AN_OLDER_COPY(
             "30",
             "a member whose disk was replaced by an older copy goes on as if it had promised nothing since",
-            100,
             Set.of("BlanknessEndsWhole", "CommitNeedsMajority", "LeaderCompleteness", "ElectionSafety"),
             Omissions.NONE,
             () -> new Defect() {
@@ -289,14 +271,12 @@ enum SeededBug implements KnownMistake {
     TORN_RECORD_THAT_NO_CHECKSUM_SHOWS(
             "20",
             "the same for what no flush had covered, where only a crash does damage",
-            1000,
             Set.of("LogMatching", "ReadsAreStable", "MonotoneState"),
             new Omissions(EnumSet.of(Fault.FLIPPED_BIT), new BitSet()),
             SeededBug::noChecksums),
     FOLLOWER_THAT_LOOKS_AT_NO_CHECKSUM(
             "20",
             "an entry that was damaged on its way is appended",
-            200,
             Set.of("LogMatching", "StateMachineSafety", "ToldTruth", Frames.OWN_CHECK),
             Omissions.NONE,
             () -> new Defect() {
@@ -317,7 +297,6 @@ enum SeededBug implements KnownMistake {
     RECOVERY_THAT_CUTS_OFF_WHAT_WAS_FLUSHED(
             "21",
             "recovery takes all that is not whole for a torn tail",
-            200,
             Set.of("DamageIsNamed", "FlushedIsKept", "MonotoneState"),
             Omissions.NONE,
             () -> new Defect() {
@@ -329,7 +308,6 @@ enum SeededBug implements KnownMistake {
     LOG_THAT_WRITES_WHERE_NOTHING_IS_RESERVED(
             "22",
             "entries are taken though there is no room for them",
-            100,
             Set.of("RoomIsReserved"),
             Omissions.NONE,
             () -> new Defect() {
@@ -341,7 +319,6 @@ enum SeededBug implements KnownMistake {
     LEADER_THAT_COUNTS_BLANK_FOLLOWERS(
             "30",
             "what a member whose disk was wiped acknowledges is counted at once, and a leader that was deposed commits",
-            100,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety"),
             Omissions.NONE,
             () -> new Defect() {
@@ -355,7 +332,6 @@ enum SeededBug implements KnownMistake {
     BLANK_VOTER_THAT_ASKS_NOBODY(
             "30",
             "a member whose disk was wiped votes without knowing what the others know",
-            500,
             Set.of("BlankVotesAreInquired", "LeaderCompleteness"),
             Omissions.NONE,
             () -> new Defect() {
@@ -371,7 +347,6 @@ enum SeededBug implements KnownMistake {
     BLANKNESS_THAT_ENDS_TOO_EARLY(
             "30",
             "a follower is taken to be up to date when it has been connected, not when it holds what is committed",
-            100,
             Set.of("BlanknessEndsWhole", "LeaderCompleteness"),
             Omissions.NONE,
             () -> new Defect() {
@@ -387,7 +362,6 @@ enum SeededBug implements KnownMistake {
     MEMBER_THAT_LETS_ITS_LEADER_BE_DEPOSED(
             "11, 12",
             "who hears a leader lets another one campaign all the same, and follows it into its term",
-            100,
             Set.of("Liveness"),
             Omissions.NONE,
             () -> new Defect() {
@@ -408,7 +382,6 @@ enum SeededBug implements KnownMistake {
     LEADER_THAT_STAMPS_BY_ITS_OWN_CLOCK(
             "29",
             "a leader's clock is wrong for a moment, and all later entries have its time",
-            100,
             Set.of("StampsAreNotAhead"),
             Omissions.NONE,
             () -> new Defect() {
@@ -417,7 +390,7 @@ enum SeededBug implements KnownMistake {
                     return ownMs;
                 }
             }),
-    CLUSTER_THAT_NEVER_ELECTS("", "votes never arrive", 1, Set.of("Liveness"), Omissions.NONE, () -> new Defect() {
+    CLUSTER_THAT_NEVER_ELECTS("", "votes never arrive", Set.of("Liveness"), Omissions.NONE, () -> new Defect() {
         @Override
         void onReceive(final SimNode receiver, final UnsafeBuffer frame, final int length) {
             if (Frames.kind(frame) == MessageKind.VOTE_REPLY) {
@@ -432,17 +405,15 @@ enum SeededBug implements KnownMistake {
 
     /**
      * @param rows of {@code docs/internals/raft-bugs.md}; empty if it is in none
-     * @param seeds among the first so many is one that finds it
      * @param rules what may find it
      */
     SeededBug(
             final String rows,
             final String mistake,
-            final int seeds,
             final Set<String> rules,
             final Omissions omissions,
             final Supplier<Defect> defect) {
-        about = new About(rows, mistake, seeds, rules);
+        about = new About(rows, mistake, rules);
         this.omissions = omissions;
         this.defect = defect;
     }

@@ -31,19 +31,13 @@ import picocli.CommandLine.Spec;
 final class Simulate implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final long SEEDS = 1_000;
-    /** As many as the rarest defect takes. */
-    static final long SEEDS_A_DEFECT = 1_000;
-
     private static final int SHRINKING_RUNS = 400;
     private static final long PROGRESS_NS = 1_000_000_000L;
     /** Where nobody rewrites a line, they are few. */
     private static final long PROGRESS_IN_FILE_NS = 30 * PROGRESS_NS;
 
-    @Option(
-            names = "--seeds",
-            paramLabel = "N",
-            description = "how many seeds; default " + SEEDS + ", with --defects " + SEEDS_A_DEFECT)
-    private Long seedsWanted;
+    @Option(names = "--seeds", paramLabel = "N", description = "how many seeds; default ${DEFAULT-VALUE}")
+    private long seeds = SEEDS;
 
     @Option(names = "--from", paramLabel = "S", description = "the first seed; default ${DEFAULT-VALUE}")
     private long from = 1;
@@ -79,6 +73,19 @@ final class Simulate implements Callable<Integer> {
             names = "--defects",
             description = "plants each known mistake in turn, and tells in how many seeds which rule finds it")
     private boolean defects;
+
+    @Option(
+            names = "--bugs",
+            paramLabel = "NAME,...",
+            split = ",",
+            description = "with --defects: plants only these seeded bugs, such as TWO_CHANGES_AT_ONCE")
+    private List<String> bugNames = List.of();
+
+    @Option(
+            names = "--update-hints",
+            description = "with --defects: tries each bug's recorded seed, then seeds 1 to " + SeedHints.LAST_SEED
+                    + ", and records the first that finds it in " + SeedHints.FILE)
+    private boolean updateHints;
 
     @Option(names = "--trace", description = "prints all that happens")
     private boolean trace;
@@ -150,13 +157,19 @@ final class Simulate implements Callable<Integer> {
         refuseTogether("--defects", "--seed", "--with", "--without", "--mix", "--skip", "--trace");
         refuseTogether("--mix", "--with");
         refuseTogether("--seed", "--seeds", "--from");
+        refuseTogether("--update-hints", "--seeds", "--from");
+        if (!defects && (updateHints || !bugNames.isEmpty())) {
+            throw wrong((updateHints ? "--update-hints" : "--bugs") + ": has no meaning without --defects");
+        }
         final Omissions omissions = omissions();
-        final long seeds = seedsWanted != null ? seedsWanted : defects ? SEEDS_A_DEFECT : SEEDS;
         if (seeds < 1) {
             throw wrong("--seeds " + seeds + ": must be at least 1");
         }
         if (defects) {
-            return new DefectTable(from, seeds, out).print() ? 0 : FAILED;
+            final boolean areAllFound = updateHints
+                    ? SeedHints.ofCheckout().update(bugs(), out)
+                    : new DefectTable(from, seeds, out).print(bugs());
+            return areAllFound ? 0 : FAILED;
         }
         startedNs = System.nanoTime();
         progressNs = startedNs;
@@ -190,6 +203,19 @@ final class Simulate implements Callable<Integer> {
                 throw wrong(other + ": has no meaning with " + option);
             }
         }
+    }
+
+    private List<KnownMistake> bugs() {
+        return bugNames.isEmpty()
+                ? KnownMistake.all()
+                : bugNames.stream().map(this::bug).toList();
+    }
+
+    private KnownMistake bug(final String name) {
+        return KnownMistake.all().stream()
+                .filter(bug -> bug.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> wrong("--bugs " + name + ": is not the name of a row in SourceDefect or SeededBug"));
     }
 
     private Mix mixOf(final long seed) {

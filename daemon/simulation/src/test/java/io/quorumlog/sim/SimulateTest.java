@@ -102,6 +102,15 @@ class SimulateTest {
     }
 
     @Test
+    void onlyTheNamedBugsArePlanted() {
+        assertEquals(
+                0, simulate(Defect.NONE, "--defects", "--bugs", "CLUSTER_THAT_NEVER_ELECTS", "--seeds", "3"), output());
+
+        find("cluster that never elects .* Liveness");
+        find("1 of 1 defects found");
+    }
+
+    @Test
     void wrongOptionsAreRefused() {
         assertEquals(2, simulate(Defect.NONE, "--with", "group"));
         assertEquals(2, simulate(Defect.NONE, "--with", "policies", "--without", "groups"));
@@ -113,6 +122,10 @@ class SimulateTest {
         assertEquals(2, simulate(Defect.NONE, "--seeds", "0"));
         assertEquals(2, simulate(Defect.NONE, "--defects", "--seeds", "1", "--trace"));
         assertEquals(2, simulate(Defect.NONE, "--seed", "1", "--from", "2"));
+        assertEquals(2, simulate(Defect.NONE, "--update-hints"));
+        assertEquals(2, simulate(Defect.NONE, "--bugs", "CLUSTER_THAT_NEVER_ELECTS"));
+        assertEquals(2, simulate(Defect.NONE, "--defects", "--bugs", "NO_SUCH_BUG"));
+        assertEquals(2, simulate(Defect.NONE, "--defects", "--update-hints", "--from", "2"));
     }
 
     private int simulate(final Defect defect, final String... arguments) {

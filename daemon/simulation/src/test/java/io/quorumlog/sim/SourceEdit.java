@@ -23,7 +23,8 @@ final class SourceEdit {
     static String replace(final String file, final String source, final String text, final String replacement) {
         final List<MatchResult> tokens = tokens(source);
         final List<String> all = tokens.stream().map(MatchResult::group).toList();
-        final List<String> wanted = tokens(text).stream().map(MatchResult::group).toList();
+        final List<String> wanted =
+                tokens(text).stream().map(MatchResult::group).toList();
         final int first = Collections.indexOfSubList(all, wanted);
         if (first < 0 || first != Collections.lastIndexOfSubList(all, wanted)) {
             throw new IllegalStateException(file + (first < 0 ? " does not contain `" : " has several matches for `")
@@ -37,7 +38,8 @@ final class SourceEdit {
     private static List<MatchResult> tokens(final String code) {
         return TOKEN.matcher(code)
                 .results()
-                .filter(token -> !token.group().startsWith("//") && !token.group().startsWith("/*"))
+                .filter(token ->
+                        !token.group().startsWith("//") && !token.group().startsWith("/*"))
                 .toList();
     }
 }
