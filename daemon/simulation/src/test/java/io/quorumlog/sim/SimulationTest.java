@@ -1,136 +1,27 @@
 package io.quorumlog.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
-import java.util.function.LongFunction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
+/**
+ * A sample of seeds with plain entries, and the operator's mistakes. The default tier's other seeds are in {@link
+ * MixedSeedsTest}, {@link MoreMixedSeedsTest} and {@link DeterminismTest}, because only classes run in parallel.
+ */
 class SimulationTest {
-    private static final Mix PLAIN = Mix.of(Feature.PLAIN_ENTRIES);
-    private static final long PLAIN_SEEDS = 400;
-    private static final long MIXED_SEEDS = 300;
-    private static final long UPGRADE_SEEDS = 120;
-    private static final long SLOW_TAIL_SEEDS = 120;
-    private static final long SAMPLE_SEEDS = 40;
+    private static final long SAMPLE_SEEDS = 80;
     private static final int MISTAKE_SEEDS = 30;
 
-    /** Takes the seeds that follow those of {@link #allInvariantsHoldWhateverHappens}. */
+    /** Takes the seeds that follow those of {@link LongSimulationTest}. */
     @Test
     void allInvariantsHoldInASample() {
-        final Tally tally = run(PLAIN_SEEDS + 1, 2 * SAMPLE_SEEDS, seed -> PLAIN);
-        tally.add(run(MIXED_SEEDS + 1, SAMPLE_SEEDS, Mix::draw));
+        final Tally tally = SeedRange.run(LongSimulationTest.PLAIN_SEEDS + 1, SAMPLE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES));
         assertTrue(tally.events() > 1_000 * SAMPLE_SEEDS);
-    }
-
-    /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
-    @Test
-    @Tag("slow")
-    void allInvariantsHoldWhateverHappens() {
-        final Tally tally = run(1, PLAIN_SEEDS, seed -> PLAIN);
-        tally.add(run(1, MIXED_SEEDS, Mix::draw));
-        // Few drawn seeds break an upgrade off.
-        tally.add(run(1, UPGRADE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.UPGRADES)));
-        // Nor do many let a trim overtake a TAIL.
-        tally.add(run(
-                1,
-                SLOW_TAIL_SEEDS,
-                seed -> Mix.of(Feature.PLAIN_ENTRIES, Feature.FAST_FAILOVERS, Feature.DEFERRED_READS)));
-        // Writes stop so early that a member rarely needs its reserve. This is also the regression seed of a
-        // leader that stayed without room for copies, although the others could clean.
-        tally.add(run(
-                1798625261349659L,
-                1,
-                seed -> Mix.parse(
-                        "plain-entries,streams,pipelines,finite-disks,backups,long-outages,gathering,queues")));
-        assertEquals(List.of(), tally.missing(), "never happened");
     }
 
     @Test
     void operatorMistakesNeitherTrimTheLogNorBootstrapASecondCluster() {
         assertTrue(
-                run(1, MISTAKE_SEEDS, seed -> Mix.of(Feature.OPERATOR_MISTAKES)).events() > 100 * MISTAKE_SEEDS);
-    }
-
-    @ParameterizedTest(name = "{2}")
-    @CsvSource(delimiter = '|', textBlock = """
-            6 | operator-mistakes | a learner with a small disk is promoted, and causes a trim
-            21033 | pipelines | a member ignores the batch parts of an earlier term, and never rejoins
-            1798570388 | transactions,deferred-reads,backups,long-outages | a leader stays while its preallocation hangs
-            1798571656 | pipelines,forwarding,long-outages | a keep-alive frame names a term that is not durable
-            1798572916156 | pipelines | a torn batch hides the loss of a file with a live message
-            1798574221312 | plain-entries,fast-failovers,streams,groups,pipelines,forwarding,finite-disks,deferred-reads,backups | a write waits for a full follower without end
-            1798580372663 | writers,streams,membership-changes,backups,long-outages | newer writes use up the room, and an older one starves
-            1798580972351 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,finite-disks,deferred-reads,upgrades | changes of groups leave a full follower no room for a snapshot
-            1798581556852 | plain-entries,streams,groups,policies,forwarding,membership-changes,backups,long-outages,gathering | MAXAGE goes by a clock that was set back since
-            14 | fast-failovers,groups,policies,transactions,forwarding,finite-disks,membership-changes,gathering,queues | XNACK counts a change that it has not made
-            1798595432312 | writers,streams,pipelines,deferred-reads,long-outages,gathering,queues | a read repeats the same step while it waits for the disk
-            1798595432350 | fast-failovers,streams,groups,policies,transactions,forwarding,finite-disks,deferred-reads,membership-changes,long-outages,gathering,queues | a transaction looks for its own message in the log
-            1798595929064 | groups,deferred-reads,membership-changes,backups,queues | XINFO WAITING read a key that its prefetch had only found in a cache
-            1798597660701 | backups,queues | a forced message is no breach of the order
-            1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
-            1798598864333 | plain-entries | a start failed an assertion, because the file after a lost one replaced some of its entries
-            1798609230270 | plain-entries,fast-failovers,groups,policies,forwarding,deferred-reads,membership-changes,gathering | retain-ms trims more often than slow links can commit
-            1798609230987 | groups,policies,forwarding,finite-disks,upgrades,backups,gathering | COMPACTION repeats the level of a new cluster after a restart with a lower max-level
-            1798609231410 | plain-entries,writers,fast-failovers,streams,transactions,pipelines,forwarding,finite-disks,long-outages,gathering | one batch uses up a follower's reserve, so it has no room for a snapshot
-            1798610861688 | writers,groups,policies,forwarding,deferred-reads,membership-changes,queues | a READ that needs many reads of a slow disk is not overdue
-            1798611157579 | plain-entries,streams,deferred-reads | a repeated request for the read index discards the round that would confirm the first one
-            1798612075904703 | transactions,gathering | gathering pauses only until a distant member has reported its disk
-            1798612075905697 | plain-entries,writers,groups,policies,forwarding,gathering,queues | the cleaner copies without end while released files wait for a flush
-            1798613039787 | groups,policies,transactions,pipelines,forwarding,deferred-reads,membership-changes,upgrades,long-outages,gathering,queues | a forwarded request waits without end for a leader whose table load hangs
-            1798616234223 | writers,long-outages,queues | a frame for a lost disk reaches its successor before the greeting
-            1798623941380 | writers,forwarding,deferred-reads,backups,long-outages,queues | a write waits without a limit while the majority needs a follower that catches up
-            1798623941923 | groups | a simulated file ends at a damaged record, although that was repaired
-            1798623942076 | plain-entries,writers,streams,transactions,pipelines,forwarding,deferred-reads,membership-changes,backups,gathering | the same, found by READ
-            1798624467850009 | plain-entries,fast-failovers,streams | the timer of a healed cut ends a later one
-            1798623942179 | plain-entries,finite-disks,gathering | plain entries fill the disks, so that it takes a second TRIM
-            1798627409012 | fast-failovers,streams,groups,policies,transactions,pipelines,forwarding,membership-changes,backups,gathering,queues | writers use up the room, and an XREADGROUP starves
-            1798627410469 | transactions,forwarding,backups,long-outages,gathering | a follower restarts on a hung disk, and detects the hang later
-            1798631367130060 | plain-entries,pipelines,forwarding,finite-disks,membership-changes,backups,long-outages,gathering,queues | soon after a boot, writes do not wait for the first deletion to free space
-            1798631660242106 | plain-entries,fast-failovers,groups,transactions,finite-disks,gathering | a leader that has lost its majority appends the writes that waited for space
-            1798638672443 | writers,transactions,gathering | a paused leader exceeds the time limit of a transaction
-            1798640552123 | writers,streams,groups,policies,pipelines,forwarding,finite-disks,upgrades,long-outages,gathering | a new leader with a full disk never ran a waiting LEVEL
-            1798640550255 | transactions,forwarding,finite-disks,backups | the producer chooses a full follower three times in a row
-            1798660282124 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,deferred-reads,gathering,queues | a read waits for its confirmation, and then for a commit
-            1798660282031846 | plain-entries,writers,fast-failovers,streams,groups,transactions,forwarding,deferred-reads,membership-changes,backups,gathering | a learner's disk stays short of space after the healing
-            1798663036405 | plain-entries,forwarding,membership-changes,upgrades,long-outages | a request waits without end for a follower that was downgraded while the level was rising
-            1798663033378972 | groups,pipelines,forwarding,deferred-reads,long-outages | a write waits for a follower that catches up, and then for a new leader
-            1798663036026 | groups,policies,finite-disks,deferred-reads,membership-changes,gathering | two learners with small disks are no majority
-            1798665795738 | plain-entries,writers,fast-failovers,groups,policies,transactions,forwarding,finite-disks,deferred-reads,upgrades,backups,gathering | the last majority needs a nearly full member, and so a TRIM
-            109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
-            """)
-    void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {
-        assertTrue(run(seed, 1, unused -> Mix.parse(mix)).events() > 100, bug);
-    }
-
-    private static Tally run(final long firstSeed, final long seeds, final LongFunction<Mix> mixes) {
-        final Tally tally = new Tally();
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            final Simulation simulation = new Simulation(seed, mixes.apply(seed));
-            simulation.run();
-            tally.add(simulation.tally());
-        }
-        System.out.println("simulation from seed " + firstSeed + ": " + tally);
-        return tally;
-    }
-
-    @Test
-    void sameSeedGivesTheSameTrace() {
-        for (long seed = 1; seed <= 8; seed++) {
-            assertEquals(traceHash(seed), traceHash(seed), "seed " + seed);
-        }
-        assertNotEquals(traceHash(1), traceHash(2));
-    }
-
-    private static long traceHash(final long seed) {
-        final Simulation simulation = new Simulation(seed, Mix.draw(seed));
-        simulation.run();
-        return simulation.traceHash();
+                SeedRange.run(1, MISTAKE_SEEDS, seed -> Mix.of(Feature.OPERATOR_MISTAKES)).events() > 100 * MISTAKE_SEEDS);
     }
 }
