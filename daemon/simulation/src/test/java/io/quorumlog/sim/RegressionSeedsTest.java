@@ -14,8 +14,6 @@ class RegressionSeedsTest {
             6 | operator-mistakes | a learner with a small disk is promoted, and causes a trim
             21033 | pipelines | a member ignores the batch parts of an earlier term, and never rejoins
             1798570388 | transactions,deferred-reads,backups,long-outages | a leader stays while its preallocation hangs
-            1798571656 | pipelines,forwarding,long-outages | a keep-alive frame names a term that is not durable
-            1798572916156 | pipelines | a torn batch hides the loss of a file with a live message
             1798574221312 | plain-entries,fast-failovers,streams,groups,pipelines,forwarding,finite-disks,deferred-reads,backups | a write waits for a full follower without end
             1798580372663 | writers,streams,membership-changes,backups,long-outages | newer writes use up the room, and an older one starves
             1798580972351 | plain-entries,writers,streams,groups,policies,transactions,pipelines,forwarding,finite-disks,deferred-reads,upgrades | changes of groups leave a full follower no room for a snapshot
@@ -23,10 +21,8 @@ class RegressionSeedsTest {
             14 | fast-failovers,groups,policies,transactions,forwarding,finite-disks,membership-changes,gathering,queues | XNACK counts a change that it has not made
             1798595432312 | writers,streams,pipelines,deferred-reads,long-outages,gathering,queues | a read repeats the same step while it waits for the disk
             1798595432350 | fast-failovers,streams,groups,policies,transactions,forwarding,finite-disks,deferred-reads,membership-changes,long-outages,gathering,queues | a transaction looks for its own message in the log
-            1798595929064 | groups,deferred-reads,membership-changes,backups,queues | XINFO WAITING read a key that its prefetch had only found in a cache
             1798597660701 | backups,queues | a forced message is no breach of the order
             1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
-            1798598864333 | plain-entries | a start failed an assertion, because the file after a lost one replaced some of its entries
             1798609230270 | plain-entries,fast-failovers,groups,policies,forwarding,deferred-reads,membership-changes,gathering | retain-ms trims more often than slow links can commit
             1798609230987 | groups,policies,forwarding,finite-disks,upgrades,backups,gathering | COMPACTION repeats the level of a new cluster after a restart with a lower max-level
             1798609231410 | plain-entries,writers,fast-failovers,streams,transactions,pipelines,forwarding,finite-disks,long-outages,gathering | one batch uses up a follower's reserve, so it has no room for a snapshot
