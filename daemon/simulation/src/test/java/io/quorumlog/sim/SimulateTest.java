@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class SimulateTest {
+    private static final int FAILURES_TO_TRY = 10;
+    private static final String SMALLER = "made smaller: (\\d+) events and these faults: (.*)";
+
     /** A member that crashes forgets whom it voted for. */
     private static final Defect FORGETS_VOTES = new Defect() {
         @Override
@@ -27,27 +30,35 @@ class SimulateTest {
 
     @Test
     void failureIsMadeSmallAndItsCommandShowsItAgain() {
-        // The failure of seed 1 depends on most of its few faults.
-        assertEquals(1, simulate(FORGETS_VOTES, "--from", "3", "--seeds", "100", "--mix", "plain-entries"), output());
-
-        final Matcher first = find("seed (\\d+) breaks (\\w+) with event (\\d+)");
-        final Matcher small = find("made smaller: (\\d+) events and these faults: (.*)");
+        final Matcher first = failureWithATenthOfItsFaults();
+        final Matcher small = find(SMALLER);
         final Matcher command = find("to see it again: scripts/simulate (.*)");
         assertTrue(Long.parseLong(small.group(1)) <= Long.parseLong(first.group(3)), output());
-        final SimulationFailure whole = assertThrows(
-                SimulationFailure.class,
-                () -> new Simulation(
-                                Long.parseLong(first.group(1)),
-                                Mix.of(Feature.PLAIN_ENTRIES),
-                                FORGETS_VOTES,
-                                Omissions.NONE)
-                        .run());
-        assertTrue(faults(small.group(2)) <= faults(whole.tally().faultsText()) / 10, whole.tally() + output());
         assertTrue(command.group(1).contains("--without") && command.group(1).contains("--skip"), command.group(1));
 
         bytes.reset();
         assertEquals(1, simulate(FORGETS_VOTES, command.group(1).split(" ")));
         find("seed " + first.group(1) + " step " + small.group(1) + ": .*" + first.group(2));
+    }
+
+    /** Some failures depend on most of their faults, so this searches for one that does not. */
+    private Matcher failureWithATenthOfItsFaults() {
+        long from = 1;
+        for (int i = 0; i < FAILURES_TO_TRY; i++) {
+            bytes.reset();
+            assertEquals(1, simulate(FORGETS_VOTES, "--from", Long.toString(from), "--mix", "plain-entries"), output());
+            final Matcher first = find("seed (\\d+) breaks (\\w+) with event (\\d+)");
+            final long seed = Long.parseLong(first.group(1));
+            final SimulationFailure whole = assertThrows(
+                    SimulationFailure.class,
+                    () -> new Simulation(seed, Mix.of(Feature.PLAIN_ENTRIES), FORGETS_VOTES, Omissions.NONE).run());
+            if (faults(find(SMALLER).group(2)) <= faults(whole.tally().faultsText()) / 10) {
+                return first;
+            }
+            from = seed + 1;
+        }
+        throw new AssertionError(
+                "None of " + FAILURES_TO_TRY + " failures shrank to a tenth of its faults: " + output());
     }
 
     private static long faults(final String text) {

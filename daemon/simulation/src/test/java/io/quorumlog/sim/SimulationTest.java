@@ -15,13 +15,15 @@ class SimulationTest {
     /** Takes the seeds that follow those of {@link LongSimulationTest}. */
     @Test
     void allInvariantsHoldInASample() {
-        final Tally tally = SeedRange.run(LongSimulationTest.PLAIN_SEEDS + 1, SAMPLE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES));
+        final Tally tally =
+                SeedRange.run(LongSimulationTest.PLAIN_SEEDS + 1, SAMPLE_SEEDS, seed -> Mix.of(Feature.PLAIN_ENTRIES));
         assertTrue(tally.events() > 1_000 * SAMPLE_SEEDS);
     }
 
     @Test
     void operatorMistakesNeitherTrimTheLogNorBootstrapASecondCluster() {
-        assertTrue(
-                SeedRange.run(1, MISTAKE_SEEDS, seed -> Mix.of(Feature.OPERATOR_MISTAKES)).events() > 100 * MISTAKE_SEEDS);
+        assertTrue(SeedRange.run(1, MISTAKE_SEEDS, seed -> Mix.of(Feature.OPERATOR_MISTAKES))
+                        .events()
+                > 100 * MISTAKE_SEEDS);
     }
 }

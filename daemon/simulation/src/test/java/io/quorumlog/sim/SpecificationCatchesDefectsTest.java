@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class SpecificationCatchesDefectsTest {
-    private static final int SEEDS = 60;
+    /** A search ends at its first success, so a generous bound costs nothing. */
+    private static final int SEEDS = 300;
+
     private static final int LINES_A_SEED = 6_000;
     private static final int TRIES_A_SEED = 12;
     private static final Set<Integer> MEMBERS = Set.of(1, 2, 3, 4, 5);
@@ -184,14 +186,29 @@ class SpecificationCatchesDefectsTest {
 
     @Test
     void lineThatIsLostIsMissed() {
-        final List<String> trace = new ArrayList<>(trace(1));
-        int middle = trace.size() / 2;
-        while (!trace.get(middle).contains("AdvanceCommitIndex")) {
-            middle++; // The loss of a message that was sent is noticed first by who receives it.
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            final List<String> trace = new ArrayList<>(trace(seed));
+            for (int i = trace.size() / 2; i < trace.size() * 3 / 4; i++) {
+                // The loss of a message that was sent is noticed first by who receives it.
+                if (isOf(trace.get(i), "AdvanceCommitIndex") && isFollowedWithoutARestart(trace, i)) {
+                    trace.remove(i);
+                    assertEquals(Rule.TRACE_IS_WHOLE, brokenRule(trace), "seed " + seed);
+                    return;
+                }
+            }
         }
-        trace.remove(middle);
 
-        assertEquals(Rule.TRACE_IS_WHOLE, brokenRule(trace));
+        fail("None of " + SEEDS + " traces has a commit in its middle");
+    }
+
+    /** Only the member's next line shows the gap, and a restart begins to count again. */
+    private static boolean isFollowedWithoutARestart(final List<String> trace, final int index) {
+        final String member = trace.get(index).substring(0, trace.get(index).indexOf("\"seq\""));
+        return trace.stream()
+                .skip(index + 1L)
+                .filter(line -> line.startsWith(member))
+                .limit(1)
+                .anyMatch(line -> !isOf(line, "Restart"));
     }
 
     /** @return where it was changed; -1: nowhere */
