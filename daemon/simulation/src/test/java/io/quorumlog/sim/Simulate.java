@@ -76,7 +76,7 @@ final class Simulate implements Callable<Integer> {
 
     @Option(
             names = "--bugs",
-            paramLabel = "NAME,...",
+            paramLabel = "NAME",
             split = ",",
             description = "with --defects: plants only these seeded bugs, such as TWO_CHANGES_AT_ONCE")
     private List<String> bugNames = List.of();
