@@ -93,7 +93,11 @@ final class OldDataIT {
     }
 
     private static int levelOfRelease(final Path archive) {
-        return archive.getParent().endsWith("c505a60") ? Level.VERSION_0_4 : Level.STREAMS;
+        return switch (archive.getParent().getFileName().toString()) {
+            case "46b5767" -> Level.VERSION_0_5;
+            case "c505a60" -> Level.VERSION_0_4;
+            default -> Level.STREAMS;
+        };
     }
 
     /** The released CLI gets the same replies about writers, streams and groups as it got from the released node. */

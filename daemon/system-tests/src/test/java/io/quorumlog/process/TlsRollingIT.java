@@ -92,7 +92,7 @@ final class TlsRollingIT {
 
     @Test
     void clusterMovesFromPlainToTlsUnderLoad() throws Exception {
-        ALL.forEach(id -> cluster.giveVersion(id, Version.released().get(0)));
+        ALL.forEach(id -> cluster.giveVersion(id, Version.released("64285a0")));
         cluster.startAll();
         final AppendLoad load = AppendLoad.paced(cluster, 4);
         final AppendLoad bulk;
