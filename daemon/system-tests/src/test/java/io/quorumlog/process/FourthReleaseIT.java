@@ -2,61 +2,21 @@ package io.quorumlog.process;
 
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Version 0.4 shares a cluster with this one until {@code LEVEL 7}, and its backups and imports can be continued. */
 @Tag("slow")
-final class FourthReleaseIT {
-    private static final Version RELEASED = Version.released("c505a60");
+final class FourthReleaseIT extends ReleaseFixture {
     private static final String READ = "XREADGROUP GROUP g c COUNT 1 STREAMS s >";
 
-    @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
-
-    @RegisterExtension
-    final ProcessCluster other = new ProcessCluster(1);
-
-    private static Object call(final ProcessCluster nodes, final int id, final String request) {
-        try (RespClient client = nodes.client(id)) {
-            return client.call((Object[]) request.split(" ", -1));
-        }
-    }
-
-    private void run(final int id, final String... requests) {
-        for (final String request : requests) {
-            final Object reply = call(cluster, id, request);
-            assertTrue(!(reply instanceof RespClient.Failure), () -> request + ": " + reply);
-        }
-    }
-
-    private void startReleased() {
-        List.of(1, 2, 3).forEach(id -> cluster.giveVersion(id, RELEASED));
-        cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_4);
-    }
-
-    private void restart(final int id, final Version version) {
-        assertEquals(0, cluster.terminate(id));
-        cluster.giveVersion(id, version);
-        cluster.start(id);
-        cluster.awaitAllFollow();
-    }
-
-    private ToolRun releasedCli(final String... words) throws IOException {
-        final List<String> arguments = new ArrayList<>(List.of("--servers", cluster.servers(), "--timeout", "60"));
-        arguments.addAll(List.of(words));
-        return ToolRun.run(cluster, RELEASED.script("client", arguments), "");
+    FourthReleaseIT() {
+        super("c505a60", Level.VERSION_0_4);
     }
 
     /** Each version forwards to the other, and continues with the rows that the other has written. */
@@ -86,37 +46,13 @@ final class FourthReleaseIT {
         assertEquals("[[s, [[3-0, [f, v]]]]]", call(cluster, 1, READ).toString());
         run(1, "XNACK s g FAIL IDS 1 3");
         untilTrue("a dead letter", () -> call(cluster, 1, "XLEN dead").equals(1L));
-        assertEquals(0, cluster.terminate(1));
-        ToolRun.run(
-                        cluster,
-                        RELEASED.script(
-                                "node",
-                                List.of(
-                                        "--verify",
-                                        "--data-dir",
-                                        cluster.dataDir(1).toString())),
-                        "")
-                .expect(0, "sound");
-        cluster.giveVersion(1, RELEASED);
-        cluster.start(1);
-        cluster.awaitAllFollow();
+        downgrade(1);
         cluster.lead(1);
         assertEquals("[[s, [[5-0, [f, v]]]]]", call(cluster, 2, READ).toString());
 
-        List.of(1, 2, 3).forEach(id -> restart(id, Version.TODAY));
-        final int leader = cluster.awaitAllFollow();
-        assertEquals("", cluster.status(leader).get("level_rises_in_ms"));
-        assertEquals(List.of((long) Level.VERSION_0_4, (long) Level.VERSION_0_5), call(cluster, leader, "LEVEL"));
-        assertInstanceOf(Long.class, call(cluster, leader, "LEVEL " + Level.VERSION_0_5));
-        cluster.awaitLevel(Level.VERSION_0_5);
-        assertEquals(0, cluster.terminate(3));
-        cluster.giveVersion(3, RELEASED);
-        final NodeProcess refused = cluster.start(3);
-        assertEquals(1, refused.awaitExit(), refused::output);
-        assertTrue(refused.outputTail(1).contains("it was written by a newer version"), refused::output);
-        cluster.giveVersion(3, Version.TODAY);
-        cluster.start(3);
-        cluster.awaitAllFollow();
+        ALL.forEach(id -> restart(id, Version.TODAY));
+        assertLevelWaitsForCommand();
+        assertNextLevelEndsDowngrades(3);
     }
 
     @Test
@@ -127,25 +63,23 @@ final class FourthReleaseIT {
         try (RedisServer redis = new RedisServer(RedisServer.REDIS_7, cluster.directory());
                 RespClient source = redis.client()) {
             List.of("done", "s", "gone").forEach(key -> source.call("XADD", key, 1, "f", "v"));
-            releasedCli("import", redis.url(), "--state", state).expect(0, "copied 3 new");
-            releasedCli("import", redis.url(), "--state", state, "--match", "done", "--finish")
+            releasedCli(cluster, "import", redis.url(), "--state", state).expect(0, "copied 3 new");
+            releasedCli(cluster, "import", redis.url(), "--state", state, "--match", "done", "--finish")
                     .expect(0, "finished");
             run(1, "XGROUP CREATE done g 0", "XGROUP POLICY done g REDELIVER 600000");
-            releasedCli("backup", backup).expect(0, "000001-");
+            releasedCli(cluster, "backup", backup).expect(0, "000001-");
 
-            List.of(1, 2, 3).forEach(id -> restart(id, Version.TODAY));
+            ALL.forEach(id -> restart(id, Version.TODAY));
             source.call("XADD", "s", 2, "f", "v");
             source.call("DEL", "gone");
             ToolRun.client(cluster, "", "import", redis.url(), "--state", state, "--finish")
                     .expect(0, "an earlier run has finished");
         }
         run(cluster.awaitLeader(), "LEVEL " + Level.VERSION_0_5);
-        releasedCli("xadd", "s", "3", "f", "v").expect(0, "3-0");
+        releasedCli(cluster, "xadd", "s", "3", "f", "v").expect(0, "3-0");
         ToolRun.client(cluster, "", "backup", backup).expect(0, "000001-");
 
-        final List<String> arguments = new ArrayList<>(other.arguments(1));
-        arguments.addAll(List.of("--restore", backup));
-        ToolRun.run(other, Version.TODAY.script("node", arguments), "").expect(0, "2, with 4 messages");
+        restore(other, backup).expect(0, "2, with 4 messages");
         other.startAll();
         assertEquals(600_000L, ((List<?>) call(other, 1, "XGROUP POLICY done g")).get(1));
     }
