@@ -195,6 +195,11 @@ public final class Version {
         }
     }
 
+    /** One of the archives that {@code scripts/old-version} has made of its data. */
+    Path archive(final String title) {
+        return RELEASES.resolve(name).resolve(title + ".zip");
+    }
+
     /** One of its scripts, such as {@code node} or {@code client}, to be started with the Java of the tests. */
     public ProcessBuilder script(final String script, final List<String> arguments) {
         final List<String> command = new ArrayList<>();
