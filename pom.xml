@@ -631,7 +631,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/c505a60/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/46b5767/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -649,6 +649,20 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+            </execution>
+            <execution>
+              <id>api-of-c505a60</id>
+              <phase>${lint.phase}</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/c505a60/api.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
           </executions>
         </plugin>
