@@ -63,15 +63,15 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
-    public void audit(final Request request, final int from, final int to) {
+    public void audit(final Request request, final int from, final int to, final String remark) {
         if (isInTransaction()) {
-            final String text = AuditText.of(request, from, to);
+            final String text = AuditText.of(request, from, to) + remark;
             ports.proposer().staged().unlessDiscarded(() -> context.audit(AuditKind.DESTRUCTION, text));
         } else if (ports.admin().mayAudit(AuditKind.DESTRUCTION)) {
             ports.admin()
                     .onAudit(
                             AuditKind.DESTRUCTION,
-                            AuditText.of(request, from, to),
+                            AuditText.of(request, from, to) + remark,
                             context.auth().user(),
                             context.auth().address());
         }

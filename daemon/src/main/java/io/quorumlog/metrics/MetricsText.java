@@ -280,7 +280,7 @@ public final class MetricsText {
                 GAUGE,
                 "On the leader: messages that wait for their ORDERBY key.",
                 all.messages());
-        single("groups_held_up", GAUGE, "On the leader: groups that one key keeps at MAXPENDING.", all.heldUpGroups());
+        single("groups_held_up", GAUGE, "On the leader: groups that one key holds up.", all.heldUpGroups());
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.WaitingGroup group : all.groups()) {

@@ -34,7 +34,6 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.space.SpaceManager;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.LagCollector;
-import io.quorumlog.stream.LossWarnings;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
@@ -221,8 +220,7 @@ public final class Replica implements ReplicaPort {
                 surroundings::hasHeapForSessions,
                 config.newClusterIdLow() + nowNs);
         log.listen(LogListener.both(table, forwarding.logListener()));
-        final LagCollector lags = new LagCollector(
-                raft, log, table.rows(), streams, new LossWarnings(streams, surroundings::onGroupWarning));
+        final LagCollector lags = new LagCollector(raft, log, table.rows(), streams, surroundings::onGroupWarning);
         final Scheduler scheduler = new Scheduler(
                 raft,
                 table.rows(),

@@ -25,7 +25,12 @@ public interface Call {
     List<StreamRule> rights();
 
     /** Logs a destructive change that was just accepted, with the arguments from {@code from} to before {@code to}. */
-    void audit(Request request, int from, int to);
+    default void audit(final Request request, final int from, final int to) {
+        audit(request, from, to, "");
+    }
+
+    /** The same, with a remark after the arguments. */
+    void audit(Request request, int from, int to, String remark);
 
     /** Wakes the blocked readers of a stream, after a change that does not show in its row. */
     void wakeReaders(byte[] name);

@@ -118,8 +118,13 @@ public final class Parts {
         if (count == StreamOperations.NOT_ACCEPTED) {
             return result.changed(false);
         }
+        return end(count, count > 0, rest, result);
+    }
+
+    /** The same for a part that may have changed something without counting it. */
+    public Result end(final int count, final boolean hasChanged, final ArgumentCursor rest, final Result result) {
         position = rest.position();
-        return end(count, !rest.hasNext(), result.changes(count > 0 ? 1 : 0));
+        return end(count, !rest.hasNext(), result.changes(hasChanged ? 1 : 0));
     }
 
     /** The same for a part whose change, if it has made one, is noted in the result. */

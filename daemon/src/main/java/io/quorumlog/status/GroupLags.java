@@ -15,7 +15,7 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
     /**
      * The messages that wait for their ORDERBY key.
      *
-     * @param heldUpGroups the groups that are at MAXPENDING, with a tenth of that under one key
+     * @param heldUpGroups the groups that can look no further ahead, with a tenth of their pending messages under one key
      * @param groups at most {@link #MAX_WAITING_LISTED}; those that are held up come first
      */
     public record Waiting(long messages, int heldUpGroups, List<WaitingGroup> groups) {

@@ -114,7 +114,8 @@ public final class Claim {
         if (!writer.isPending(id)) {
             return isForced && !policy.isOrdered() && tree.contains(id) ? Action.ASSIGN : Action.NONE;
         }
-        if (policy.isOrdered() && writer.consumerOfPending() == PendingCursor.RELEASED) {
+        if (writer.consumerOfPending() == PendingCursor.RELEASED
+                && (policy.isOrdered() || (policy.isLimited() && groups.row().assigned() >= policy.maxPending()))) {
             return Action.NONE;
         }
         if (!tree.contains(id)) {

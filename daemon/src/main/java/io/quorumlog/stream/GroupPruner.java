@@ -179,10 +179,10 @@ public final class GroupPruner implements BackgroundTask {
         final PendingCursor pending = groups.pending();
         final StreamTree tree = streams.tree();
         final IdList deleted = new IdList();
-        // Under MAXPENDING, a deleted message keeps its place until XACK or its timeout.
-        boolean has = !groups.row().policy().isLimited()
-                && streams.row().entriesAdded != streams.row().length
-                && pending.seek(nextId, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        // Under MAXPENDING, a deleted message that a worker has keeps its place until XACK or its timeout.
+        final long owner = groups.row().policy().isLimited() ? PendingCursor.RELEASED : PendingCursor.ANY_CONSUMER;
+        boolean has = streams.row().entriesAdded != streams.row().length
+                && pending.seek(nextId, owner, PendingCursor.ANY_TIME);
         for (boolean mayGoOn = has;
                 mayGoOn;
                 mayGoOn = has && rowsLeft-- > 0 && streams.work().mayRead()) {

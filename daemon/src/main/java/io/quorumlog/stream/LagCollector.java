@@ -16,6 +16,7 @@ import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ public final class LagCollector implements BackgroundTask {
 
     private LagRanking current = new LagRanking();
     private LagRanking complete = new LagRanking();
-    private final WaitingSurvey survey = new WaitingSurvey();
+    private final WaitingSurvey survey;
     private GroupLags.Waiting waiting = GroupLags.Waiting.NONE;
 
     /** The number of the last visited stream, if it may have more groups. */
@@ -68,8 +69,9 @@ public final class LagCollector implements BackgroundTask {
             final ReplicaLog log,
             final RowMap rows,
             final Streams streams,
-            final LossWarnings losses) {
-        this.losses = losses;
+            final Consumer<String> warnings) {
+        losses = new LossWarnings(streams, warnings);
+        survey = new WaitingSurvey(warnings);
         this.raft = raft;
         this.log = log;
         scan = new TableScan(rows, StreamRow.TYPE);
@@ -171,6 +173,7 @@ public final class LagCollector implements BackgroundTask {
         }
         do {
             group.key.adopt();
+            group.streamNumber = streams.row().number;
             group.decodeValue();
             repeatsGroup = true;
             if (group.pending > 0
@@ -186,8 +189,7 @@ public final class LagCollector implements BackgroundTask {
             losses.check(group, sliceNs);
             final long lag = group.lag(streams.tree());
             if (group.waiting > 0 && streams.groups().select(group)) {
-                survey.add(streams);
-                rowsLeft -= group.room() > 0 ? 0 : (int) (group.queued / ROWS_PER_COUNT);
+                rowsLeft -= (int) (survey.add(streams, sliceNs) / ROWS_PER_COUNT);
             }
             current.add(streams.row(), group, lag, oldestPendingMs());
             repeatsGroup = false;
@@ -200,7 +202,6 @@ public final class LagCollector implements BackgroundTask {
 
     /** Since it was added, so that redeliveries do not hide it; or since its last delivery if its ID does not say. */
     private long oldestPendingMs() {
-        group.streamNumber = streams.row().number;
         if (group.pending == 0 || !pending.seek(LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)) {
             return 0;
         }

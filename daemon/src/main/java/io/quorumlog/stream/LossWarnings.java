@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Logs the groups whose pending messages were removed. Those beyond the rate limit are logged later. */
-public final class LossWarnings {
+final class LossWarnings {
     private static final int PER_MINUTE = 10;
 
     private final Streams streams;
@@ -14,7 +14,7 @@ public final class LossWarnings {
     private long minute;
     private int inMinute;
 
-    public LossWarnings(final Streams streams, final Consumer<String> warnings) {
+    LossWarnings(final Streams streams, final Consumer<String> warnings) {
         this.streams = streams;
         this.warnings = warnings;
     }

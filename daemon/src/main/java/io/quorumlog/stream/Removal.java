@@ -8,6 +8,7 @@ import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,10 @@ public final class Removal {
 
     /** The group of XACKDEL. */
     private @Nullable UnsafeBuffer acknowledging;
+    /** Whether another group has been selected since. */
+    private boolean hasLeftGroup;
+
+    private @Nullable List<UnsafeBuffer> limited;
 
     public Removal(final Streams streams, final Mode mode) {
         this.streams = streams;
@@ -98,8 +103,11 @@ public final class Removal {
         if (mode == Mode.DELREF && !dropReferences(id, group)) {
             return UNFINISHED;
         }
+        if (mode == Mode.KEEPREF && rank >= tree.first() + oldest && !dropFromBacklogs(id, group)) {
+            return UNFINISHED;
+        }
         if (group != null) {
-            if (mode == Mode.DELREF) {
+            if (mode == Mode.DELREF || hasLeftGroup) {
                 groups.select(group);
             }
             acknowledge(group, id);
@@ -205,13 +213,37 @@ public final class Removal {
 
     private boolean dropReferences(final StreamId id, final @Nullable UnsafeBuffer except) {
         for (boolean has = groups.first(); has; has = groups.next()) {
-            if (isPending(id) && !groupName().equals(except)) {
-                if (pendingBytes >= MAX_PENDING_BYTES * 5 / 4) {
-                    return false;
-                }
-                acknowledge(groupName(), id);
+            if (isPending(id) && !groupName().equals(except) && !drop(id)) {
+                return false;
             }
         }
+        return true;
+    }
+
+    /** Under MAXPENDING, a deleted message that no worker has must not hold its key, or take room. */
+    private boolean dropFromBacklogs(final StreamId id, final @Nullable UnsafeBuffer except) {
+        limited = limited == null ? groups.limitedWithPending() : limited;
+        for (final UnsafeBuffer name : limited) {
+            if (name.equals(except)) {
+                continue;
+            }
+            hasLeftGroup = true;
+            if (groups.select(name)
+                    && isPending(id)
+                    && groups.writer().consumerOfPending() == PendingCursor.RELEASED
+                    && !drop(id)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Plans that the selected group loses a message. Returns false if that needs a further step. */
+    private boolean drop(final StreamId id) {
+        if (pendingBytes >= MAX_PENDING_BYTES * 5 / 4) {
+            return false;
+        }
+        acknowledge(groupName(), id);
         return true;
     }
 

@@ -91,6 +91,7 @@ public final class RowAudit {
         final Long2LongCounterMap counts = new Long2LongCounterMap(0);
         final StreamId last = new StreamId();
         long total = 0;
+        long undelivered = 0;
         for (boolean has = pending.seekRun(last, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
                 has;
                 has = pending.nextRun()) {
@@ -99,6 +100,7 @@ public final class RowAudit {
                 last.set(pending.id());
                 counts.incrementAndGet(pending.consumer());
                 total++;
+                undelivered += group.isUndelivered(pending.consumer(), pending.deliveries()) ? 1 : 0;
             } while (pending.nextInRun());
             final long keyMs = pending.key.numberInRow(GroupKey.OF_KIND);
             final long keySequence = pending.key.numberInRow(GroupKey.OF_KIND + Long.BYTES);
@@ -106,6 +108,10 @@ public final class RowAudit {
             visitedRows++;
         }
         check(total == group.pending, "has a wrong number of pending messages");
+        check(
+                undelivered == group.undelivered()
+                        && (!group.policy().isLimited() || counts.get(PendingCursor.RELEASED) == group.released()),
+                "has a wrong number of messages without a consumer");
         return counts;
     }
 

@@ -172,10 +172,28 @@ public final class Streams {
      * can't serve one at all.
      */
     public long roomForPending() {
-        final boolean mayBeLarge = allowsLargeGroups() && rows.bytes() < maxTableBytes() / 32 * 27;
-        return mayBeLarge
+        return roomBeside(groups.row().pending());
+    }
+
+    /** The same for deliveries. Under MAXPENDING, the backlog has a limit of its own, and must not stop them. */
+    public long roomForDeliveries() {
+        return groups.row().policy().isLimited() ? roomBeside(groups.row().assigned()) : roomForPending();
+    }
+
+    private long roomBeside(final long pending) {
+        return allowsLargeGroups() && allowsBacklog()
                 ? Long.MAX_VALUE
-                : Math.max(0, Groups.GUARANTEED_PENDING - groups.row().pending());
+                : Math.max(0, Groups.GUARANTEED_PENDING - pending);
+    }
+
+    /** Whether the table has room for messages that only pile up. They stop before new streams are refused. */
+    public boolean allowsBacklog() {
+        return rows.bytes() < maxTableBytes() / 32 * 27;
+    }
+
+    /** How many further messages of the selected group may wait for their key or for a retry. */
+    public long roomForBacklog() {
+        return allowsBacklog() ? groups.backlogs().room(groups.row(), maxTableBytes()) : 0;
     }
 
     public boolean allowsLargeGroups() {

@@ -6,11 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.replica.ReplicaClient;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.status.GroupLags;
-import io.quorumlog.stream.index.ImpliedRows;
-import io.quorumlog.table.ReplicatedTable;
-import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,48 +13,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MAXPENDING and ORDERBY. */
-class OrderedGroupTest {
-    private static final String READ = "XREADGROUP GROUP g c STREAMS s >";
-    private static final String ORDERED = "REDELIVER 2500 ORDERBY k";
-
-    private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
-    private int lastId;
-
-    /** Adds a message for each letter, which is its key. The IDs count from 1. */
-    private void add(final String keys) {
-        member.ask(keys.chars()
-                .mapToObj(key -> "XADD s " + ++lastId + " f v k " + (char) key)
-                .toArray(String[]::new));
-    }
-
-    private void start(final String keys, final String policy) {
-        member.ask("XGROUP CREATE s g 0 MKSTREAM");
-        add(keys);
-        assertEquals("+OK", member.ask("XGROUP POLICY s g " + policy));
-    }
-
-    private List<Integer> read() {
-        return ids(member.ask(READ));
-    }
-
-    private List<Integer> readAfter(final String request) {
-        member.ask(request);
-        return read();
-    }
-
-    @AfterEach
-    void rowsAreConsistent() {
-        final ReplicatedTable table = new ReplicatedTable(member.log, TableLimits.DEFAULT, new ImpliedRows());
-        table.loadOffline();
-        assertTrue(RowAudit.of(table.rows()).groups() > 0);
-    }
-
+class OrderedGroupTest extends QueueFixture {
     @Test
     void slowBatchesRunEachJobOnceUnderMaxPending() {
         start("a".repeat(100), "REDELIVER 15000 MAXPENDING 10");
@@ -148,7 +107,8 @@ class OrderedGroupTest {
         assertEquals(List.of(4), readAfter("XACK s g 3"));
         assertEquals(List.of(), readAfter("XACK s g 4"));
         assertEquals(
-                "*8 $7 pending :3 $10 maxpending :10000 $7 waiting :2 $4 keys *1 *10 $3 key $1 a $7 waiting :2 $2 id $3 1-0 $8 consumer $0 $10 deliveries :1",
+                "*14 $7 pending :3 $10 maxpending :10000 $7 waiting :2 $4 keys *1 *10 $3 key $1 a $7 waiting :2 $2 id $3 1-0 $8 consumer $0 $10 deliveries :1"
+                        + " $9 in-flight :0 $11 undelivered :2 $12 backlog-full :0",
                 member.ask("XINFO WAITING s g").replace("  ", " "));
         member.idle(4);
         assertEquals(List.of(1), read());
@@ -237,13 +197,167 @@ class OrderedGroupTest {
     }
 
     @Test
-    void metricsNameTheKeyThatHoldsUpAGroup() {
-        start("b" + "a".repeat(3000) + "c", ORDERED + " MAXPENDING 2000");
-        assertEquals(List.of(List.of(1, 2), List.of()), List.of(read(), read()));
+    void messagesThatWaitForTheirKeyLeaveTheLimitToOtherKeys() {
+        start("aaabbbcccddd", ORDERED + " MAXPENDING 3");
+
+        assertEquals(List.of(List.of(1, 4, 7), List.of()), List.of(read(), read()));
+        assertEquals(List.of(List.of(5), List.of()), List.of(readAfter("XACK s g 4"), read()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ORDERBY k"})
+    void messagesThatWaitForTheirRetryLeaveTheLimitToOthers(final String order) {
+        start("abcde", "REDELIVER 2500 BACKOFF 99000 MAXPENDING 2" + order);
+        assertEquals(List.of(1, 2), read());
+
+        assertEquals(List.of(3, 4), readAfter("XNACK s g FAIL IDS 2 1 2"));
+        assertEquals("*0", member.ask("XCLAIM s g d 0 1 JUSTID"), "a claim would exceed the limit");
         member.idle(2);
+        member.ask("XCLAIM s g c 0 3 4");
+        member.idle(1);
+        assertEquals(List.of(), read(), "the retries are due, but two messages are with workers");
+        assertEquals(List.of(1), readAfter("XACK s g 3"));
+    }
+
+    @Test
+    void messagesThatKeepTimingOutDoNotStopTheOthers() {
+        start("abc", "REDELIVER 2500 MAXPENDING 2");
+        read();
+        member.idle(3);
+        assertEquals(List.of(1, 2), read());
+        member.idle(3);
+
+        assertEquals(List.of(List.of(1, 3), List.of()), List.of(read(), read()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ORDERBY k"})
+    void limitOfOneLetsNoMessageOvertakeARetry(final String order) {
+        start("ab", "REDELIVER 2500 BACKOFF 99000 MAXPENDING 1" + order);
+        read();
+
+        assertEquals(List.of(), readAfter("XNACK s g FAIL IDS 1 1"));
+        member.idle(3);
+        assertEquals(List.of(1, 2), drain());
+    }
+
+    @Test
+    void claimTakesAMessageFromAnotherWorkerAtTheLimit() {
+        start("ab", "REDELIVER 99000 MAXPENDING 1");
+        read();
+
+        assertEquals(List.of(1), read("XREADGROUP GROUP g d CLAIM 0 STREAMS s >"));
+    }
+
+    @Test
+    void timeoutWakesAWorkerThatWaitsAtTheLimit() {
+        start("ab", "REDELIVER 2500 MAXPENDING 1");
+        read();
+        final ReplicaClient blocked = member.connect();
+        blocked.send("XREADGROUP GROUP g other BLOCK 0 STREAMS s >");
+        member.idle(2);
+        assertEquals("", blocked.replies());
+
+        member.idle(1);
+        assertEquals(List.of(1), ids(blocked.replies()));
+    }
+
+    @Test
+    void messagesThatNoWorkerHasReceivedCountAsLagAndAreNotIdle() {
+        start("aaaab", ORDERED);
+        assertEquals(List.of(1, 5), read());
+        add("c");
+        member.ask("XACK s g 1");
+        member.idle(2);
+
+        assertEquals(4, lag());
+        assertEquals(4, field("XINFO STREAM s FULL", "lag"));
+        assertEquals(4, member.replica.figures().groups().lag());
+        assertTrue(member.ask("XPENDING s g IDLE 1 - + 10").startsWith("*1 *4 $3 5-0"));
+        assertTrue(member.ask("XPENDING s g - + 10").startsWith("*4 *4 $3 2-0"));
+        member.ask("XGROUP SETID s g 2");
+        assertEquals(5, lag(), "no message counts twice");
+    }
+
+    @Test
+    void lagStaysAfterTheOrderIsRemovedButCountsNoRetry() {
+        start("aaab", ORDERED);
+        read();
+        member.ask("XNACK s g FAIL IDS 1 4", "XGROUP POLICY s g REDELIVER 99000");
+        assertEquals(2, lag());
+
+        assertEquals(List.of(2, 3, 4), read());
+        assertEquals(0, lag());
+    }
+
+    @Test
+    void limitCountsTheMessagesThatWereReleasedBeforeIt() {
+        start("abc", "REDELIVER 99000");
+        read();
+        member.ask("XNACK s g SILENT IDS 1 1", "XNACK s g FAIL IDS 1 2");
+        assertEquals(0, lag());
+
+        assertEquals(List.of(1), readAfter("XGROUP POLICY s g REDELIVER 99000 MAXPENDING 2"));
+        assertEquals(2, field("XINFO WAITING s g", "in-flight"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XDEL s 2",
+                "XDELEX s IDS 1 2",
+                "XACKDEL s other IDS 1 2",
+                "XTRIM s MINID 3",
+                "XADD s MAXLEN 2 9 k a"
+            })
+    void deletedMessageThatWaitsForItsRetryFreesItsKeyAtOnce(final String request) {
+        start("baa", "REDELIVER 50000 BACKOFF 99000 ORDERBY k");
+        member.ask("XGROUP CREATE s other 0", "XREADGROUP GROUP other c STREAMS s >", READ, "XNACK s g FAIL IDS 1 2");
+        final ReplicaClient blocked = member.connect();
+        blocked.send("XREADGROUP GROUP g other BLOCK 0 STREAMS s >");
+        member.idle(1);
+        assertEquals("", blocked.replies());
+
+        member.ask(request);
+        member.idle(1);
+        assertEquals(List.of(3), ids(blocked.replies()));
+    }
+
+    @Test
+    void deletedMessageHoldsItsKeyOnlyUntilItsWorkerGivesItUp() {
+        start("aa", "REDELIVER 50000 BACKOFF 99000 ORDERBY k");
+        read();
+
+        assertEquals(List.of(), readAfter("XDEL s 1"));
+        assertEquals(List.of(2), readAfter("XNACK s g FAIL IDS 1 1"));
+    }
+
+    @Test
+    void longXdelCountsEachMessageOnceAndLeavesNoLag() {
+        start("a".repeat(100), ORDERED);
+        read();
+        final String even =
+                IntStream.rangeClosed(1, 50).mapToObj(i -> 2 * i + "").collect(Collectors.joining(" "));
+
+        assertEquals(":50", member.ask("XDEL s 2 " + even + " 4 999"));
+        assertEquals(49, lag());
+    }
+
+    @Test
+    void messagesWithoutTheFieldAreReported() {
+        start("aa", ORDERED);
+        read();
+        member.idle(2);
+        assertFalse(member.notices.toString().contains("ORDERBY"), member.notices::toString);
+
+        member.ask("XGROUP POLICY s g REDELIVER 99000 ORDERBY typo", READ);
+        member.idle(5);
         assertEquals(
-                new GroupLags.Waiting(1998, 1, List.of(new GroupLags.WaitingGroup("s", "g", 1998, "a", 1998))),
-                member.replica.figures().groups().waiting());
+                1,
+                member.notices.stream()
+                        .filter(line -> line.contains("lack the ORDERBY field 'typo', so they share one key"))
+                        .count());
+        assertTrue(member.ask("XINFO WAITING s g").contains("missing-field $4 typo"));
     }
 
     @ParameterizedTest

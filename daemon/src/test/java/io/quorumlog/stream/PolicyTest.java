@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.status.GroupLags;
-import io.quorumlog.stream.queue.Redelivery;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.Collections;

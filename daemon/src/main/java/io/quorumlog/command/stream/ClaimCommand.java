@@ -193,7 +193,7 @@ public final class ClaimCommand implements Handler, LongRequest {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
-        CommandError limit = end > claim.examined ? Lookups.tableError(streams, isNew) : null;
+        CommandError limit = end > claim.examined ? Lookups.workerError(streams, isNew) : null;
         limit = limit == null && claim.isForced ? Lookups.pendingError(streams, end - claim.examined) : limit;
         if (limit != null) {
             return result.error(limit);

@@ -7,6 +7,7 @@ import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
+import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamTree;
@@ -54,7 +55,27 @@ public final class DeleteCommand implements Handler {
             // Redis reports an invalid ID only if the stream exists.
             return exists ? result.error(Errors.INVALID_ID) : parts.end(0, true, result);
         }
-        final ArgumentCursor rest = call.arguments(request, Math.max(FIRST_ID, parts.position()) + ids.size());
-        return parts.end(call.streams().operations().deleteMessages(live), rest, result);
+        final int from = Math.max(FIRST_ID, parts.position());
+        if (!call.streams().groups().limitedWithPending().isEmpty()) {
+            return deleteWithBacklogs(request, from, call, result);
+        }
+        return parts.end(
+                call.streams().operations().deleteMessages(live), call.arguments(request, from + ids.size()), result);
+    }
+
+    /** Takes the slower path of XDELEX, which also changes groups. */
+    private Result deleteWithBacklogs(final Request request, final int from, final Call call, final Result result) {
+        final Removal removal = new Removal(call.streams(), Removal.Mode.KEEPREF);
+        int done = 0;
+        while (done < ids.size()
+                && (done == 0 || !removal.isFull())
+                && removal.delete(ids.get(done), null) != Removal.UNFINISHED) {
+            done++;
+        }
+        if (!removal.isEmpty() && !removal.apply()) {
+            return result.changed(false);
+        }
+        return call.parts()
+                .end((int) removal.messages(), !removal.isEmpty(), call.arguments(request, from + done), result);
     }
 }

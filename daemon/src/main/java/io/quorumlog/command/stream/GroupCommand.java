@@ -9,6 +9,7 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.StreamAccess;
@@ -19,6 +20,7 @@ import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.WaitingSkip;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ public final class GroupCommand implements Handler {
             XGROUP CREATE key group id|$ [MKSTREAM] [ENTRIESREAD n]
                 Creates a group that gets the messages after an ID. MKSTREAM also creates the stream.
             XGROUP SETID key group id|$ [ENTRIESREAD n]
-                Makes the group continue after an ID.
+                Makes the group continue after an ID. $ also skips the messages that wait for their ORDERBY key.
             XGROUP DESTROY key group
                 Deletes a group with its consumers and pending messages.
             XGROUP CREATECONSUMER key group consumer
@@ -132,7 +134,7 @@ public final class GroupCommand implements Handler {
         final boolean hasStream = Lookups.select(request, KEY, streams);
         final boolean hasGroup = hasStream && Lookups.selectGroup(request, GROUP, streams);
         if (!hasGroup && call.parts().changedParts() > 0) {
-            return call.parts().end(0, true, result);
+            return subcommand.equals("SETID") ? result.ok() : call.parts().end(0, true, result);
         }
         if (!hasStream && !makesStream) {
             return result.error(NO_STREAM);
@@ -154,8 +156,11 @@ public final class GroupCommand implements Handler {
                         : create(request, hasStream, streams, result);
             case "SETID" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
-                yield result.ok()
-                        .changed(Lookups.audited(streams.operations().moveGroup(id, entriesRead), request, call));
+                yield isAtEnd && streams.groups().row().policy().isOrdered()
+                        ? skipToEnd(request, call, result)
+                        : result.ok()
+                                .changed(Lookups.audited(
+                                        streams.operations().moveGroup(id, entriesRead), request, call));
             }
             case "DESTROY" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
@@ -165,6 +170,23 @@ public final class GroupCommand implements Handler {
             case "CREATECONSUMER" -> createConsumer(request, streams, result);
             default -> deleteConsumer(request, call, result);
         };
+    }
+
+    private Result skipToEnd(final Request request, final Call call, final Result result) {
+        final Parts parts = call.parts();
+        final WaitingSkip skip = new WaitingSkip(call.streams(), parts.lastId());
+        if (!skip.apply(entriesRead)) {
+            return result.changed(false);
+        }
+        if (!skip.isLast()) {
+            return parts.end(skip.skipped(), false, result.changes(1));
+        }
+        call.audit(
+                request,
+                1,
+                request.argumentCount(),
+                " (skipped " + (parts.total() + skip.skipped()) + " messages that waited for their key)");
+        return result.ok().changed(true);
     }
 
     private Result create(final Request request, final boolean hasStream, final Streams streams, final Result result) {
@@ -183,7 +205,7 @@ public final class GroupCommand implements Handler {
         if (Lookups.selectConsumer(request, CONSUMER, streams)) {
             return result.integer(0);
         }
-        final CommandError error = Lookups.tableError(streams, true);
+        final CommandError error = Lookups.workerError(streams, true);
         return error != null
                 ? result.error(error)
                 : result.integer(1).changed(streams.operations().deliver(0, false) != StreamOperations.NOT_ACCEPTED);

@@ -33,15 +33,31 @@ final class GroupInfo {
     private final ReplyPlan out;
     private final Replies replies;
 
+    private final Map<Long, Long> backlogLags;
     private byte @Nullable [] snapshot;
 
-    GroupInfo(final Streams streams, final ReplyPlan out) {
+    /** @param backlogLags the result of {@link #backlogLags}, if the reply has lags */
+    GroupInfo(final Streams streams, final ReplyPlan out, final Map<Long, Long> backlogLags) {
+        this.backlogLags = backlogLags;
         this.streams = streams;
         groups = streams.groups();
         group = groups.row();
 
         this.out = out;
         replies = out.replies;
+    }
+
+    /** By their numbers, the lags of the groups that hold back pending messages. It may wait for the disk. */
+    static Map<Long, Long> backlogLags(final Streams streams) {
+        final Groups groups = streams.groups();
+        final Map<Long, Long> lags = new HashMap<>();
+        for (boolean has = groups.first(); has; has = groups.next()) {
+            final long undelivered = groups.row().undeliveredBeforeLag();
+            if (undelivered > 0) {
+                lags.put(groups.row().number, undelivered + groups.row().lag(streams.tree()));
+            }
+        }
+        return lags;
     }
 
     ReplyPlan groups() {
@@ -113,7 +129,10 @@ final class GroupInfo {
             replies.integer(group.entriesRead());
         }
         replies.bulk("lag");
-        if (streams.tree().hasAfter(group.lastId())) {
+        final Long known = backlogLags.get(group.number);
+        if (known != null) {
+            replies.integer(known);
+        } else if (streams.tree().hasAfter(group.lastId())) {
             final boolean isFirst = snapshot == null;
             snapshot = snapshot == null ? streams.snapshot() : snapshot;
             new GroupLag(snapshot, isFirst, group.lastId().ms(), group.lastId().sequence()).addTo(out);

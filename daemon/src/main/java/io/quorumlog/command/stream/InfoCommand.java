@@ -18,6 +18,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** XINFO. */
@@ -43,6 +44,8 @@ public final class InfoCommand implements Handler {
     /** The reply of XINFO WAITING. It is made while reads may wait, because they can evict each other from the caches. */
     private @Nullable ReplyPlan waiting;
 
+    private Map<Long, Long> backlogLags = Map.of();
+
     @Override
     public Route route(final Request request) {
         return Keyword.HELP.isAt(request, 1) ? Route.LOCAL : Route.of(Command.XINFO);
@@ -55,7 +58,10 @@ public final class InfoCommand implements Handler {
             return route(request) == Route.LOCAL;
         }
         if (Keyword.STREAM.isAt(request, 1) && Lookups.select(request, 2, streams)) {
+            backlogLags = request.argumentCount() > 3 ? GroupInfo.backlogLags(streams) : Map.of();
             firstId(streams.tree());
+        } else if (Keyword.GROUPS.isAt(request, 1) && Lookups.select(request, 2, streams)) {
+            backlogLags = GroupInfo.backlogLags(streams);
         } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             waiting = WaitingInfo.describe(request, streams, call.newPlan());
         }
@@ -75,7 +81,7 @@ public final class InfoCommand implements Handler {
         final ReplyPlan plan = call.newPlan();
         if (Keyword.CONSUMERS.isAt(request, 1)) {
             return Lookups.selectGroup(request, 3, streams)
-                    ? new GroupInfo(streams, plan).consumers().asListing(result)
+                    ? new GroupInfo(streams, plan, backlogLags).consumers().asListing(result)
                     : result.error(Lookups.noGroup(request));
         }
         if (Keyword.CONFIG.isAt(request, 1)) {
@@ -96,7 +102,7 @@ public final class InfoCommand implements Handler {
             return result.plan(plan);
         }
         if (Keyword.GROUPS.isAt(request, 1)) {
-            return new GroupInfo(streams, plan).groups().asListing(result);
+            return new GroupInfo(streams, plan, backlogLags).groups().asListing(result);
         }
         final ArgumentCursor options = call.arguments(request, 3);
         final boolean isFull = options.accept(Keyword.FULL);
@@ -125,12 +131,12 @@ public final class InfoCommand implements Handler {
         return plan;
     }
 
-    private static ReplyPlan full(final long count, final Streams streams, final ReplyPlan plan) {
+    private ReplyPlan full(final long count, final Streams streams, final ReplyPlan plan) {
         common(streams, 2, plan.replies);
         plan.replies.bulk("entries");
         new MessageRange(streams.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false).addTo(plan);
         plan.replies.bulk("groups");
-        return new GroupInfo(streams, plan).full(count);
+        return new GroupInfo(streams, plan, backlogLags).full(count);
     }
 
     private static void common(final Streams streams, final int furtherFields, final Replies replies) {

@@ -7,6 +7,7 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
+import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import org.jspecify.annotations.Nullable;
@@ -80,11 +81,25 @@ final class Lookups {
                                 + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
     }
 
-    /** The error if the selected group can't have more pending messages; otherwise null. */
+    /**
+     * Like {@link #tableError}, for a worker of the selected group. Under MAXPENDING, a full table refuses no worker, because only
+     * workers empty a backlog. That limit bounds the rows that they add, and the {@link GroupPruner} drops idle consumers.
+     */
+    static @Nullable CommandError workerError(final Streams streams, final boolean isNew) {
+        return streams.groups().row().policy().isLimited() ? null : tableError(streams, isNew);
+    }
+
+    /** The error if the selected group can't deliver a new message; otherwise null. */
+    static @Nullable CommandError deliveryError(final Streams streams) {
+        return streams.roomForDeliveries() > 0 ? workerError(streams, false) : tooManyPending(streams);
+    }
+
+    /** The error if a client can't force this many further messages to be pending in the selected group; otherwise null. */
     static @Nullable CommandError pendingError(final Streams streams, final int more) {
-        if (more <= streams.roomForPending()) {
-            return tableError(streams, false);
-        }
+        return more <= streams.roomForPending() ? tableError(streams, false) : tooManyPending(streams);
+    }
+
+    private static CommandError tooManyPending(final Streams streams) {
         final String limit = streams.allowsLargeGroups()
                 ? "table-bytes=" + streams.tableLimitText() + " is nearly full"
                 : "the limit is " + Groups.GUARANTEED_PENDING + " before LEVEL " + Level.VERSION_0_4;

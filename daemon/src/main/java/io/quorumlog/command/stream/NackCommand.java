@@ -26,6 +26,8 @@ public final class NackCommand implements Handler {
 
     /** The messages of this part that are pending, or are forced to be. */
     private final IdList ids = new IdList();
+    /** Under MAXPENDING, those that have left the stream. They get no retry, so they must not hold their key until then. */
+    private final IdList deleted = new IdList();
 
     private boolean isSilent;
     private boolean isFatal;
@@ -99,6 +101,10 @@ public final class NackCommand implements Handler {
                     ? isForced || !streams.groups().row().isWaiting(writer.deliveredMs())
                     : isForced && streams.tree().contains(id)) {
                 ids.add(id);
+                if (streams.groups().row().policy().isLimited()
+                        && !streams.tree().contains(id)) {
+                    deleted.add(id);
+                }
             }
         }
         final long index =
@@ -119,7 +125,9 @@ public final class NackCommand implements Handler {
         final Streams streams = call.streams();
         final CommandError refusal = error != null
                 ? CommandError.of(error)
-                : ids.size() == 0 ? null : Lookups.pendingError(streams, isForced ? ids.size() : 0);
+                : ids.size() == 0
+                        ? null
+                        : isForced ? Lookups.pendingError(streams, ids.size()) : Lookups.workerError(streams, false);
         if (refusal != null) {
             return result.error(refusal);
         }
@@ -156,6 +164,7 @@ public final class NackCommand implements Handler {
                     && !isFatal
                     && deliveries < 0
                     && before > 0
+                    && !deleted.contains(ids.get(i))
                     && groups.row().policy().delaysRetry(before)) {
                 writer.releaseAfterWait(ids.get(i), groups.nowMs(), before);
                 continue;
@@ -166,6 +175,9 @@ public final class NackCommand implements Handler {
                     deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0)));
         }
         writer.store();
+        if (isForced && groups.row().hasUnqueued()) {
+            groups.forgetRefusals();
+        }
         return true;
     }
 }

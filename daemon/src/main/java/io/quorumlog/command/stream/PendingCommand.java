@@ -11,6 +11,7 @@ import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerList;
+import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
@@ -86,7 +87,8 @@ public final class PendingCommand implements Handler {
                 && pending.seek(
                         from,
                         isOfAll ? PendingCursor.ANY_CONSUMER : groups.consumer().number(),
-                        deliveredMs -> groups.idleMs(deliveredMs, groups.row().policy()) >= minIdleMs);
+                        deliveredMs -> groups.idleMs(deliveredMs, groups.row().policy()) >= minIdleMs)
+                && skipHeldBack(pending, groups.row());
         int listed = 0;
         for (; has && listed < count && pending.id().compare(to) <= 0 && list.mayContinue(); listed++) {
             list.replies.arrayHeader(4);
@@ -97,10 +99,22 @@ public final class PendingCommand implements Handler {
                             ? -1
                             : groups.idleMs(pending.deliveredMs(), groups.row().policy()));
             list.replies.integer(pending.deliveries());
-            has = listed + 1 < count && pending.next();
+            has = listed + 1 < count && pending.next() && skipHeldBack(pending, groups.row());
         }
         final ReplyPlan head = call.newPlan();
         head.replies.arrayHeader(listed);
         return head.addAll(list);
+    }
+
+    /** IDLE asks for abandoned messages, which those that the group holds back are not. Returns false if no other is left. */
+    private boolean skipHeldBack(final PendingCursor pending, final GroupRow group) {
+        boolean has = true;
+        while (has
+                && minIdleMs > 0
+                && (group.isUndelivered(pending.consumer(), pending.deliveries())
+                        || group.isWaiting(pending.deliveredMs()))) {
+            has = pending.nextRun();
+        }
+        return has;
     }
 }

@@ -112,7 +112,9 @@ final class PolicyOptions {
             return result.error(
                     "ERR without REDELIVER, the messages that wait for their key would never be delivered; remove only ORDERBY first, and let the group catch up");
         }
-        final CommandError error = policy.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
+        // A group that has a policy has its rows already, and another policy may be what relieves a full table.
+        final CommandError error =
+                policy.equals(Policy.OFF) || !old.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
         if (error != null) {
             return result.error(error);
         }

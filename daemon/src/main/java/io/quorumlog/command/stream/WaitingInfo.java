@@ -7,9 +7,9 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCursor;
-import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.MessageKeys;
 import io.quorumlog.stream.queue.ScheduleRows;
+import io.quorumlog.stream.queue.WaitingSurvey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,8 @@ final class WaitingInfo {
         final Groups groups = streams.groups();
         final List<KeyQueues.Queue> queues =
                 groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
-        replies.mapHeader(4);
+        final boolean isLimited = groups.row().policy().isLimited();
+        replies.mapHeader(isLimited ? 7 : 4);
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());
         replies.field("waiting", groups.row().waiting);
@@ -65,11 +66,18 @@ final class WaitingInfo {
         for (final KeyQueues.Queue queue : queues) {
             key(queue, streams, replies);
         }
+        if (isLimited) {
+            replies.field("in-flight", groups.row().assigned());
+            replies.field("undelivered", groups.row().undelivered());
+            replies.field("backlog-full", WaitingSurvey.isAtLimit(streams) ? 1 : 0);
+        }
     }
 
     private static void key(final KeyQueues.Queue queue, final Streams streams, final Replies replies) {
         final byte[] key = new MessageKeys(streams).shown(queue);
-        replies.mapHeader(5);
+        final byte[] missingField =
+                queue.hash() == KeyQueues.NO_KEY ? streams.groups().orderField() : null;
+        replies.mapHeader(missingField == null ? 5 : 6);
         replies.bulk("key");
         if (key == null) {
             replies.nullBulk();
@@ -77,23 +85,15 @@ final class WaitingInfo {
             replies.bulk(key);
         }
         replies.field("waiting", queue.length() - 1);
-        final PendingCursor head = head(queue, streams.groups());
+        final PendingCursor head = streams.groups().headOf(queue.hash());
         replies.bulk("id");
         replies.id(head.id());
         replies.bulk("consumer");
         new ConsumerNames(streams.groups()).write(head.consumer(), replies);
         replies.field("deliveries", head.deliveries());
-    }
-
-    /** It is the first message, unless an older one was requeued. */
-    private static PendingCursor head(final KeyQueues.Queue queue, final Groups groups) {
-        final PendingCursor pending = groups.pending();
-        StreamId id = groups.queues().first(queue.hash());
-        while (id != null
-                && pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
-                && groups.row().isWaiting(pending.deliveredMs())) {
-            id = groups.queues().next(queue.hash());
+        if (missingField != null) {
+            replies.bulk("missing-field");
+            replies.bulk(missingField);
         }
-        return pending;
     }
 }

@@ -35,6 +35,9 @@ public final class XReadGroup extends StreamsRead {
     /** As the count of a part: it is a message's last allowed delivery. */
     private static final int LAST_DELIVERY = -1;
 
+    /** Looking past a whole backlog would make a transaction too large, every time. The next read continues instead. */
+    private static final int MAX_PASSED_IN_TRANSACTION = 512;
+
     private static final int ANY = -1;
     private static final int NONE = -2;
 
@@ -62,6 +65,8 @@ public final class XReadGroup extends StreamsRead {
     private int alone;
 
     private boolean hasPolicy;
+    /** The messages that its deliveries have changed or looked past. */
+    private long passed;
 
     private final Parts parts;
     private final GroupConsumer consumer;
@@ -145,7 +150,7 @@ public final class XReadGroup extends StreamsRead {
         // A message for a stream that an earlier part has passed would wake nobody again.
         if (answeredStreams == 0
                 && parts.wasInterrupted()
-                && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
+                && sources.stream().anyMatch(source -> !select(source) || mayDeliverNew())) {
             return parts.endSlice(result.outcome(Outcome.YIELD));
         }
         nextDueMs = continues && (claimMs != Redelivery.NO_CLAIM || hasPolicy)
@@ -189,15 +194,19 @@ public final class XReadGroup extends StreamsRead {
         return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().equals(Policy.OFF);
     }
 
+    private boolean mayDeliverNew() {
+        return hasNew() && (!groups.row().policy().isLimited() || mayDeliver(true));
+    }
+
     /** May be true in vain. */
-    private boolean hasDue() {
+    private boolean mayDeliver(final boolean takesNew) {
         final Redelivery next = new Redelivery(streams, claimMs);
-        return !next.plan(1, false, true) || next.size() > 0 || next.onlyCleansUp();
+        return !next.plan(1, takesNew, true) || next.size() > 0 || next.onlyCleansUp();
     }
 
     private Outcome redeliver(final Source source, final boolean isSeenDue, final ReplyPlan planned) {
         final Redelivery delivery = new Redelivery(streams, claimMs);
-        final long room = isNoAck ? share : streams.roomForPending();
+        final long room = isNoAck ? share : streams.roomForDeliveries();
         if (!delivery.plan(
                 (int) (room > 0 ? Math.min(share, room) : share), room > 0, alone != NONE && answeredStreams == 0)) {
             return Outcome.YIELD;
@@ -211,7 +220,8 @@ public final class XReadGroup extends StreamsRead {
             }
             streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
         }
-        if (delivery.onlyCleansUp()) {
+        passed += delivery.changes();
+        if (delivery.onlyCleansUp() && (parts.canResume() || passed < MAX_PASSED_IN_TRANSACTION)) {
             return Outcome.YIELD;
         }
         nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);
@@ -271,11 +281,11 @@ public final class XReadGroup extends StreamsRead {
                     "ERR NOACK can't be used with ORDERBY, because only XACK frees a key for its next message");
         }
         if (error == null && !streams.hasRoom(true) && !consumer.select()) {
-            error = Lookups.tableError(streams, true);
+            error = Lookups.workerError(streams, true);
         }
         if (error == null && source.after() == null && !isNoAck && hasNew()) {
-            error = Lookups.pendingError(streams, 1);
-            error = error != null && mayRedeliver() && hasDue() ? null : error;
+            error = Lookups.deliveryError(streams);
+            error = error != null && mayRedeliver() && mayDeliver(false) ? null : error;
         }
         return error;
     }
@@ -289,7 +299,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private boolean hasNew() {
-        return groups.row().room() > 0 && streams.tree().hasAfter(groups.row().lastId());
+        return streams.tree().hasAfter(groups.row().lastId());
     }
 
     /** Returns false if the stream or the group was deleted after an earlier part. */

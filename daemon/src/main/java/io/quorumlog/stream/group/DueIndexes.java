@@ -3,8 +3,8 @@ package io.quorumlog.stream.group;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.StagedBatch;
-import java.util.stream.Stream;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link DueIndex}es of large groups for as long as this member makes all changes to the table. */
 public final class DueIndexes {
@@ -14,7 +14,7 @@ public final class DueIndexes {
     private final ReplicaLog log;
     private final StagedBatch staged;
     private final int rangeRuns;
-    private final Long2ObjectHashMap<DueIndex[]> byGroup = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<@Nullable DueIndex[]> byGroup = new Long2ObjectHashMap<>();
     private final StreamId lastId = new StreamId();
     private long term;
     private long usedMs;
@@ -39,13 +39,15 @@ public final class DueIndexes {
             return new DueIndex(groups, order, rangeRuns);
         }
 
-        return byGroup
-                .computeIfAbsent(
-                        groups.row().number,
-                        unused -> Stream.of(DueOrder.values())
-                                .map(each -> new DueIndex(groups, each, rangeRuns))
-                                .toArray(DueIndex[]::new))[order.ordinal()]
-                .follow(staged);
+        final @Nullable DueIndex[] indexes =
+                byGroup.computeIfAbsent(groups.row().number, unused -> new DueIndex[DueOrder.values().length]);
+        // Each index costs time in every change, so a group has only those that it uses.
+        DueIndex index = indexes[order.ordinal()];
+        if (index == null) {
+            index = new DueIndex(groups, order, rangeRuns);
+            indexes[order.ordinal()] = index;
+        }
+        return index.follow(staged);
     }
 
     void forgetAll() {
@@ -57,9 +59,12 @@ public final class DueIndexes {
     }
 
     void onRun(final long ms, final long sequence, final long deliveredMs, final long deliveries) {
-        final DueIndex[] indexes = byGroup.get(groups.row().number);
+        final @Nullable DueIndex[] indexes = byGroup.get(groups.row().number);
         for (int i = 0; indexes != null && i < indexes.length; i++) {
-            indexes[i].onRun(lastId.set(ms, sequence), deliveredMs, deliveries);
+            final DueIndex index = indexes[i];
+            if (index != null) {
+                index.onRun(lastId.set(ms, sequence), deliveredMs, deliveries);
+            }
         }
     }
 }

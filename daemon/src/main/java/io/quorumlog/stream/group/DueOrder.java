@@ -5,7 +5,9 @@ public enum DueOrder {
     /** The last delivery, for XREADGROUP CLAIM. */
     IDLE,
     REDELIVERY,
-    DEAD_LETTER;
+    DEAD_LETTER,
+    /** The end of a delivery or of the wait for a retry. Until the first, all messages that have a consumer are in flight. */
+    TIMEOUT;
 
     /** For a pending message of the selected group. */
     long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
@@ -19,6 +21,8 @@ public enum DueOrder {
                 isExhausted && PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : idleSinceMs(groups, deliveredMs);
             case REDELIVERY ->
                 policy.redelivers(deliveredMs, deliveries) ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
+            case TIMEOUT ->
+                PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : timeoutMs(groups, deliveredMs, deliveries);
             case DEAD_LETTER -> isExhausted ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
         };
     }

@@ -10,14 +10,15 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** A consumer group's row, decoded. The value is the fields in the order below, of eight bytes each. Those after the seventh
- * are 0 if they are missing. Version 0.3 ignores them, and version 0.4 those after the policy. Both drop what they ignore. */
+ * are 0 if they are missing. Version 0.3 ignores them, version 0.4 those after the policy, and version 0.5 the last two.
+ * Each drops what it ignores. */
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
 
     private static final int PENDING_FIELD = 4;
     private static final int VALUE_LENGTH = 17 * Long.BYTES;
     /** With MAXPENDING, which needs level 7. */
-    private static final int LIMITED_LENGTH = 23 * Long.BYTES;
+    private static final int LIMITED_LENGTH = 25 * Long.BYTES;
 
     /** If all later fields are 0. No earlier version writes this length. */
     private static final int SHORT_LENGTH = 10 * Long.BYTES;
@@ -61,11 +62,23 @@ public final class GroupRow {
     /** No pending message below this ID has yet to join its queue. */
     public final StreamId unqueuedFrom = new StreamId();
 
+    /** The pending messages that no consumer has. */
+    private long released;
+    /** Those of them that no consumer has received. */
+    private long undelivered;
+    /** Whether those two counts are known. They are kept under MAXPENDING, and afterwards while a message is undelivered. */
+    private boolean isCounted;
+
+    /** The {@link #backlog} in the table, which a change has not replaced yet. */
+    long storedBacklog;
+
+    private final PendingCursor counter;
     public final GroupKey key;
     public long streamNumber;
 
     public GroupRow(final RowMap rows) {
         key = new GroupKey(rows);
+        counter = new PendingCursor(rows, this);
     }
 
     public byte[] name() {
@@ -96,6 +109,20 @@ public final class GroupRow {
         return tree.countAfter(lastId);
     }
 
+    /** Those of the {@link #undelivered} messages that {@link #lag} does not count. It counts all after a reset to before them. */
+    public long undeliveredBeforeLag() {
+        long count = undelivered();
+        final StreamId next = count == 0 ? null : lastId.copy();
+        for (boolean has = next != null
+                        && next.increment()
+                        && counter.seek(next, PendingCursor.RELEASED, PendingCursor.ANY_TIME);
+                has;
+                has = counter.next()) {
+            count -= counter.deliveries() == 0 ? 1 : 0;
+        }
+        return count;
+    }
+
     public void decodeValue() {
         number = key.field(0);
         lastId.set(key.field(1), key.field(2));
@@ -113,6 +140,10 @@ public final class GroupRow {
         queued = optional(19);
         waiting = optional(20);
         unqueuedFrom.set(optional(21), optional(22));
+        isCounted = key.row.valueLength() >= LIMITED_LENGTH;
+        released = isCounted ? key.field(23) : waiting;
+        undelivered = optional(24);
+        storedBacklog = backlog();
         if (pending > 0 && key.row.valueLength() < VALUE_LENGTH && key.row.valueLength() != SHORT_LENGTH) {
             countedUpTo.set(StreamId.MAX, StreamId.MAX);
         }
@@ -130,9 +161,66 @@ public final class GroupRow {
         }
     }
 
-    /** How many further messages MAXPENDING allows. */
-    public long room() {
-        return policy.isLimited() ? Math.max(0, policy.maxPending() - pending) : Long.MAX_VALUE;
+    /** Under MAXPENDING, the pending messages that have a consumer, whether or not their delivery has timed out. */
+    public long assigned() {
+        return pending - released();
+    }
+
+    /** Under MAXPENDING, the pending messages that have no consumer. */
+    public long released() {
+        count();
+        return released;
+    }
+
+    /** The pending messages that count as lag, because MAXPENDING or ORDERBY has kept them from every consumer. */
+    public long undelivered() {
+        count();
+        return undelivered;
+    }
+
+    /** Whether a pending message is one of the {@link #undelivered}. */
+    public boolean isUndelivered(final long consumer, final long deliveryCount) {
+        return consumer == PendingCursor.RELEASED && deliveryCount == 0 && (isCounted || policy.isLimited());
+    }
+
+    /** The messages that wait for their key or for a retry. An assigned one beyond MAXPENDING has timed out. */
+    public long backlog() {
+        return policy.isLimited() ? Math.max(released, pending - policy.maxPending()) : 0;
+    }
+
+    /** Notes that messages have become pending, or with a negative number, that they no longer are. */
+    void onPending(final long messages, final long consumer, final long deliveryCount) {
+        pending += messages;
+        if (isCounted && consumer == PendingCursor.RELEASED) {
+            released += messages;
+            undelivered += deliveryCount == 0 ? messages : 0;
+        }
+    }
+
+    /** Makes up for the counts that version 0.5 or another policy has not kept. It must precede a change of pending messages. */
+    void count() {
+        if (isCounted || !policy.isLimited()) {
+            return;
+        }
+        isCounted = true;
+        released = 0;
+        for (boolean has = counter.seekRun(new StreamId(), PendingCursor.RELEASED, PendingCursor.ANY_TIME);
+                has;
+                has = counter.next()) {
+            released++;
+            undelivered += counter.deliveries() == 0 ? 1 : 0;
+        }
+    }
+
+    /** For a new group. */
+    void clearCounts() {
+        pending = 0;
+        queued = 0;
+        waiting = 0;
+        released = 0;
+        undelivered = 0;
+        isCounted = false;
+        storedBacklog = 0;
     }
 
     /** Whether pending messages must join their {@link KeyQueues} before anything is delivered. */
@@ -156,6 +244,11 @@ public final class GroupRow {
                 .add(found.buffer(), found.keyOffset() + GroupKey.OF_STREAM, found.keyLength() - GroupKey.OF_STREAM)
                 .find();
         decodeValue();
+    }
+
+    /** Of the row that the key has found, without decoding it. */
+    boolean isFoundLimitedWithPending() {
+        return optional(17) > 0 && key.field(PENDING_FIELD) > 0;
     }
 
     private long optional(final int field) {
@@ -191,13 +284,15 @@ public final class GroupRow {
         key.setField(14, countedUpTo.ms());
         key.setField(15, countedUpTo.sequence());
         key.setField(16, prefersNew ? 1 : 0);
-        if (policy.isLimited()) {
+        if (policy.isLimited() || undelivered > 0) {
             key.setField(17, policy.maxPending());
             key.setField(18, policy.isOrdered() ? 1 : 0);
             key.setField(19, queued);
             key.setField(20, waiting);
             key.setField(21, unqueuedFrom.ms());
             key.setField(22, unqueuedFrom.sequence());
+            key.setField(23, released);
+            key.setField(24, undelivered);
             return LIMITED_LENGTH;
         }
         return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() ? SHORT_LENGTH : VALUE_LENGTH;

@@ -60,6 +60,7 @@ public final class GroupWriter {
     private final StreamId position = new StreamId();
     private final DueIndexes due;
     private final DeletionMarks marks;
+    private final Backlogs backlogs;
     private final KeyQueues queues;
     private final LongSupplier clock;
     private final StreamId lastReleased = new StreamId();
@@ -87,11 +88,13 @@ public final class GroupWriter {
             final ConsumerRow consumer,
             final DueIndexes due,
             final DeletionMarks marks,
+            final Backlogs backlogs,
             final LongSupplier clock) {
         this.clock = clock;
         queues = new KeyQueues(rows, group);
         this.due = due;
         this.marks = marks;
+        this.backlogs = backlogs;
         this.log = log;
         this.rows = rows;
         this.proposer = proposer;
@@ -195,7 +198,7 @@ public final class GroupWriter {
         group.key.begin(GroupKey.GROUP, stream.number).add(name, offset, length);
         group.streamNumber = stream.number;
         group.number = newNumber();
-        group.pending = 0;
+        group.clearCounts();
         group.consumers = 0;
         group.lastConsumer = 0;
         group.deliveries = 0;
@@ -204,8 +207,6 @@ public final class GroupWriter {
         group.removedPending = 0;
         group.countedUpTo.set(0, 0);
         group.prefersNew = false;
-        group.queued = 0;
-        group.waiting = 0;
     }
 
     /** Starts to count the messages that are removed unread. */
@@ -216,6 +217,7 @@ public final class GroupWriter {
     /** With another ORDERBY field or none, the messages leave their queues. */
     public void setPolicy(
             final Policy policy, final byte[] deadLetterStream, final byte[] orderField, final boolean keepsOrder) {
+        group.count();
         if (!keepsOrder) {
             queues.clear(effects);
             setName(GroupKey.ORDER_FIELD, orderField, policy.isOrdered());
@@ -238,10 +240,14 @@ public final class GroupWriter {
     public void moveTo(final StreamId lastId, final long entriesRead) {
         group.lastId.set(lastId);
         group.entriesRead = entriesRead;
+        if (group.policy.isOrdered()) {
+            due.forget(); // A search refuses the messages after the group's position.
+        }
     }
 
     /** Deletes the group with all its rows. Takes the place of {@link #store}. */
     public void destroy() {
+        backlogs.onStored(group, 0);
         effects.delete(group.key);
         effects.clear(key.begin(group, GroupKey.PENDING), GroupKey.OF_GROUP);
     }
@@ -260,6 +266,7 @@ public final class GroupWriter {
     }
 
     private void clear(final int prefixLength) {
+        backlogs.onGroupsDeleted();
         proposer.clear(key.begin(GroupKey.GROUP, stream.number).buffer, prefixLength);
         proposer.clear(key.begin(GroupKey.CONTENT, stream.number).buffer, prefixLength);
     }
@@ -274,6 +281,8 @@ public final class GroupWriter {
         if (!group.hasUnqueued()) {
             group.unqueuedFrom.set(StreamId.MAX, StreamId.MAX);
         }
+        group.count();
+        backlogs.onStored(group, group.backlog());
         effects.put(group.key, group.encodeValue());
         if (hasMadeRoom) {
             hasMadeRoom = false;
@@ -302,6 +311,7 @@ public final class GroupWriter {
      */
     public boolean deleteConsumer(final long nowMs) {
         final boolean releases = group.policy.redeliverMs() > 0;
+        group.count();
         position.set(0, 0);
         while (consumer.pending > 0 && effects.room() >= FIXED_BYTES + PendingEditor.MAX_SET_BYTES) {
             final int length = releases
@@ -313,7 +323,10 @@ public final class GroupWriter {
                     consumer.number,
                     consumer.pending);
             consumer.pending -= length;
-            group.pending -= releases ? 0 : length;
+            group.pending -= length;
+            if (releases) {
+                group.onPending(length, PendingCursor.RELEASED, editor.deliveries());
+            }
         }
         isConsumerActive = consumer.pending > 0;
         if (isConsumerActive) {
@@ -367,23 +380,40 @@ public final class GroupWriter {
     /** Moves the group past its next new message, which has this rank. The ID is then in the tree. */
     public void pass(final StreamTree tree, final long rank) {
         tree.iterate(rank);
-        moveTo(tree.id(), entriesReadWith(tree.id(), rank == tree.first()));
+        group.entriesRead = entriesReadWith(tree.id(), rank == tree.first());
+        group.lastId.set(tree.id());
         if (group.passed == 0) {
             setLag(tree.end() - rank);
         }
         group.passed++;
     }
 
-    /** Adds a message to the queue of its key. Unless it is the head, it becomes pending without a consumer, and waits. */
-    public void enqueue(final StreamId id, final long hash, final boolean isHead) {
-        queues.add(hash, id, effects);
-        final boolean isPending = isPending(id);
+    /**
+     * Adds a message to the queue of its key. Unless it is the head, it becomes pending without a consumer, and waits.
+     *
+     * @param isNew false if it was pending already
+     */
+    public void enqueue(final StreamId id, final long hash, final boolean isHead, final boolean isNew) {
+        queues.add(hash, id, isNew, effects);
         if (!isHead) {
-            setPending(id, PendingCursor.RELEASED, PendingCursor.WAITING, isPending ? deliveries() : 0);
-            group.waiting++;
-        } else if (isPending && group.isWaiting(deliveredMs())) {
+            makeWait(id);
+        } else if (isPending(id) && group.isWaiting(deliveredMs())) {
             release(id, clock.getAsLong(), deliveries());
         }
+    }
+
+    /** Makes a message wait in its queue. If it was the head, the caller must give the queue another one. */
+    public void makeWait(final StreamId id) {
+        setPending(id, PendingCursor.RELEASED, PendingCursor.WAITING, isPending(id) ? deliveries() : 0);
+        group.waiting++;
+    }
+
+    /** Makes the lowest ID of a queue its head, in place of this message. */
+    public void yieldToEarlier(final StreamId head) {
+        Invariant.check(queues.contains(head), "a head is in no queue (group, ms)", group.number, head.ms());
+        final long hash = queues.foundHash();
+        makeWait(head);
+        promoteFirst(hash);
     }
 
     /** As in Redis, the count is unknown while a deleted message may lie ahead, until the group reaches the end. */
@@ -423,6 +453,7 @@ public final class GroupWriter {
     }
 
     private void setPending(final StreamId id, final long owner, final long timeMs, final long deliveries) {
+        group.count();
         final long previous = editor.find(id);
         if (previous == PendingEditor.NOBODY && id.compare(group.countedUpTo) <= 0 && group.hasStartedCounting()) {
             group.countedUpTo.set(id).decrement();
@@ -432,7 +463,7 @@ public final class GroupWriter {
         }
         takeFrom(previous);
         editor.set(id, owner, timeMs, deliveries);
-        group.pending++;
+        group.onPending(1, owner, deliveries);
     }
 
     /** Changes the delivery time of a pending message and the rest of its run. Needs no {@link #store}. */
@@ -468,6 +499,7 @@ public final class GroupWriter {
 
     /** Removes a message that is pending. */
     public void acknowledge(final StreamId id) {
+        group.count();
         takeFrom(editor.find(id));
         final boolean wasWaiting = group.isWaiting(deliveredMs());
         editor.remove();
@@ -479,20 +511,29 @@ public final class GroupWriter {
 
     private void dequeue(final StreamId id, final long hash, final boolean wasWaiting) {
         queues.remove(hash, id, effects);
-        final StreamId successor = wasWaiting ? null : queues.first(hash);
-        group.waiting -= wasWaiting || successor != null ? 1 : 0;
+        if (wasWaiting) {
+            group.waiting--;
+        } else {
+            promoteFirst(hash);
+        }
+    }
+
+    private void promoteFirst(final long hash) {
+        final StreamId successor = queues.first(hash);
         if (successor != null) {
             Invariant.check(
                     isPending(successor), "a queued message is not pending (group, ms)", group.number, successor.ms());
             release(successor, clock.getAsLong(), deliveries());
+            group.waiting--;
         }
     }
 
+    /** For the message that the editor has just found. */
     private void takeFrom(final long owner) {
         if (owner == PendingEditor.NOBODY) {
             return;
         }
-        group.pending--;
+        group.onPending(-1, owner, editor.deliveries());
         if (owner == PendingCursor.RELEASED) {
             return;
         }

@@ -6,7 +6,10 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,8 @@ public final class Groups {
     private final Outages outages = new Outages();
     private final DeletionMarks marks;
     private final KeyQueues queues;
+    private final Backlogs backlogs;
+    private final GroupRow visited;
     private Runnable beforeSearch = () -> {};
     private long wallMs;
 
@@ -50,7 +55,9 @@ public final class Groups {
         pending = new PendingCursor(rows, group);
         due = new DueIndexes(this, log, proposer.staged(), rangeRuns);
         marks = new DeletionMarks(rows, proposer, stream);
-        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks, this::nowMs);
+        backlogs = new Backlogs(rows, log, proposer);
+        visited = new GroupRow(rows);
+        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks, backlogs, this::nowMs);
         queues = new KeyQueues(rows, group);
         probe = new GroupKey(rows);
     }
@@ -103,6 +110,48 @@ public final class Groups {
         return due.of(order);
     }
 
+    /** Makes the next search of the selected group offer the messages again that an earlier one has refused. */
+    public void forgetRefusals() {
+        due.forget();
+    }
+
+    /** Whether a pending message of the selected group has a consumer, and has not timed out. */
+    public boolean isInFlight(final long owner, final long deliveredMs, final long deliveries) {
+        return owner != PendingCursor.RELEASED
+                && outages.endOfWait(deliveredMs, group.policy().waitMs(deliveries)) > wallMs;
+    }
+
+    /** Moves the {@link #pending} cursor to the head of a queue. It is the first message, except after a requeue or a reset. */
+    public PendingCursor headOf(final long hash) {
+        StreamId id = queues.first(hash);
+        while (id != null
+                && pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                && group.isWaiting(pending.deliveredMs())) {
+            id = queues.next(hash);
+        }
+        return pending;
+    }
+
+    /** The names of the selected stream's groups that have MAXPENDING, and pending messages. */
+    public List<UnsafeBuffer> limitedWithPending() {
+        List<UnsafeBuffer> names = List.of();
+        for (boolean has = total() > 0
+                        && visited.key.begin(GroupKey.GROUP, stream.number).findFrom();
+                has;
+                has = visited.key.next()) {
+            if (visited.isFoundLimitedWithPending()) {
+                visited.key.adopt();
+                names = names.isEmpty() ? new ArrayList<>() : names;
+                names.add(new UnsafeBuffer(visited.name()));
+            }
+        }
+        return names;
+    }
+
+    public Backlogs backlogs() {
+        return backlogs;
+    }
+
     /** Counts the selected group's messages whose delivery has not ended or timed out, up to a maximum. Only on the leader. */
     public long inFlight(final long most) {
         beforeSearch.run();
@@ -110,8 +159,7 @@ public final class Groups {
         long count = 0;
         boolean has = cursor.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         while (has && count < most) {
-            final boolean isHeld = cursor.consumer() != PendingCursor.RELEASED
-                    && outages.endOfWait(cursor.deliveredMs(), group.policy().waitMs(cursor.deliveries())) > wallMs;
+            final boolean isHeld = isInFlight(cursor.consumer(), cursor.deliveredMs(), cursor.deliveries());
             count += isHeld ? 1 : 0;
             has = isHeld ? cursor.next() : cursor.nextRun();
         }

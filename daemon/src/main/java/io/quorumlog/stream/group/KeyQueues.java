@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  ... | 'k' | hash of the key (8) | ID (16)
- *  ... | 'o' | ID (16)                         the hash of its key, so that XACK need not read the message
+ *  ... | 'o' | ID (16)                         the hash of its key (8) | whether it joined as a new message (1)
  * </pre>
+ *
+ * With the second row, XACK need not read the message. Version 0.5 neither writes nor reads its last byte.
  */
 public final class KeyQueues {
     /** The effects of adding or removing a message. */
-    static final int EFFECT_BYTES = 2 * (TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_KIND + 3 * Long.BYTES);
+    static final int EFFECT_BYTES = 2 * (TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_KIND + 3 * Long.BYTES) + 1;
+
+    /** The hash of all messages that lack the field. */
+    public static final long NO_KEY = 0;
 
     private static final int ID_OFFSET = GroupKey.OF_KIND + Long.BYTES;
 
@@ -39,7 +44,7 @@ public final class KeyQueues {
 
     /** The hash is stored, so it must never change. Keys with the same hash only take turns. */
     public static long hash(final @Nullable DirectBuffer value) {
-        long hash = value == null ? 0 : 0xCBF2_9CE4_8422_2325L;
+        long hash = value == null ? NO_KEY : 0xCBF2_9CE4_8422_2325L;
         for (int i = 0; value != null && i < value.capacity(); i++) {
             hash = (hash ^ Byte.toUnsignedInt(value.getByte(i))) * 0x100_0000_01B3L; // FNV-1a
         }
@@ -53,6 +58,20 @@ public final class KeyQueues {
 
     public long foundHash() {
         return key.field(0);
+    }
+
+    /** Whether the message that {@link #contains} has found may have been pending before it joined, as a requeued one was. */
+    public boolean mayFoundBeRequeued() {
+        // Version 0.5 did not say, but only a dead letter is requeued.
+        return key.row.valueLength() == Long.BYTES
+                ? group.deadLetters > 0
+                : key.row.buffer().getByte(key.row.valueOffset() + Long.BYTES) == 0;
+    }
+
+    /** Whether a message is in a queue that has a lower ID too. */
+    public boolean hasEarlier(final StreamId message) {
+        final StreamId lowest = contains(message) ? first(foundHash()) : null;
+        return lowest != null && lowest.compare(message) < 0;
     }
 
     /** The lowest ID of a queue, valid until the next call; null if the queue is empty. */
@@ -99,10 +118,11 @@ public final class KeyQueues {
         return List.copyOf(found);
     }
 
-    void add(final long hash, final StreamId message, final GroupEffects effects) {
+    void add(final long hash, final StreamId message, final boolean isNew, final GroupEffects effects) {
         effects.put(key.begin(group, GroupKey.KEY_QUEUE).add(hash).add(message), 0);
         key.begin(group, GroupKey.KEY_OF_MESSAGE).add(message).setField(0, hash);
-        effects.put(key, Long.BYTES);
+        key.setField(1, isNew ? 1 : 0);
+        effects.put(key, Long.BYTES + 1);
         group.queued++;
     }
 

@@ -61,16 +61,18 @@ public final class LagRanking {
     }
 
     /** The earlier group wins a tie, so that the same groups stay listed. */
-    public void add(final StreamRow stream, final GroupRow group, final long lag, final long oldestPendingMs) {
+    public void add(final StreamRow stream, final GroupRow group, final long unread, final long oldestPendingMs) {
+        final long lag = unread + group.undeliveredBeforeLag();
         int at = listed();
         final Place place = places[at];
         place.oldestPendingMs = oldestPendingMs;
         place.deliveries = group.deliveries;
         place.deadLetters = group.deadLetters;
-        place.removedUnread = group.removedUnread(stream, lag);
+        place.removedUnread = group.removedUnread(stream, unread);
         place.removedPending = group.removedPending;
         // A group that has lost messages may have no backlog.
-        place.rank = lag + group.pending + Math.min(1, place.deadLetters + place.removedUnread + place.removedPending);
+        place.rank =
+                unread + group.pending + Math.min(1, place.deadLetters + place.removedUnread + place.removedPending);
         while (at > 0 && places[at - 1].rank < place.rank) {
             places[at] = places[at - 1];
             at--;

@@ -32,7 +32,13 @@ final class Intake {
         WAIT
     }
 
-    private record Step(StreamId id, long hash, Action action) {}
+    /** @param displaced after a reset, the later message that was the head of its queue */
+    private record Step(
+            StreamId id, long hash, Action action, @Nullable StreamId displaced) {
+        Step(final StreamId id, final long hash, final Action action) {
+            this(id, hash, action, null);
+        }
+    }
 
     private final Streams streams;
     private final Groups groups;
@@ -43,6 +49,11 @@ final class Intake {
     private boolean areNew;
     private long firstRank;
     private int deliveries;
+    /** How many further messages may wait; negative until that is needed. */
+    private long backlogRoom = -1;
+
+    private boolean isBlocked;
+    private boolean endsRefusals;
 
     Intake(final Streams streams) {
         this.streams = streams;
@@ -60,7 +71,16 @@ final class Intake {
         try {
             for (; has && mayExamine(); has = pending.next()) {
                 final StreamId id = pending.id().copy();
-                steps.add(groups.queues().contains(id) ? new Step(id, 0, Action.SKIP) : step(id, tree.indexOf(id)));
+                final Step step =
+                        groups.queues().contains(id) ? new Step(id, 0, Action.SKIP) : step(id, tree.indexOf(id));
+                // A group with empty queues would have nothing to deliver, so one message joins even a full table.
+                isBlocked = step.action() == Action.LEAD
+                        && !streams.allowsBacklog()
+                        && (group.queued > 0 || seenKeys.size() > 1);
+                if (!admit(step)) {
+                    break;
+                }
+                endsRefusals = true;
             }
         } catch (final ReadPending e) {
             if (steps.isEmpty()) {
@@ -75,15 +95,17 @@ final class Intake {
         final StreamTree tree = streams.tree();
         areNew = true;
         firstRank = tree.rankAfter(group.lastId());
-        long room = group.room();
         long rank = firstRank;
+        final StreamId lastExamined = new StreamId();
         try {
-            for (; rank < tree.end() && deliveries < wanted && room > 0 && mayExamine(); rank++) {
+            for (; rank < tree.end() && deliveries < wanted && mayExamine(); rank++) {
                 final long index = tree.iterate(rank);
                 final StreamId id = tree.id().copy();
+                lastExamined.set(id);
                 final Step step = groups.writer().isPending(id) ? new Step(id, 0, Action.SKIP) : step(id, index);
-                steps.add(step);
-                room -= step.action() == Action.SKIP ? 0 : 1;
+                if (!admit(step)) {
+                    break;
+                }
                 deliveries += step.action() == Action.LEAD ? 1 : 0;
             }
         } catch (final ReadPending e) {
@@ -92,10 +114,23 @@ final class Intake {
                 throw e;
             }
         }
+        endsRefusals = keys != null && GroupLimits.hasPendingUpTo(groups, lastExamined);
         return this;
     }
 
+    /** Adds a step, unless the table has no room for it. */
+    private boolean admit(final Step step) {
+        if (step.action() == Action.WAIT) {
+            backlogRoom = backlogRoom < 0 ? streams.roomForBacklog() : backlogRoom;
+            isBlocked = backlogRoom-- == 0;
+        }
+        return !isBlocked && steps.add(step);
+    }
+
     private boolean mayExamine() {
+        if (areNew && keys != null && group.policy().maxPending() == 1) {
+            return steps.isEmpty(); // No message may overtake one that was pending before a reset.
+        }
         return keys == null
                 ? steps.size() < 2 * MAX_EXAMINED
                 : steps.size() < MAX_EXAMINED && keys.bytesRead() < MAX_BYTES;
@@ -106,8 +141,30 @@ final class Intake {
             return new Step(id, 0, Action.LEAD);
         }
         final long hash = keys.hash(index, id);
-        return new Step(
-                id, hash, seenKeys.add(hash) && groups.queues().first(hash) == null ? Action.LEAD : Action.WAIT);
+        if (!seenKeys.add(hash)) {
+            return new Step(id, hash, Action.WAIT);
+        }
+        final StreamId first = groups.queues().first(hash);
+        if (first == null) {
+            return new Step(id, hash, Action.LEAD);
+        }
+        if (areNew && id.compare(first) < 0) {
+            final PendingCursor head = groups.headOf(hash);
+            if (!groups.isInFlight(head.consumer(), head.deliveredMs(), head.deliveries())) {
+                return new Step(id, hash, Action.LEAD, head.id().copy());
+            }
+        }
+        return new Step(id, hash, Action.WAIT);
+    }
+
+    /** Whether it has stopped at a message for which the table has no room. */
+    boolean isBlocked() {
+        return isBlocked;
+    }
+
+    /** Whether it reaches pending messages that {@link Redelivery} has refused so far. */
+    boolean endsRefusals() {
+        return endsRefusals;
     }
 
     /** The messages that it changes or passes. */
@@ -131,8 +188,11 @@ final class Intake {
             } else {
                 group.unqueuedFrom.set(step.id()).increment();
             }
+            if (step.displaced() != null) {
+                writer.makeWait(step.displaced());
+            }
             if (keys != null && step.action() != Action.SKIP) {
-                writer.enqueue(step.id(), step.hash(), step.action() == Action.LEAD);
+                writer.enqueue(step.id(), step.hash(), step.action() == Action.LEAD, areNew);
             }
             if (areNew && step.action() == Action.LEAD) {
                 if (isTracked) {

@@ -6,6 +6,7 @@ import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -24,8 +25,8 @@ public final class Redelivery {
 
     private static final int DELETED_PER_STEP = 512;
 
-    /** An XACK wakes a blocked consumer, but a timeout that makes room does not. */
-    private static final long OVER_LIMIT_POLL_MS = 100;
+    /** Nothing wakes a blocked consumer when another group or stream makes room in the table. */
+    private static final long TABLE_POLL_MS = 1000;
 
     /** The delivered messages. */
     public final IdList ids = new IdList();
@@ -44,12 +45,16 @@ public final class Redelivery {
     private final Policy policy;
     private final long claimMs;
     private final List<DueIndex.Due> again = new ArrayList<>();
-    private final List<DueIndex.Due> deleted = new ArrayList<>();
+    private final List<StreamId> deleted = new ArrayList<>();
+    /** Heads of queues that an earlier message has joined, after a requeue or a reset. */
+    private final List<StreamId> overtaking = new ArrayList<>();
 
     /** CLAIM has found these to have timed out after their last delivery. */
     private final List<DueIndex.Due> exhausted = new ArrayList<>();
 
     private int fresh;
+    /** How many further messages may be in flight. */
+    private int room;
     /** Under MAXPENDING, it chooses the new messages. */
     private @Nullable Intake intake;
 
@@ -65,65 +70,156 @@ public final class Redelivery {
 
     /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
     public boolean plan(final int wanted, final boolean takesNew, final boolean mayBeLast) {
-        final int most = (int) Math.min(wanted, roomInFlight());
         final StreamTree tree = streams.tree();
-        final List<DueIndex.Due> found = new ArrayList<>();
-        if (!streams.hasRoom(false)) {
-            nextDueMs = groups.nowMs() + 1000;
-            if (policy.isLimited()) {
-                return true;
-            }
-        } else if (groups.row().hasUnqueued()) {
-            intake = new Intake(streams).planUnqueued();
+        if (policy.isLimited() && (planTrimmed(tree) || planUnqueued())) {
             return true;
-        } else if (most == 0 && wanted > 0) {
-            nextDueMs = groups.nowMs() + OVER_LIMIT_POLL_MS;
-            return true;
-        } else if ((claimMs != NO_CLAIM
-                        && !find(
-                                DueOrder.IDLE,
-                                Math.min(claimMs, groups.nowMs() + 1),
-                                most,
-                                id -> mayExist(id, tree),
-                                found))
-                || (!policy.equals(Policy.OFF) && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
+        }
+        final GroupLimits limits = policy.isLimited() ? new GroupLimits(streams) : null;
+        room = limits == null ? wanted : limits.roomInFlight(wanted);
+        if (room == GroupLimits.UNKNOWN) {
             return false;
         }
-        if (hasGuessed) {
-            throw ReadPending.INSTANCE;
-        }
-        if (!allExist(found, tree) && !find(DueOrder.REDELIVERY, 0, most + DELETED_PER_STEP, unused -> true, found)) {
+        nextDueMs = limits == null ? nextDueMs : limits.nextRoomMs;
+        final List<DueIndex.Due> found = new ArrayList<>();
+        // A redelivery can split a row. MAXPENDING bounds that growth, and only redeliveries empty a backlog.
+        if (limits == null && !streams.hasRoom(false)) {
+            pollForTable();
+        } else if (!findDue(wanted, tree, found)) {
             return false;
         }
         if (takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
             // After XGROUP SETID, these are about to be delivered as new.
             found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
-        final long lag = takesNew && groups.row().room() > 0
-                ? Math.min(groups.row().room(), groups.row().lag(tree))
-                : 0;
-        // Redeliveries and new messages take turns, so that messages which keep failing starve no others.
-        takesTurns = claimMs == NO_CLAIM && lag > 0;
-        final long room = takesTurns && groups.row().prefersNew ? Math.max(0, most - lag) : most;
+        planBoth(found, wanted, takesNew ? newMessages(limits, tree) : 0, mayBeLast, tree);
+        return true;
+    }
+
+    private void pollForTable() {
+        nextDueMs = Math.min(nextDueMs, groups.nowMs() + TABLE_POLL_MS);
+    }
+
+    /** A trimmed message that no worker has must not hold its key, or take room. Returns whether there are any. */
+    private boolean planTrimmed(final StreamTree tree) {
+        final PendingCursor pending = groups.pending();
+        final StreamId lowest = new StreamId();
+        if (streams.row().entriesAdded == streams.row().length
+                || groups.row().released() == 0
+                || !pending.seek(lowest, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                || tree.rankAfter(pending.id()) != tree.first()) {
+            return false;
+        }
+        for (boolean has = pending.seek(lowest, PendingCursor.RELEASED, PendingCursor.ANY_TIME);
+                has && deleted.size() < DELETED_PER_STEP && tree.rankAfter(pending.id()) == tree.first();
+                has = pending.next()) {
+            deleted.add(pending.id().copy());
+        }
+        return !deleted.isEmpty();
+    }
+
+    /** Returns false if all pending messages are in their queues, or if those that are must first make room. */
+    private boolean planUnqueued() {
+        if (!groups.row().hasUnqueued()) {
+            return false;
+        }
+        final Intake joining = new Intake(streams).planUnqueued();
+        if (joining.size() == 0) {
+            pollForTable();
+            return false;
+        }
+        intake = joining;
+        groups.forgetRefusals();
+        return true;
+    }
+
+    private boolean findDue(final int wanted, final StreamTree tree, final List<DueIndex.Due> found) {
+        final Predicate<StreamId> isInTurn = id -> isInTurn(id, tree);
+        final boolean redelivers = room > 0 && !policy.equals(Policy.OFF);
+        if ((claimMs != NO_CLAIM
+                        && !find(
+                                DueOrder.IDLE,
+                                Math.min(claimMs, groups.nowMs() + 1),
+                                wanted,
+                                id -> mayExist(id, tree) && isInTurn.test(id),
+                                found))
+                || (redelivers && !find(DueOrder.REDELIVERY, 0, room, isInTurn, found))) {
+            return false;
+        }
+        if (hasGuessed) {
+            throw ReadPending.INSTANCE;
+        }
+        return allExist(found, tree) || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, isInTurn, found);
+    }
+
+    /** Under ORDERBY, a pending message must first be in its queue, and after a reset, the group must reach it again. */
+    private boolean isInTurn(final StreamId id, final StreamTree tree) {
+        if (groups.row().hasUnqueued()) {
+            return groups.queues().contains(id);
+        }
+        // The last two kinds are not delivered, but moved out of the way.
+        return !policy.isOrdered()
+                || id.compare(groups.row().lastId()) <= 0
+                || groups.queues().hasEarlier(id)
+                || !tree.contains(id);
+    }
+
+    /** The most new messages that it could deliver or examine. */
+    private long newMessages(final @Nullable GroupLimits limits, final StreamTree tree) {
+        if (limits == null) {
+            return groups.row().lag(tree);
+        }
+        if (room == 0
+                || groups.row().hasUnqueued()
+                || !tree.hasAfter(groups.row().lastId())) {
+            return 0;
+        }
+        final long allowed = limits.roomForNew();
+        if (allowed == 0 && policy.maxPending() > 1) {
+            pollForTable();
+        }
+        return allowed;
+    }
+
+    /** Redeliveries and new messages take turns, so that messages which keep failing starve no others. */
+    private void planBoth(
+            final List<DueIndex.Due> found,
+            final int wanted,
+            final long mostNew,
+            final boolean mayBeLast,
+            final StreamTree tree) {
+        takesTurns = claimMs == NO_CLAIM && mostNew > 0;
+        final boolean prefersNew = takesTurns && groups.row().prefersNew;
+        if (prefersNew) {
+            planNew((int) Math.min(room, mostNew), mayBeLast, tree);
+        }
         final Set<StreamId> seen = new TreeSet<>(StreamId::compare);
         for (final DueIndex.Due due : found) {
-            if (!isLast && again.size() < room && seen.add(due.id())) {
-                choose(due, tree, mayBeLast && room == most);
+            if (!isLast && size() < wanted && seen.add(due.id()) && (room > 0 || isInFlight(due))) {
+                choose(due, tree, mayBeLast && fresh == 0);
             }
         }
         if (claimMs == NO_CLAIM) {
             again.sort(Comparator.comparing(DueIndex.Due::id, StreamId::compare));
         }
-        planNew(isLast ? 0 : (int) Math.min(most - again.size(), lag), mayBeLast, tree);
-        return true;
+        if (!overtaking.isEmpty()) {
+            // The intake would plan with heads that are about to change.
+            intake = null;
+            fresh = 0;
+            isLast &= !again.isEmpty();
+        } else if (!prefersNew && !isLast) {
+            planNew((int) Math.min(Math.min(room, wanted - size()), mostNew), mayBeLast, tree);
+        }
+        if (intake != null && intake.endsRefusals()) {
+            groups.forgetRefusals();
+        }
     }
 
-    /** More messages than MAXPENDING are pending after a requeue or a change of the policy. They then take turns. */
-    private long roomInFlight() {
-        final long limit = policy.maxPending();
-        return policy.isLimited() && groups.row().pending() - groups.row().waiting > limit
-                ? limit - groups.inFlight(limit)
-                : Long.MAX_VALUE;
+    /** CLAIM takes such a message from another consumer, which needs no room. */
+    private boolean isInFlight(final DueIndex.Due due) {
+        return claimMs != NO_CLAIM
+                && policy.isLimited()
+                && groups.writer().isPending(due.id())
+                && groups.isInFlight(groups.writer().consumerOfPending(), due.deliveredMs(), due.deliveries());
     }
 
     private void planNew(final int wanted, final boolean mayBeLast, final StreamTree tree) {
@@ -136,9 +232,13 @@ public final class Redelivery {
             intake = new Intake(streams).planNew(fresh);
             fresh = intake.deliveries();
             isLast &= fresh > 0;
+            if (intake.isBlocked()) {
+                pollForTable();
+            }
         } else if (fresh > 0) {
             tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
         }
+        room -= fresh;
     }
 
     /** The search continues past a node that needs the disk, so that many are read at once. */
@@ -178,14 +278,15 @@ public final class Redelivery {
 
     private void choose(final DueIndex.Due due, final StreamTree tree, final boolean mayBeLast) {
         if (!tree.contains(due.id())) {
-            deleted.add(due);
+            deleted.add(due.id());
         } else if (policy.isExhausted(due.deliveries())) {
             exhausted.add(due);
-        } else if (!policy.isExhausted(Policy.increment(due.deliveries()))) {
+        } else if (policy.isOrdered() && groups.queues().hasEarlier(due.id())) {
+            overtaking.add(due.id());
+        } else if (!policy.isExhausted(Policy.increment(due.deliveries())) || (mayBeLast && again.isEmpty())) {
             again.add(due);
-        } else if (mayBeLast && again.isEmpty()) {
-            again.add(due);
-            isLast = true;
+            isLast = policy.isExhausted(Policy.increment(due.deliveries()));
+            room -= isInFlight(due) ? 0 : 1;
         }
     }
 
@@ -199,8 +300,13 @@ public final class Redelivery {
         return size() == 0 && changes() > 0;
     }
 
-    private long changes() {
-        return (long) again.size() + (intake == null ? fresh : intake.size()) + deleted.size() + exhausted.size();
+    /** The messages that it changes or looks past. */
+    public long changes() {
+        return (long) again.size()
+                + (intake == null ? fresh : intake.size())
+                + deleted.size()
+                + exhausted.size()
+                + overtaking.size();
     }
 
     /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
@@ -227,10 +333,16 @@ public final class Redelivery {
             groups.row().prefersNew = takesTurns && intake == null && ids.size() == redelivered && hasRetries();
         }
         for (int i = 0; i < deleted.size() && writer.mayAssign(); i++) {
-            writer.dropRemoved(deleted.get(i).id());
+            writer.dropRemoved(deleted.get(i));
+        }
+        for (int i = 0; i < overtaking.size() && writer.mayAssign(); i++) {
+            writer.yieldToEarlier(overtaking.get(i));
         }
         for (int i = 0; i < exhausted.size() && writer.mayAssign(); i++) {
-            if (!ids.contains(exhausted.get(i).id())) {
+            // A new message may have displaced it.
+            if (!ids.contains(exhausted.get(i).id())
+                    && writer.isPending(exhausted.get(i).id())
+                    && !groups.row().isWaiting(writer.deliveredMs())) {
                 writer.release(
                         exhausted.get(i).id(), groups.nowMs(), exhausted.get(i).deliveries());
             }

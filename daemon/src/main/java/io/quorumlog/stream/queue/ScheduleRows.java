@@ -30,7 +30,8 @@ public final class ScheduleRows {
     public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
     static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
-    public static final int CONFIGURE_BYTES = ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
+    public static final int CONFIGURE_BYTES =
+            ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
 
     private static final int STATE_LENGTH = 4 * Long.BYTES;
     static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;

@@ -3,14 +3,18 @@ package io.quorumlog.stream.queue;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Sums up the messages that wait for their ORDERBY key, and finds the keys that hold up a group. */
+/** Sums up the messages that wait for their ORDERBY key, and warns of the keys that hold up a group. */
 public final class WaitingSurvey {
-    /** A key holds up a full group if it has one of this many pending messages. */
+    /** A key holds up a group that can look no further ahead if it has one of this many pending messages. */
     private static final int HOLDING_SHARE = 10;
 
     private static final int MAX_KEY_BYTES = 64;
@@ -20,13 +24,28 @@ public final class WaitingSurvey {
             .reversed();
 
     private final List<GroupLags.WaitingGroup> worst = new ArrayList<>();
+    private final WarningLimit warningLimit = new WarningLimit(TimeUnit.MINUTES.toNanos(10));
+    private final Consumer<String> warnings;
     private long messages;
     private int heldUpGroups;
 
-    /** Adds the selected group. It reads the log before it changes anything. */
-    public void add(final Streams streams) {
+    public WaitingSurvey(final Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
+
+    /** Whether the selected group has messages that it can't look at, because the table has no room for more that wait. */
+    public static boolean isAtLimit(final Streams streams) {
         final GroupRow group = streams.groups().row();
-        final KeyQueues.Queue longest = group.room() > 0
+        return group.backlog() > 0
+                && (group.hasUnqueued() || streams.tree().hasAfter(group.lastId()))
+                && streams.roomForBacklog() == 0;
+    }
+
+    /** Adds the selected group, and returns how many of its messages it has visited. It reads the log before it changes anything. */
+    public long add(final Streams streams, final long nowNs) {
+        final GroupRow group = streams.groups().row();
+        final boolean isAtLimit = isAtLimit(streams);
+        final KeyQueues.Queue longest = !isAtLimit
                 ? null
                 : streams.groups().queues().longest(1).stream()
                         .filter(queue -> queue.length() * HOLDING_SHARE >= group.pending())
@@ -34,17 +53,43 @@ public final class WaitingSurvey {
                         .orElse(null);
         final byte[] key = longest == null ? null : new MessageKeys(streams).shown(longest);
         final byte[] name = group.name();
-        worst.add(new GroupLags.WaitingGroup(
+        final GroupLags.WaitingGroup found = new GroupLags.WaitingGroup(
                 GroupLags.text(streams.row().name(), streams.row().nameLength()),
                 GroupLags.text(name, name.length),
                 group.waiting,
                 key == null ? "" : GroupLags.text(key, Math.min(key.length, MAX_KEY_BYTES)),
-                longest == null ? 0 : longest.length() - 1));
+                longest == null ? 0 : longest.length() - 1);
+        warnOfMissingField(found, streams.groups(), nowNs);
+        if (longest != null && warningLimit.allows(group.number, nowNs)) {
+            warnings.accept(
+                    describe(found) + " is held up: " + found.keyMessages() + " messages wait "
+                            + (key == null ? "under one key" : "for key '" + found.key() + "'") + ", and table-bytes="
+                            + streams.tableLimitText()
+                            + " has no room to look past them, so later messages with other keys wait too."
+                            + " Run 'waiting' in the CLI to see which message they wait for, or raise the setting on all members");
+        }
+        worst.add(found);
         worst.sort(WORST_FIRST);
         worst.subList(Math.min(worst.size(), GroupLags.MAX_WAITING_LISTED), worst.size())
                 .clear();
         messages += group.waiting;
         heldUpGroups += longest == null ? 0 : 1;
+        return isAtLimit ? group.queued : 0;
+    }
+
+    private void warnOfMissingField(final GroupLags.WaitingGroup found, final Groups groups, final long nowNs) {
+        if (groups.queues().first(KeyQueues.NO_KEY) != null
+                && groups.queues().next(KeyQueues.NO_KEY) != null
+                && warningLimit.allows(-groups.row().number, nowNs)) {
+            final byte[] field = Objects.requireNonNull(groups.orderField());
+            warnings.accept(describe(found) + " has messages that lack the ORDERBY field '"
+                    + GroupLags.text(field, field.length)
+                    + "', so they share one key and run one at a time. Add the field to them, or correct the policy");
+        }
+    }
+
+    private static String describe(final GroupLags.WaitingGroup group) {
+        return "group '" + group.name() + "' of stream '" + group.stream() + "'";
     }
 
     /** Returns the result, and starts again. */

@@ -49,7 +49,7 @@ final class GroupCommands {
         Instant time = TimeText.parse(position, Instant.now());
         MessageId first = time != null
                 ? new MessageId(Math.max(0, time.toEpochMilli()), 0)
-                : position.equals("$") ? new MessageId(-1, -1) : MessageId.parse(position);
+                : position.equals("$") ? MessageId.END : MessageId.parse(position);
         if (first == null) {
             throw new StreamException("'" + position + "': expected an ID, $, " + TimeText.EXPECTED);
         }

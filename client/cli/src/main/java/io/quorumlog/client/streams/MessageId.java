@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 public record MessageId(long ms, long sequence) {
     /** Below the ID of every message. */
     public static final MessageId ZERO = new MessageId(0, 0);
+    /** The highest ID, which stands for the end of a stream. */
+    public static final MessageId END = new MessageId(-1, -1);
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,20})(?:-([0-9]{1,20}))?");
 

@@ -47,7 +47,8 @@ public final class StreamActions {
     /** Makes a group continue at an ID, or at the end if that is earlier, so that it skips no future message. Returns its last delivered ID. */
     public MessageId seek(byte[] stream, byte[] group, MessageId first) {
         final MessageId last = lastBefore(stream, first);
-        change("XGROUP", "SETID", stream, group, last);
+        // Only $ also skips the messages that wait for their ORDERBY key.
+        change("XGROUP", "SETID", stream, group, first.equals(MessageId.END) ? "$" : last);
         return last;
     }
 

@@ -1,0 +1,69 @@
+package io.quorumlog.stream.queue;
+
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+
+/**
+ * One part of XGROUP SETID $ under ORDERBY. It moves the selected group to the end, and drops the messages that the group has
+ * only looked past. It keeps those that a worker has received, and those that were requeued, whose dead letter is gone.
+ */
+public final class WaitingSkip {
+    private static final int MAX_EXAMINED = 1024;
+
+    private final Streams streams;
+    private final Groups groups;
+    private final StreamId after;
+    private final StreamId lastExamined;
+    private final IdList unread = new IdList();
+    private boolean hasMore;
+    private int skipped;
+
+    /** @param after earlier parts have examined the messages up to this ID; {@link #apply} moves it on */
+    public WaitingSkip(final Streams streams, final StreamId after) {
+        this.streams = streams;
+        this.after = after;
+        groups = streams.groups();
+        lastExamined = after.copy();
+        final PendingCursor pending = groups.pending();
+        final StreamId from = after.copy();
+        hasMore = from.increment() && pending.seek(from, PendingCursor.RELEASED, PendingCursor.ANY_TIME);
+        for (int i = 0; hasMore && i < MAX_EXAMINED; i++) {
+            lastExamined.set(pending.id());
+            if (pending.deliveries() == 0
+                    && groups.queues().contains(pending.id())
+                    && !groups.queues().mayFoundBeRequeued()) {
+                unread.add(pending.id());
+            }
+            hasMore = pending.next();
+        }
+    }
+
+    /** Returns false if Raft accepts nothing now. */
+    public boolean apply(final long entriesRead) {
+        final GroupWriter writer = groups.writer();
+        if (!writer.reserve(writer.changeBytes(unread.size()))) {
+            return false;
+        }
+        // Each part moves the group, so that workers do not refill the queues meanwhile.
+        writer.moveTo(streams.row().lastId(), entriesRead);
+        writer.setLag(0);
+        while (skipped < unread.size() && writer.mayAcknowledge()) {
+            writer.acknowledge(unread.get(skipped++));
+        }
+        writer.store();
+        after.set(skipped < unread.size() ? unread.get(skipped - 1) : lastExamined);
+        return true;
+    }
+
+    public int skipped() {
+        return skipped;
+    }
+
+    public boolean isLast() {
+        return !hasMore && skipped == unread.size();
+    }
+}
