@@ -108,6 +108,10 @@ interface Group {
     oldest?: Delivery;
     /** The pending messages that wait for an earlier one with their key. */
     waiting: number;
+    /** The pending messages that no worker has received, which also count as lag. */
+    undelivered: number;
+    isAtMaxPending: boolean;
+    isBacklogFull: boolean;
     keys: WaitingKey[];
     policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes};
 }
@@ -115,6 +119,8 @@ interface Group {
 /** An ORDERBY key, and the message that its others wait for. */
 interface WaitingKey {
     key?: Bytes;
+    /** The ORDERBY field, if the messages lack it. */
+    missingField?: Bytes;
     waiting: number;
     id: string;
     consumer: Bytes;

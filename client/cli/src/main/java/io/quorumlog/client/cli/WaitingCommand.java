@@ -88,8 +88,18 @@ final class WaitingCommand {
                     stream,
                     name,
                     "maxpending",
-                    group.pending(),
-                    group.pending() + " pending, so MAXPENDING holds back all new messages",
+                    group.inFlight(),
+                    group.inFlight() + " in flight, so MAXPENDING holds back all other messages",
+                    List.of(),
+                    json -> {});
+        }
+        if (group.isBacklogFull()) {
+            print(
+                    stream,
+                    name,
+                    "table-bytes",
+                    group.messages(),
+                    "table-bytes has no room for more messages that wait for their key or a retry, so later messages wait too",
                     List.of(),
                     json -> {});
         }
@@ -103,6 +113,7 @@ final class WaitingCommand {
 
     private void key(final byte[] stream, final byte[] group, final Waiting.Key key) {
         final byte[] value = Objects.requireNonNullElse(key.key(), NONE);
+        final byte[] missing = key.missingField();
         final String head =
                 key.consumer().length > 0 ? "is with " + escaped(key.consumer()) : "awaits a consumer or its retry";
         print(
@@ -111,15 +122,25 @@ final class WaitingCommand {
                 "key",
                 key.messages(),
                 key.messages() + " waiting "
-                        + (key.key() == null ? "without a known key" : "for key '" + escaped(value) + "'") + ", after "
+                        + (missing != null
+                                ? "without a key"
+                                : key.key() == null ? "without a known key" : "for key '" + escaped(value) + "'")
+                        + ", after "
                         + key.id() + ", which " + head
-                        + (key.deliveries() > 1 ? " and was delivered " + key.deliveries() + " times" : ""),
+                        + (key.deliveries() > 1 ? " and was delivered " + key.deliveries() + " times" : "")
+                        + (missing == null
+                                ? ""
+                                : "; they lack the ORDERBY field '" + escaped(missing)
+                                        + "', so they share one key and run one at a time"),
                 List.of(escaped(value), key.id(), escaped(key.consumer()), key.deliveries()),
                 json -> {
                     JsonLine.bytes(json, "key", value);
                     json.writeStringField("id", key.id().toString());
                     JsonLine.bytes(json, "consumer", key.consumer());
                     json.writeNumberField("deliveries", key.deliveries());
+                    if (missing != null) {
+                        JsonLine.bytes(json, "missing_field", missing);
+                    }
                 });
     }
 

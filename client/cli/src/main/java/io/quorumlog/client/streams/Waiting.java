@@ -34,9 +34,16 @@ public final class Waiting {
         }
     }
 
-    /** A group's messages that wait for their ORDERBY key, and the keys with the most. */
-    public record Group(long pending, long maxPending, long messages, List<Key> keys) {
-        public static final Group NONE = new Group(0, 0, 0, List.of());
+    /**
+     * A group's messages that wait for their ORDERBY key, and the keys with the most.
+     *
+     * @param inFlight the messages that count towards MAXPENDING; in version 0.5, those are all pending ones
+     * @param undelivered the pending messages that also count as lag
+     * @param isBacklogFull whether table-bytes keeps the group from looking at further messages
+     */
+    public record Group(
+            long inFlight, long maxPending, long messages, List<Key> keys, long undelivered, boolean isBacklogFull) {
+        public static final Group NONE = new Group(0, 0, 0, List.of(), 0, false);
 
         public static Group of(final Reply reply) {
             if (isUnknown(reply)) {
@@ -44,20 +51,28 @@ public final class Waiting {
             }
             final List<Reply> map = array(reply, 0);
             return new Group(
-                    number(value(map, "pending")),
+                    optionalNumber(map, "in-flight", number(value(map, "pending"))),
                     number(value(map, "maxpending")),
                     number(value(map, "waiting")),
-                    array(value(map, "keys"), 0).stream().map(Key::of).toList());
+                    array(value(map, "keys"), 0).stream().map(Key::of).toList(),
+                    optionalNumber(map, "undelivered", 0),
+                    optionalNumber(map, "backlog-full", 0) > 0);
         }
 
         public boolean isFull() {
-            return maxPending > 0 && pending >= maxPending;
+            return maxPending > 0 && inFlight >= maxPending;
         }
     }
 
-    /** A key, which is null if the messages lack the field, and the message that the others wait for. */
+    /** A key, which is null if it is unknown or the messages lack the field, and the message that the others wait for. */
     @SuppressWarnings("ArrayRecordComponent") // Keys are binary, and records are never compared.
-    public record Key(byte @Nullable [] key, long messages, MessageId id, byte[] consumer, long deliveries) {
+    public record Key(
+            byte @Nullable [] key,
+            long messages,
+            MessageId id,
+            byte[] consumer,
+            long deliveries,
+            byte @Nullable [] missingField) {
         static Key of(final Reply reply) {
             final List<Reply> map = array(reply, 0);
             return new Key(
@@ -65,8 +80,13 @@ public final class Waiting {
                     number(value(map, "waiting")),
                     StreamReplies.id(value(map, "id")),
                     StreamReplies.bytes(value(map, "consumer")),
-                    number(value(map, "deliveries")));
+                    number(value(map, "deliveries")),
+                    StreamReplies.optional(map, "missing-field") instanceof Reply.Bulk field ? field.bytes() : null);
         }
+    }
+
+    private static long optionalNumber(final List<Reply> map, final String name, final long otherwise) {
+        return StreamReplies.optional(map, name) instanceof Reply.Number number ? number.value() : otherwise;
     }
 
     private static boolean isUnknown(final Reply reply) {

@@ -89,10 +89,17 @@ final class GroupState {
             json.writeEndObject();
         }
         json.writeNumberField("waiting", waiting.messages());
+        json.writeNumberField("undelivered", waiting.undelivered());
+        json.writeBooleanField("isAtMaxPending", waiting.isFull());
+        json.writeBooleanField("isBacklogFull", waiting.isBacklogFull());
         StreamJson.objects(json, "keys", waiting.keys(), key -> {
             final byte[] value = key.key();
             if (value != null) {
                 StreamJson.name(json, "key", value);
+            }
+            final byte[] missing = key.missingField();
+            if (missing != null) {
+                StreamJson.name(json, "missingField", missing);
             }
             json.writeNumberField("waiting", key.messages());
             json.writeStringField("id", key.id().toString());

@@ -159,7 +159,7 @@ final class StreamSurvey {
         ask(
                 log,
                 groups.stream()
-                        .filter(state -> state.policy.orderBy() != null && state.group.pending() > 1)
+                        .filter(state -> state.policy.maxPending() > 0 && state.group.pending() > 0)
                         .toList(),
                 READS_AT_ONCE,
                 state -> words("XINFO", "WAITING", state.stream, state.group.name()),

@@ -11,7 +11,7 @@ import {Poll} from './poll.js';
 import {nameOf, utf8} from './route.js';
 import {go, here} from './views.js';
 
-const END = '18446744073709551615-1';
+const END = '18446744073709551615-18446744073709551615';
 
 /** @param {string} typed */
 const positionOf = typed => typed.trim() === '$' ? END : idOf(typed.trim(), Date.now());
@@ -38,7 +38,7 @@ export class GroupView {
         let position;
         render('group-actions', this.#button({
             verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
-            consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending.',
+            consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending, but $ skips those that wait for their ORDERBY key.',
             check: typed => positionOf(typed) ? '' : 'Enter a time or an ID.',
             preview: async typed => {
                 position = positionOf(typed);
@@ -102,6 +102,6 @@ function inWords({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending
     return [redeliverMs ? `Policy: redeliver after ${redeliverMs / 1000} s${backoffMs ? `, doubling up to ${backoffMs / 1000} s` : ''}.`
         : 'No redelivery policy: a pending message waits until a consumer claims or acknowledges it.',
     ...orderBy ? [' Messages with the same ', named(orderBy), ' are delivered one at a time.'] : [],
-    maxPending ? ` At most ${counted(maxPending, 'message')} may be pending.` : '',
+    maxPending ? ` At most ${counted(maxPending, 'message')} may be in flight.` : '',
     ...deadLetters ? [` After delivery ${maxDeliveries}, move it to `, streamLink(deadLetters), '.'] : []];
 }

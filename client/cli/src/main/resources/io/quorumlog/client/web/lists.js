@@ -64,19 +64,22 @@ export function holder({consumer, idleMs, deliveries}) {
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys}) {
+export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys, undelivered, isAtMaxPending, isBacklogFull}) {
     const reasons = [
         troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest), '.'] : [],
-        troubles.includes('behind') ? [`${counted(lag + pending, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
+        troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
         troubles.includes('dead-letters') && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
-        policy.maxPending > 0 && pending >= policy.maxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all new messages.`] : [],
+        isAtMaxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all other messages.`] : [],
+        isBacklogFull ? ['table-bytes has no room for more waiting messages, so later ones wait too.'] : [],
         keys.length ? keyInWords(keys[0]) : [],
     ];
     return troubles.length ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
 /** @param {WaitingKey} waitingKey */
-export function keyInWords({key, waiting, id, consumer, deliveries}) {
-    return [...key ? ['Key ', named(key)] : ['An unknown key'], ` has ${counted(waiting, 'message')} waiting for ${id}, which `,
+export function keyInWords({key, missingField, waiting, id, consumer, deliveries}) {
+    const subject = missingField ? ['Messages lack the ORDERBY field ', named(missingField), ', so they share one key and run one at a time. That key']
+        : key ? ['Key ', named(key)] : ['An unknown key'];
+    return [...subject, ` has ${counted(waiting, 'message')} waiting for ${id}, which `,
         ...consumer.bytes ? ['is with ', named(consumer)] : ['awaits a consumer or its retry'], deliveries > 1 ? ` and was delivered ${deliveries} times.` : '.'];
 }
