@@ -33,6 +33,8 @@ enum Feature {
     GATHERING(150),
     /** SCHEDULE, TRIMACKED, MAXPENDING and ORDERBY. */
     QUEUES(70),
+    /** An ordered group with more waiting messages than it may look past, which is reset. See {@link SimBacklogClient}. */
+    BACKLOGS(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

@@ -25,7 +25,8 @@ record Mix(Set<Feature> features) {
             Feature.GROUPS,
             Feature.TRANSACTIONS,
             Feature.PIPELINES,
-            Feature.QUEUES);
+            Feature.QUEUES,
+            Feature.BACKLOGS);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -104,6 +105,15 @@ record Mix(Set<Feature> features) {
 
     /** Whether any client uses streams. */
     boolean usesStreams() {
+        return has(Feature.BACKLOGS) || hasOtherStreams();
+    }
+
+    /** Whether a backlog can reach its share of the table. Other clients of streams do not expect the table to be small. */
+    boolean hasSmallTable() {
+        return has(Feature.BACKLOGS) && !hasOtherStreams();
+    }
+
+    private boolean hasOtherStreams() {
         return Stream.of(
                         Feature.STREAMS,
                         Feature.GROUPS,

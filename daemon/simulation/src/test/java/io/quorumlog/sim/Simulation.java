@@ -68,6 +68,7 @@ final class Simulation {
     private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimQueueClient> queueClients = new ArrayList<>();
+    private final List<SimBacklogClient> backlogClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimSequenceClient> sequenceClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
@@ -154,6 +155,10 @@ final class Simulation {
         while (has(Feature.QUEUES) && queueClients.size() < STREAM_CLIENTS) {
             queueClients.add(new SimQueueClient(this, ++id, random.split()));
         }
+        while (has(Feature.BACKLOGS) && backlogClients.size() < STREAM_CLIENTS) {
+            invariants.backlogs().use(writerPlan.limits().tableBytes());
+            backlogClients.add(new SimBacklogClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -186,6 +191,7 @@ final class Simulation {
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
             queueClients.forEach(client -> queue.at(0, client::step));
+            backlogClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
@@ -222,6 +228,9 @@ final class Simulation {
             }
             if (has(Feature.QUEUES)) {
                 new QueueLiveness(this).check();
+            }
+            if (has(Feature.BACKLOGS)) {
+                new BacklogLiveness(this).check();
             }
             if (has(Feature.GATHERING)) {
                 GatheringLiveness.check(this);
@@ -577,6 +586,7 @@ final class Simulation {
             return "a fresh read is not answered";
         }
         if (!groupClients.stream().allMatch(SimGroupClient::isAnswered)
+                || !backlogClients.stream().allMatch(SimBacklogClient::isAnswered)
                 || !queueClients.stream().allMatch(SimQueueClient::isAnswered)) {
             return "a consumer is not answered";
         }

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.Feature.BACKLOGS;
 import static io.quorumlog.sim.Feature.BACKUPS;
 import static io.quorumlog.sim.Feature.DEFERRED_READS;
 import static io.quorumlog.sim.Feature.FAST_FAILOVERS;
@@ -1106,16 +1107,16 @@ enum SourceDefect implements KnownMistake {
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
             "stream/group/GroupWriter.java",
-            "wasWaiting ? null : queues.first(hash)",
-            "wasWaiting || group.policy.isExhausted(deliveries()) ? null : queues.first(hash)"),
+            "} else { promoteFirst(hash);",
+            "} else if (!group.policy.isExhausted(deliveries())) { promoteFirst(hash);"),
     CLAIM_OF_A_WAITING_MESSAGE(
             "68",
             "a claim takes a message that waits for its key",
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
             "stream/Claim.java",
-            "policy.isOrdered() && writer.consumerOfPending() == PendingCursor.RELEASED",
-            "false"),
+            "policy.isOrdered() || (policy.isLimited()",
+            "!policy.isOrdered() && (policy.isLimited()"),
     ACKNOWLEDGEMENT_THAT_WAKES_NOBODY(
             "68",
             "a blocked worker does not learn that a key is free",
@@ -1126,12 +1127,44 @@ enum SourceDefect implements KnownMistake {
             ""),
     BATCH_BEYOND_MAXPENDING(
             "68",
-            "messages that wait for their key do not count toward MAXPENDING",
+            "a read takes as many messages as it wants while the group is below MAXPENDING",
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
+            "stream/queue/GroupLimits.java",
+            "Math.max(0, Math.min(wanted, room))",
+            "(room > 0 ? wanted : 0)"),
+    BACKLOG_WITHOUT_A_LIMIT(
+            "68",
+            "messages that wait for their key fill the table",
+            Mix.of(BACKLOGS),
+            Set.of("BacklogsKeepTheirOrder"),
             "stream/queue/Intake.java",
-            "step.action() == Action.SKIP ? 0 : 1",
-            "step.action() == Action.LEAD ? 1 : 0"),
+            "backlogRoom-- == 0",
+            "false"),
+    WAITING_MESSAGES_THAT_COUNT_AS_IN_FLIGHT(
+            "68",
+            "messages that wait for their key count toward MAXPENDING, and leave workers idle",
+            Mix.of(BACKLOGS),
+            Set.of("Liveness"),
+            "stream/queue/GroupLimits.java",
+            "ended.isEmpty() ? group.assigned() :",
+            "ended.isEmpty() ? group.assigned() + Math.min(group.waiting, limit - 1) :"),
+    REPLAY_AFTER_THE_PENDING_MESSAGE(
+            "68",
+            "after a reset, a key's pending message is delivered before the earlier ones",
+            Mix.of(BACKLOGS),
+            Set.of("BacklogsKeepTheirOrder"),
+            "stream/queue/Redelivery.java",
+            "id.compare(groups.row().lastId()) <= 0",
+            "true"),
+    RESET_THAT_SKIPS_A_REQUEUED_MESSAGE(
+            "68",
+            "a reset to the end drops a requeued message",
+            Mix.of(BACKLOGS),
+            Set.of("BacklogsKeepTheirOrder"),
+            "stream/queue/WaitingSkip.java",
+            "&& !groups.queues().mayFoundBeRequeued()",
+            ""),
     TRIM_OF_RELEASED_MESSAGES(
             "68",
             "TRIMACKED ignores pending messages without a consumer",

@@ -23,6 +23,7 @@ record WriterPlan(
     static WriterPlan draw(final Mix mix, final SimRandom random) {
         final boolean hasWriters = mix.has(Feature.WRITERS);
         final long gatherAfterMs = mix.has(Feature.GATHERING) ? random.betweenByMagnitude(20, 1_000) : 0;
+        final long tableBytes = mix.hasSmallTable() ? random.between(6_000, 10_000) : TableLimits.DEFAULT.tableBytes();
         return new WriterPlan(
                 hasWriters ? (int) random.between(1, 4) : 0,
                 (hasWriters ? random.below(3) : 0) + (mix.has(Feature.FAST_FAILOVERS) ? 1 : 0),
@@ -38,8 +39,7 @@ record WriterPlan(
                                 (int) random.between(1, 2),
                                 (int) random.between(2, 6),
                                 (int) random.between(2, 3))
-                        .withStreams(TableLimits.DEFAULT.tableBytes(), (int) random.between(2, 4), (int)
-                                random.between(1, 5))
+                        .withStreams(tableBytes, (int) random.between(2, 4), (int) random.between(1, 5))
                         .withGatherAfterMs(gatherAfterMs),
                 random.percent(40) ? 1 + 150 * random.below(3) : Integer.MAX_VALUE);
     }

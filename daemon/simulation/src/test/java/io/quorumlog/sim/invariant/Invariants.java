@@ -36,6 +36,7 @@ public final class Invariants {
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
+    private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -91,6 +92,7 @@ public final class Invariants {
             transactions,
             groups,
             queues,
+            backlogs,
             messages,
         };
     }
@@ -105,6 +107,10 @@ public final class Invariants {
 
     public QueuesKeepTheirPromises queues() {
         return queues;
+    }
+
+    public BacklogsKeepTheirOrder backlogs() {
+        return backlogs;
     }
 
     public TransactionsAreAtomic transactions() {

@@ -30,8 +30,17 @@ record ObservedGroup(
         long maxDeliveries,
         long removedPending,
         Limits limits) {
-    /** What MAXPENDING and ORDERBY add. */
-    record Limits(long maxPending, boolean isOrdered, long queued, Set<String> waiting) {}
+    /**
+     * What MAXPENDING and ORDERBY add.
+     *
+     * @param deliveredAtMs of the messages that have a consumer
+     */
+    record Limits(
+            long maxPending, boolean isOrdered, long queued, Set<String> waiting, Map<String, Long> deliveredAtMs) {
+        long newestMs() {
+            return deliveredAtMs.values().stream().max(Long::compare).orElse(0L);
+        }
+    }
 
     static final String RELEASED = "";
     static final String TOTAL = "*";
@@ -56,6 +65,7 @@ record ObservedGroup(
         long maxDeliveries = 0;
         long removedPending = 0;
         final Set<String> waiting = new TreeSet<>();
+        final Map<String, Long> deliveredAtMs = new TreeMap<>();
         final byte[] own = rows.keySet().stream()
                 .filter(key -> key[0] == 'g' && key.length == NAME_IN_KEY + 1 && key[NAME_IN_KEY] == group)
                 .findFirst()
@@ -87,7 +97,7 @@ record ObservedGroup(
                 names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
                 counts.put(name, count);
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {
-                addRun(value, names, pending, deliveries, waiting);
+                addRun(value, names, pending, deliveries, waiting, deliveredAtMs);
             }
         }
         counts.values().removeIf(count -> count == 0);
@@ -100,7 +110,12 @@ record ObservedGroup(
                 redeliverMs,
                 maxDeliveries,
                 removedPending,
-                new Limits(optional(ownValue, 17), optional(ownValue, 18) != 0, optional(ownValue, 19), waiting));
+                new Limits(
+                        optional(ownValue, 17),
+                        optional(ownValue, 18) != 0,
+                        optional(ownValue, 19),
+                        waiting,
+                        deliveredAtMs));
     }
 
     boolean hasPolicy() {
@@ -116,7 +131,8 @@ record ObservedGroup(
             final Map<Long, String> names,
             final Map<String, String> pending,
             final Map<String, Long> deliveries,
-            final Set<String> waiting) {
+            final Set<String> waiting,
+            final Map<String, Long> deliveredAtMs) {
         final String consumer = names.getOrDefault(next(run), "nobody");
         final long timeMs = next(run);
         final long count = next(run);
@@ -130,6 +146,8 @@ record ObservedGroup(
             deliveries.put(ms + "-" + sequence, count);
             if (timeMs == -1) {
                 waiting.add(ms + "-" + sequence);
+            } else if (!consumer.equals(RELEASED)) {
+                deliveredAtMs.put(ms + "-" + sequence, timeMs);
             }
         }
     }

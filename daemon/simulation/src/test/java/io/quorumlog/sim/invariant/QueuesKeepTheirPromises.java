@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * With the committed log as the witness: a scheduled message moves exactly once and never early, unless it is canceled. A key has
- * one message that may be delivered, and first deliveries are in order. No new message is passed beyond MAXPENDING. TRIMACKED
+ * one message that may be delivered, and first deliveries are in order. No new message is delivered beyond MAXPENDING. TRIMACKED
  * removes only what no group needs.
  *
  * <p>A message's value is {@code text k key at time}.
@@ -297,13 +297,16 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
             }
         }
         final long limit = after.limits().maxPending();
+        // A message that has timed out keeps its consumer, but is not in flight. Its delivery is older than the
+        // policy's timeout.
         if (limit > 0
                 && limit == before.limits().maxPending()
                 && !before.lastId().equals(after.lastId())
-                && after.pending().size() > limit
-                && after.pending().keySet().stream()
-                        .noneMatch(id -> !before.pending().containsKey(id) && was("XNACK", name, id))) {
-            return "a message is passed beyond MAXPENDING";
+                && after.limits().deliveredAtMs().entrySet().stream()
+                                .filter(each -> each.getValue() > after.limits().newestMs() - after.redeliverMs())
+                                .count()
+                        > limit) {
+            return "a message is delivered beyond MAXPENDING";
         }
         return isQueued(after) ? orderFault(name, before, after) : null;
     }
