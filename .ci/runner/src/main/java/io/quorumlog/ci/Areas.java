@@ -30,8 +30,7 @@ final class Areas {
 
     /** Whether the job tests one of these files. */
     boolean covers(final Job job, final Collection<String> files) {
-        return rows.stream()
-                .anyMatch(row -> anyMatch(row.jobs(), List.of(job.name())) && anyMatch(row.paths(), files));
+        return rows.stream().anyMatch(row -> anyMatch(row.jobs(), List.of(job.name())) && anyMatch(row.paths(), files));
     }
 
     /** The patterns that match nothing. After a rename, they would silently stop selecting tests. */
