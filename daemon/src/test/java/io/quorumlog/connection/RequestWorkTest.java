@@ -64,6 +64,7 @@ class RequestWorkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"XINFO STREAM s FULL COUNT 1", "XREADGROUP GROUP g z STREAMS s 0", "XPENDING s g - + 1 z"})
+    @Tag("slow")
     void transactionThatSearchesMuchIsSpreadOverIterations(final String search) {
         deliverSingly();
         assertTrue(execInSlices(times(400, search)).startsWith("*400 "));
@@ -102,6 +103,7 @@ class RequestWorkTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"XPENDING s g - + 1 z", "XREADGROUP GROUP g z STREAMS s 0", "MULTI;XPENDING s g - + 1 z;EXEC"})
+    @Tag("slow")
     void searchesOfManyClientsAreSpreadOverIterations(final String requests) {
         deliverSingly();
         final List<ReplicaClient> clients =

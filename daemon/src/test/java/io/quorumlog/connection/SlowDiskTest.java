@@ -84,6 +84,7 @@ class SlowDiskTest {
                 "XGROUP CREATE s p 0;XCLAIM s p c 0 700 FORCE;XACKDEL s p IDS 1 700",
                 "XGROUP POLICY s g MAXDELIVER 5 DEADLETTER dead;XNACK s g FATAL IDS 2 700 900"
             })
+    @Tag("slow")
     void transactionThatWaitsForTheDiskHoldsUpNobody(final String commands) {
         start(LARGE, 3000, each(1000, i -> "XREADGROUP GROUP g c" + i + " COUNT 1 STREAMS s >"));
         final ReplicaClient waiting = execOnHungDisk(commands.split(";", -1));
@@ -127,6 +128,7 @@ class SlowDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"XDEL s %s", "XCLAIM s g c 0 %s FORCE JUSTID", "XDELEX s ACKED IDS 1500 %s"})
+    @Tag("slow")
     void commandThatNeedsMoreThanTheCachesHoldReadsInParallel(final String command) {
         start(LARGE.withStreams(1 << 20, 3, 128), 30_000);
         disk.cachedPages = 250;
@@ -139,6 +141,7 @@ class SlowDiskTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1500})
+    @Tag("slow")
     void readsThatDependOnEarlierCommandsRunInParallel(final int groups) {
         start(LARGE, 30_000);
         assertEndsInFewRounds(each(
@@ -323,6 +326,7 @@ class SlowDiskTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 16})
+    @Tag("slow")
     void randomCommandsActAsWithEverythingInMemory(final int fanOut) {
         Seeds.run(2, random -> {
             start(

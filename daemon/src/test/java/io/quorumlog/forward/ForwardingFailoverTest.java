@@ -8,6 +8,7 @@ import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -64,6 +65,7 @@ final class ForwardingFailoverTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void clientsDoNotNotice(final Work work) {
         final ScriptedCluster calm = prepare(work);
         final ReplicaClient reference = calm.awaitAllFollow().client;

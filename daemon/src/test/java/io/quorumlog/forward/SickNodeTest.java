@@ -15,6 +15,7 @@ import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ final class SickNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void waitForMemoryEndsDuringAnOutage() {
         cluster.cutOff(follower);
         final List<ReplicaClient> clients = new ArrayList<>();

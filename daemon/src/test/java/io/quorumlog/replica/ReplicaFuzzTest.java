@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,6 +62,7 @@ final class ReplicaFuzzTest {
     private int taken;
 
     @Test
+    @Tag("slow")
     void absurdFramesAreRefusedAndHarmNothing() {
         final long rounds = Math.max(1, Long.getLong("fuzz.inputs", (long) ROUNDS * MESSAGES) / MESSAGES);
         final long seed = Long.getLong("fuzz.seed", 1);

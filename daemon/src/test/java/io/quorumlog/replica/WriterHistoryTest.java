@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ class WriterHistoryTest {
     }
 
     @Test
+    @Tag("slow")
     void everyNumberIsFoundAfterThousandsOfRunsAndARestart() {
         Seeds.run(1, seed -> {
             final Random random = new Random(seed.nextLong());

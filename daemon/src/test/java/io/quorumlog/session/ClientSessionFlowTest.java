@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The plain commands, how a session begins to wait and ends, and that cuts between bytes make no difference. */
@@ -235,6 +236,7 @@ class ClientSessionFlowTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionsShareTheSlotsOfPendingRepliesAndEachHasSome() {
         final Sessions sessions = FakeClient.sessions(log);
         final FakeClient[] clients = new FakeClient[20];

@@ -9,6 +9,7 @@ import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.RequestLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ final class ClientSessionFuzzTest {
     private boolean isCutShort;
 
     @Test
+    @Tag("slow")
     void anyInputIsAnsweredWellFormed() {
         FuzzRun.run("session", INPUTS, Requests.valid(), this::take);
     }

@@ -13,6 +13,7 @@ import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.request.ReplyOutput;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** READ: which entries, how many, how long it waits, and what a client costs that does not read its replies. */
@@ -128,6 +129,7 @@ class ClientSessionReadTest {
     }
 
     @Test
+    @Tag("slow")
     void pipelineOfReadsWaitsInTheSocket() {
         appendLarge(1_000, 100);
 

@@ -12,6 +12,7 @@ import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +96,7 @@ final class BackupHoldTest {
     }
 
     @Test
+    @Tag("slow")
     void compactionGivesWayBeforeWritesAreRefusedAndWarns() {
         member.ask("COMPACTION on");
         write();

@@ -11,6 +11,7 @@ import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class CompactionTest {
     /** Most of such a log is old rows, so one copy may gain space. */
     @ParameterizedTest
     @CsvSource({"1,false", "50,false", "2000,false", "6000,false", "1,true", "50,true", "2000,true", "6000,true"})
+    @Tag("slow")
     void tinyMessagesDoNotGrowTheLogWhenTheyAreCleaned(final int streams, final boolean isUrgent) {
         add(6000, i -> "s" + i % streams + SMALL);
         member.idle(5);

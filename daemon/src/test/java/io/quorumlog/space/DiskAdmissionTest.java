@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +83,7 @@ class DiskAdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void autoStartsEarlyEnoughForTheSmallestDisk() {
         start("auto", 4096, 2048, 512);
         final Member smallest = cluster.members.get(2);
@@ -94,6 +96,7 @@ class DiskAdmissionTest {
 
     @ParameterizedTest
     @CsvSource({"off,false,COMPACTION auto", "off,true,TRIM \\d+", "auto,true,TRIM \\d+", "on,true,TRIM \\d+"})
+    @Tag("slow")
     void warningStatusAndErrorNameACommandThatReleasesTheSpace(
             final String mode, final boolean hasPlainEntry, final String command) {
         start(mode, 512, 512, 512);
@@ -115,6 +118,7 @@ class DiskAdmissionTest {
 
     @ParameterizedTest
     @CsvSource({"auto,DEL backlog", "auto,XTRIM backlog MAXLEN 50", "auto,FLUSHALL", "off,DEL backlog"})
+    @Tag("slow")
     void writesStopInStagesAndADeletionResumesThem(final String mode, final String deletion) {
         start(mode, 512, 512, 512);
         write(1, "XGROUP CREATE backlog g 0 MKSTREAM");
@@ -140,6 +144,7 @@ class DiskAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DEL backlog", "XTRIM backlog MAXLEN 1", "FLUSHALL"})
+    @Tag("slow")
     void deletionWorksOnTheReserveEvenAfterARestart(final String deletion) {
         start("auto", 512, 512, 512);
         write(1, "XADD quiet 1 f v");
@@ -186,6 +191,7 @@ class DiskAdmissionTest {
     /** A negative amount of free space is taken from the reserve. */
     @ParameterizedTest
     @ValueSource(longs = {1000, -1, -FakeDisk.RESERVE_BYTES / 2 - 1})
+    @Tag("slow")
     void leaderWithoutRoomForCopiesHandsOverToAMemberThatCanClean(final long freeBytes) {
         start("auto", 512, 512, 512);
         write(30, "XADD kept" + MESSAGE);
@@ -366,6 +372,7 @@ class DiskAdmissionTest {
 
     @ParameterizedTest
     @CsvSource({"2048,512,540,3", "2048,540,512,2", "512,2048,2048,1"})
+    @Tag("slow")
     void messagesNeedRoomOnTheLeaderAndOnAMajority(
             final int first, final int second, final int third, final String limiting) {
         start("off", first, second, third);
@@ -401,6 +408,7 @@ class DiskAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void oneFullFollowerDoesNotStopWritesAndCatchesUpLater(final boolean getsLargerDisk) {
         start("auto", 2048, 2048, 512);
         final Member full = cluster.members.get(2);
@@ -426,6 +434,7 @@ class DiskAdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void smallTrimsCannotFillTheDisk() {
         start("off", 20_000, 20_000, 20_000);
         for (int i = 0; i < 100; i++) {
@@ -440,6 +449,7 @@ class DiskAdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void largeDiskThatIsLowGetsNoExtraCheckpoints() {
         final int diskKib = 100 << 20;
         start("off", diskKib, diskKib, diskKib);

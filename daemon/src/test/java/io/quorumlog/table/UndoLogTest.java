@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random writes and overlapping clears are undone exactly, or give a follower the same rows. */
@@ -27,6 +28,7 @@ class UndoLogTest {
     private int effectBytes;
 
     @Test
+    @Tag("slow")
     void changesAreUndoneOrListedAndLeakNoPages() {
         Seeds.run(2, random -> {
             for (int round = 0; round < 100; round++) {

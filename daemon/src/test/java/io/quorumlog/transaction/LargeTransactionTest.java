@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class LargeTransactionTest {
     }
 
     @Test
+    @Tag("slow")
     void twentyThousandCommandsAndEightMebibytesFit() {
         member = new SingleMember(20 << 20, LARGE);
         assertEquals(
@@ -218,6 +220,7 @@ class LargeTransactionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 16})
+    @Tag("slow")
     void scatteredDeletionsAmongOtherCommandsActAsWithoutATransaction(final int fanOut) {
         Seeds.run(2, random -> {
             member = new SingleMember(FILE_BYTES, LARGE.withStreams(1 << 20, fanOut, 4));
@@ -245,6 +248,7 @@ class LargeTransactionTest {
     }
 
     @Test
+    @Tag("slow")
     void twentyThousandScatteredDeletionsWriteEachNodeOnce() {
         member = new SingleMember(FILE_BYTES, LARGE.withStreams(1 << 20, 4, 32));
         member.ask(adds("s", 1, 40_000));

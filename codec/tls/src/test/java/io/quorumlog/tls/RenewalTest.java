@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ final class RenewalTest {
                 "subjectAltName=IP:127.0.0.1 | | has no subject alternative name localhost",
                 "subjectAltName=DNS:localhost | | has no subject alternative name 127.0.0.1"
             })
+    @Tag("slow")
     void certificateThatAPeerWouldRefuseIsNotLoaded(final String names, final String usage, final String reason)
             throws IOException {
         final TlsContext context = TlsContext.open(files, MEMBER);

@@ -183,6 +183,7 @@ class LargeGroupRequestTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandWorkersBlockOnSixtyFourStreams() {
         member.ask(each(64, i -> "XGROUP CREATE " + i + " g 0 MKSTREAM"));
         final String streams = " COUNT 1 BLOCK 0 STREAMS " + words(range(1, 64)) + " >".repeat(64);

@@ -8,6 +8,7 @@ import io.quorumlog.replica.ScriptedCluster.Member;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +33,7 @@ class CleanerFaultTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void nothingIsLostAndFilesAreDeleted(final Fault fault) {
         int steps = 0;
         while (strikeAfter(steps, fault)) {

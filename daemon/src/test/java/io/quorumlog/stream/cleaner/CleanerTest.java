@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -136,6 +137,7 @@ class CleanerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 16})
+    @Tag("slow")
     void commandsBetweenTheMovesOfAPassAgreeWithTheModel(final int fanOut) {
         Seeds.run(2, random -> {
             member = small(fanOut);

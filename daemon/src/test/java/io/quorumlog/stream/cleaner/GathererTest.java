@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -300,6 +301,7 @@ class GathererTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 16})
+    @Tag("slow")
     void commandsAmongPassesAgreeWithTheModel(final int fanOut) {
         Seeds.run(2, random -> {
             member = new SingleMember(

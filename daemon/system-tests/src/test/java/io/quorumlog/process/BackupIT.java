@@ -74,6 +74,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("core")
     void flushAllIsUndoneWithEveryEarlierMessage() throws IOException {
         final int leader = start();
         try (RespClient client = cluster.client(leader)) {

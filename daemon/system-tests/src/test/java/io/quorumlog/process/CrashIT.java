@@ -44,6 +44,8 @@ final class CrashIT {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("core")
     void killingAllNodesAtOnceUnderLoadLosesNothing() {
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 3);

@@ -62,6 +62,7 @@ final class FullDiskIT {
     }
 
     @Test
+    @Tag("core")
     void whereAllDisksAreFullNothingIsAcknowledgedAndNothingLost() {
         cluster.withShortElectionTimeout();
         for (int id = 1; id <= 3; id++) {

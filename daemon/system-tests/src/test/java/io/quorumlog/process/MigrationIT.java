@@ -105,6 +105,7 @@ class MigrationIT {
 
     @ParameterizedTest
     @MethodSource("programs")
+    @Tag("core")
     void changingStreamsAreCopiedInAndOut(final Path program) throws IOException {
         try (RedisServer redis = new RedisServer(program, cluster.directory(), "--requirepass", "p@ss");
                 RespClient source = redis.client()) {

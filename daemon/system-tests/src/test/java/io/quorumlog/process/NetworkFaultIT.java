@@ -49,6 +49,7 @@ final class NetworkFaultIT {
     }
 
     @Test
+    @Tag("core")
     void majorityThatCanTalkServesAndOneThatReturnsDeposesNobody() {
         cluster.startAll();
         final AppendLoad load = AppendLoad.paced(cluster, 2);

@@ -71,6 +71,7 @@ final class PowerLossIT {
     /** Zeros are written ahead of the log, and the larger ones soon come to where those ended. */
     @ParameterizedTest
     @CsvSource({"mapped, EXT4, 200", "direct, EXT4, 5000", "direct, XFS, 200", "mapped, XFS, 5000"})
+    @Tag("core")
     void whenThePowerFailsEverywhereNothingAcknowledgedIsLost(
             final String mode, final TestDisk.Kind kind, final int paddingBytes) {
         cluster.setting("write-mode", mode);

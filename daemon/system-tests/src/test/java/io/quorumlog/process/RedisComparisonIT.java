@@ -37,6 +37,7 @@ final class RedisComparisonIT {
     private int unplannedElections;
 
     @Test
+    @Tag("core")
     void repliesAreEqual() throws IOException {
         try (RedisServer redis = new RedisServer(cluster.directory(), RedisComparison.REDIS_OPTIONS)) {
             cluster.startAll();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commands of the scripts, and their answers to wrong input. */
 final class ScriptsIT extends ScriptFixture {
     @Test
+    @Tag("slow")
     void aClusterIsStartedWatchedHurtHealedAndWiped() {
         environment.remove("JAVA_OPTS"); // This test runs the nodes as users do.
         final Outcome started = run(List.of("cluster", "start"));

@@ -31,6 +31,7 @@ final class StreamRightsIT {
     }
 
     @Test
+    @Tag("core")
     void userSeesOnlyItsStreamsAndItsDeedsAreLogged() throws IOException {
         final List<String> made = ToolRun.client(
                         cluster, "", "user", "billing", "streams", "manage=orders*", "add=secret", "read=dead")

@@ -91,6 +91,7 @@ final class TlsRollingIT {
     }
 
     @Test
+    @Tag("core")
     void clusterMovesFromPlainToTlsUnderLoad() throws Exception {
         ALL.forEach(id -> cluster.giveVersion(id, Version.released("64285a0")));
         cluster.startAll();

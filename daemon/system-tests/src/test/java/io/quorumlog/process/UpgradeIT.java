@@ -49,6 +49,7 @@ final class UpgradeIT {
 
     /** A rolling upgrade and downgrade under load, at level 2 with a trimmed log and each version's clients. Then level 3. */
     @Test
+    @Tag("slow")
     void secondReleaseAndTodaysWorkTogether() throws IOException {
         final Version released = Version.released("b55e79c");
         final Path classes = Files.createDirectory(cluster.directory().resolve("classes"));

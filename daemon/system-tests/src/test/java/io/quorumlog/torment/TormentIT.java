@@ -16,6 +16,7 @@ final class TormentIT {
     static final int MIN_ACKNOWLEDGED_APPENDS = 200;
 
     @Test
+    @Tag("core")
     void threeNodesKeepEveryPromiseWhateverBecomesOfTheirProcesses() throws IOException {
         final TormentPlan plan = TormentPlan.ofAllFaults(SEED, 3);
         try (TormentRun run = new TormentRun(plan, Duration.ofSeconds(15), EnumSet.of(Fault.Need.NOTHING))) {

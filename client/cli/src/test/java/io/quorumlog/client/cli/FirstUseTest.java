@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class FirstUseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"30s", "0"})
+    @Tag("slow")
     void blockingReadOutlastsTheTimeout(final String time) {
         node.script((words, session) -> {
             final boolean isRead = words.get(0).equalsIgnoreCase("xread");
