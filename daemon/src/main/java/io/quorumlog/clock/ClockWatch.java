@@ -35,6 +35,9 @@ public final class ClockWatch {
         if (clock.isPending()) {
             return;
         }
+        if (clock.isConfirmedByTwo()) {
+            replica.onClockConfirmed(clock.stampMs());
+        }
         if (clock.isContradicted() != wasContradicted) {
             onVerdict();
             triedNs = nowNs - RETRY_NS;

@@ -354,6 +354,15 @@ public final class ClusterClock {
         return !isPending && !isConfirmed && !isContradicted;
     }
 
+    /** Whether the clocks of two other voters agree with the time that stamps entries. */
+    boolean isConfirmedByTwo() {
+        int agreeing = 0;
+        for (final Peer peer : peers) {
+            agreeing += agreesWithStamps(peer) && isVoter.test(peer.id) ? 1 : 0;
+        }
+        return agreeing >= ENOUGH;
+    }
+
     /** How often the own clock has leapt by more than a minute and counted, as too few could be asked. */
     int unconfirmedLeaps() {
         return unconfirmedLeaps;

@@ -303,7 +303,7 @@ public final class MetricsText {
         single(
                 "scheduled_errors",
                 GAUGE,
-                "On the leader: messages with an invalid time, or too big to move.",
+                "On the leader: messages that stay, because their time is invalid or they are too big.",
                 all.errors());
         metric("scheduled_overdue_seconds", GAUGE, "On the leader: how late the most overdue message is.");
         sample(all.overdueMs() / MS_PER_SECOND);

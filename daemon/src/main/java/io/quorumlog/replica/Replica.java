@@ -38,6 +38,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.queue.DeliveryTimeWriter;
+import io.quorumlog.stream.queue.DueClock;
 import io.quorumlog.stream.queue.OutageTracker;
 import io.quorumlog.stream.queue.Scheduler;
 import io.quorumlog.table.BackgroundTask;
@@ -86,6 +87,7 @@ public final class Replica implements ReplicaPort {
     private final BatchAssembler assembler;
 
     private final Streams streams;
+    private final DueClock dueClock = new DueClock();
     private final OutageTracker outages;
 
     private final List<BackgroundTask> tasks;
@@ -221,14 +223,8 @@ public final class Replica implements ReplicaPort {
                 config.newClusterIdLow() + nowNs);
         log.listen(LogListener.both(table, forwarding.logListener()));
         final LagCollector lags = new LagCollector(raft, log, table.rows(), streams, surroundings::onGroupWarning);
-        final Scheduler scheduler = new Scheduler(
-                raft,
-                table.rows(),
-                proposer,
-                streams,
-                now -> space.trustedNowMs(now, streams.nowMs()),
-                () -> space.refusal(DiskUse.MESSAGES, 0),
-                surroundings::onGroupWarning);
+        streams.scheduleWarnings().logTo(surroundings::onGroupWarning);
+        final Scheduler scheduler = new Scheduler(raft, table.rows(), proposer, streams, dueClock, space::moveRefusal);
         measures = new ReplicaMetrics(config, raft, lags, scheduler);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
         marks = new MarkTimer(log);
@@ -274,9 +270,15 @@ public final class Replica implements ReplicaPort {
         sessions.node().onIteration();
         space.beforeRequests(now);
         streams.time(wallClockMs, !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
+        dueClock.time(now, wallClockMs);
         surroundings.onIteration(now);
         outages.update();
         sessions.setPolicy(surroundings.accessPolicy());
+    }
+
+    @Override
+    public void onClockConfirmed(final long wallClockMs) {
+        dueClock.confirm(wallClockMs);
     }
 
     @Override

@@ -24,6 +24,9 @@ public interface ReplicaPort {
      */
     void time(long nowNs, long wallClockMs);
 
+    /** The clocks of two other members agree with this time, so a jump to it applies to scheduled messages at once. */
+    void onClockConfirmed(long wallClockMs);
+
     /**
      * More records are durable.
      *

@@ -1,6 +1,5 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.raft.Raft;
@@ -51,7 +50,7 @@ record ReplicaTasks(
                         proposer,
                         streams,
                         space.ageLimit(),
-                        () -> space.refusal(DiskUse.MESSAGES, 0),
+                        space::moveRefusal,
                         groupWarnings)),
                 reading(scheduler),
                 space,

@@ -42,8 +42,9 @@ final class Capacity {
         final long copies = Math.min(2 * Math.max(fileBytes(), largestFileBytes), diskBytes / 4);
         return switch (use) {
             case MESSAGES -> floor + copies + 3 * margin;
-            case DELIVERIES -> floor + copies + 2 * margin;
-            case UPDATES -> floor + copies + margin;
+            case MOVES -> floor + copies + 3 * margin / 2;
+            case DELIVERIES -> floor + copies + margin;
+            case UPDATES -> floor + copies + margin / 2;
             case COPIES -> floor;
             case DELETIONS, CONTROL, NONE -> 0;
         };

@@ -19,6 +19,8 @@ import java.util.function.Consumer;
  */
 final class CleaningPolicy {
     private static final int URGENT_PRICE = 3;
+    /** Messages that have moved leave scattered gaps, and no further one can move until those are reclaimed. */
+    private static final int STALLED_QUEUE_PRICE = 128;
     /** What a step may write even without free space: enough to release files that a few small messages keep. */
     private static final long FULL_DISK_BYTES = 1 << 20;
     /** Spaces out cleaning without gain, for applications that trim all the time. */
@@ -55,6 +57,8 @@ final class CleaningPolicy {
     private long nextErasureNs;
     private long nextWarningNs;
     private long nextHandOverNs = Long.MIN_VALUE;
+    private long stalledUntilNs = Long.MIN_VALUE;
+    private boolean isQueueStalled;
 
     CleaningPolicy(
             final Raft raft,
@@ -98,6 +102,11 @@ final class CleaningPolicy {
         }
     }
 
+    /** A due message or a dead letter lacks the space to move. */
+    void onMoveRefused(final long nowNs) {
+        stalledUntilNs = nowNs + RETRY_NS;
+    }
+
     /** When a step last ran. */
     long activeNs() {
         return activeNs;
@@ -116,6 +125,7 @@ final class CleaningPolicy {
     /** Updates the estimate, and starts the next step if one is due. */
     void plan(final long nowNs) {
         isBehind = false;
+        isQueueStalled = nowNs < stalledUntilNs;
         if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
             samplesRead.cancel();
             return;
@@ -242,7 +252,8 @@ final class CleaningPolicy {
 
     long bestEnd(final long limit, final boolean keepsPlain) {
         final boolean isUrgent = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
-        return samples.bestEnd(limit, isUrgent ? URGENT_PRICE : 1, capacity.fileBytes() / 2, stepBytes(), keepsPlain);
+        final int price = isQueueStalled ? STALLED_QUEUE_PRICE : isUrgent ? URGENT_PRICE : 1;
+        return samples.bestEnd(limit, price, capacity.fileBytes() / 2, stepBytes(), keepsPlain);
     }
 
     /** The first plain entry that is not trimmed, or else the first index that is not committed. */

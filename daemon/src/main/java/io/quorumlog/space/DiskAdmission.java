@@ -122,6 +122,12 @@ final class DiskAdmission {
                                 + (advice.isEmpty() ? "" : ", and then " + advice));
     }
 
+    /** Unlike {@link #refusal}, it reads nothing, because background tasks ask many times per second. */
+    String moveAdvice() {
+        return "the disk of member " + capacity.limiting(DiskUse.MOVES).member
+                + " is full. If compaction does not make room, free some space, or send the command in reclaim_with of STATUS";
+    }
+
     NodeStatus.Space space(final long backupAgeMs, final NodeStatus.Gathering gathering) {
         final long garbage = Math.min(log.bytes(), samples.garbageBytes());
         return new NodeStatus.Space(

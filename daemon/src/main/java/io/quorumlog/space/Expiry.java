@@ -76,11 +76,6 @@ final class Expiry {
                         || Math.abs(newWallMs - TimeUnit.NANOSECONDS.toMillis(nowNs) - offsetMs) <= JUMP_MS);
     }
 
-    /** The wall clock, but for the hour after a jump no later than the clock that has not jumped. */
-    long trustedNowMs(final long nowNs, final long newWallMs) {
-        return trusts(nowNs, newWallMs) ? newWallMs : Math.min(clockMs, newWallMs);
-    }
-
     /** Whether more entries have expired than one round may delete. */
     boolean hasBacklog() {
         return hasBacklog;

@@ -311,10 +311,6 @@ final class Retention {
         return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
     }
 
-    long trustedNowMs(final long nowNs, final long wallMs) {
-        return expiry.trustedNowMs(nowNs, wallMs);
-    }
-
     PolicySweeper.AgeLimit ageLimit() {
         return expiry::cutoffMs;
     }

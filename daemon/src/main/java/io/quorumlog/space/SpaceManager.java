@@ -207,6 +207,14 @@ public final class SpaceManager implements BackgroundTask {
         return capacity.isTight() || bytes > 0 ? admission.refusal(use, bytes) : null;
     }
 
+    /** Why no due message or dead letter can move after this iteration has written so many bytes; null if one can. */
+    public @Nullable String moveRefusal(final long writtenBytes, final long nowNs) {
+        if (admission.isFull(DiskUse.MOVES, 0)) {
+            cleaning.onMoveRefused(nowNs);
+        }
+        return admission.isFull(DiskUse.MOVES, (int) writtenBytes) ? admission.moveAdvice() : null;
+    }
+
     /** Why this leader can't replicate an atomic batch that exceeds one frame; null if it can. */
     public @Nullable String largeBatchObstacle() {
         return capacity.largeBatchObstacle();
@@ -232,11 +240,6 @@ public final class SpaceManager implements BackgroundTask {
     /** Whether streams may expire by this time. */
     public boolean trustsClock(final long nowNs, final long wallMs) {
         return retention.trustsClock(nowNs, wallMs);
-    }
-
-    /** The time up to which scheduled messages are due. */
-    public long trustedNowMs(final long nowNs, final long wallMs) {
-        return retention.trustedNowMs(nowNs, wallMs);
     }
 
     public PolicySweeper.AgeLimit ageLimit() {

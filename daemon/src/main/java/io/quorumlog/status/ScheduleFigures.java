@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
  * The streams with a SCHEDULE, all together.
  *
  * @param messages those that have yet to move
- * @param errors messages that had no valid time, or were too big for their target
+ * @param errors messages that stay, because they have no valid time, or are too big for their target
  * @param overdueMs how late the most overdue message is
  * @param overdueStream the stream of that message, as in {@link GroupLags#text}
  */

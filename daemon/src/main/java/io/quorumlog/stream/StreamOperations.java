@@ -34,6 +34,11 @@ public final class StreamOperations {
 
         /** False only if {@link #excess} will be 0. It is asked before the message is added. */
         boolean mayTrim(Streams streams);
+
+        /** Of the changes that the command makes afterward, in the same batch. */
+        default int effectBytes() {
+            return 0;
+        }
     }
 
     private final Streams streams;
@@ -55,8 +60,9 @@ public final class StreamOperations {
             final NewMessage message,
             final @Nullable DirectBuffer idempotentId,
             final @Nullable Removal removal) {
-        if (!writer.reserveAdd(
-                length, (idempotentId == null ? 0 : IdmpRows.EFFECT_BYTES) + (removal == null ? 0 : removal.bytes()))) {
+        final int otherBytes =
+                (idempotentId == null ? 0 : IdmpRows.EFFECT_BYTES) + (removal == null ? 0 : removal.bytes());
+        if (!writer.reserveAdd(length, otherBytes + message.effectBytes())) {
             return false;
         }
         message.writeFields(writer.message(), writer.fieldsOffset());

@@ -10,6 +10,7 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.stream.queue.PolicyRows;
 import io.quorumlog.stream.queue.ScheduleRows;
+import io.quorumlog.stream.queue.ScheduleWarnings;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
@@ -43,6 +44,7 @@ public final class Streams {
     private final IdmpRows idmp;
     private final PolicyRows policies;
     private final ScheduleRows schedules;
+    private final ScheduleWarnings scheduleWarnings = new ScheduleWarnings(this);
     private final TrimmedPending trimmedPending;
     private final Row row = new Row();
 
@@ -315,6 +317,10 @@ public final class Streams {
 
     public ScheduleRows schedules() {
         return schedules;
+    }
+
+    public ScheduleWarnings scheduleWarnings() {
+        return scheduleWarnings;
     }
 
     public IdmpRows idmp() {

@@ -307,7 +307,7 @@ final class TransactionRun {
                 ? attempt(current, context.node().newResult())
                 : Prefetch.poll(blocking, context.node().newResult(), context);
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
-        if (result.value() instanceof CommandError error && error.isLimit()) {
+        if (result.value() instanceof CommandError error && error.abortsTransaction()) {
             return abort(DISCARDED + error.text());
         }
         if (result.outcome() != Outcome.AFTER_DISK_READ && exceedsMemory()) {

@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What member 1 says and does about its clock, as one of three or alone. Others answer at once. */
 final class ClockWatchTest {
@@ -27,6 +29,7 @@ final class ClockWatchTest {
     private boolean leads;
     private boolean canHandOver = true;
     private long lastTimestampMs;
+    private long confirmedLieMs;
 
     private long nowNs = -1_000_000 * SECOND_NS;
     private long lieMs;
@@ -56,6 +59,7 @@ final class ClockWatchTest {
         return switch (method.getName()) {
             case "isLeader" -> leads;
             case "lastTimestampMs" -> lastTimestampMs;
+            case "onClockConfirmed" -> confirmedLieMs = (long) arguments[0] - trueMs();
             case "handOver" -> {
                 handovers.add(IntStream.of(2, 3)
                         .filter((IntPredicate) arguments[0])
@@ -137,6 +141,19 @@ final class ClockWatchTest {
 
         assertSaid();
         assertEquals(List.of(), handovers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2, 2, 2", "2, 2, 0, 0", "2, 0, 0, 0", "0, 2, 2, 2"})
+    void jumpIsConfirmedOnlyByTwoOtherMembers(final int own, final int second, final int third, final int confirmed) {
+        begin(2, 3);
+        connectAll();
+        lieMs = own * HOUR_MS;
+        othersLieMs[2] = second * HOUR_MS;
+        othersLieMs[3] = third * HOUR_MS;
+        turns(own == 0 ? 200 : 1);
+
+        assertEquals(confirmed * HOUR_MS, confirmedLieMs);
     }
 
     @Test

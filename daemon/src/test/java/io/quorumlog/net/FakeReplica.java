@@ -64,6 +64,9 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     // The loop's port.
 
     @Override
+    public void onClockConfirmed(final long wallClockMs) {}
+
+    @Override
     public void time(final long now, final long wallClockMs) {
         nowNs = now;
         latestWallMs = Math.max(latestWallMs, wallClockMs);

@@ -40,7 +40,14 @@ public final class ReplicaClient implements ReplyOutput {
 
     /** Queues requests, which the member reads in its next iteration. */
     public void send(final String... requests) {
-        final String text = encode(requests);
+        write(encode(requests));
+    }
+
+    public void sendInline(final String request) {
+        write(request + "\r\n");
+    }
+
+    private void write(final String text) {
         input.putBytes(inputEnd, text.getBytes(ISO_8859_1));
         inputEnd += text.length();
     }

@@ -92,22 +92,227 @@ class ScheduleTest {
         assertEquals(":0 :0", member.ask("XLEN later", "XDEL later 1"));
     }
 
+    private void assertWarned(final String text) {
+        assertTrue(member.notices.toString().contains(text), member.notices::toString);
+    }
+
+    private long errors() {
+        return member.replica.figures().schedules().errors();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1800000000000                  | 1800000000000    | 1800000000000
+            1800000000000.25               | 1800000000000.25 | 1800000000001
+            1800000000e3                   | 1800000000e3     | 1800000000000
+            99999999999999                 | 99999999999999   | 99999999999999
+            1800000000                     | 1800000000000    | 1800000000000
+            1800000000.1234                | 1800000000124    | 1800000000124
+            1800000000000001               | 1800000000001    | 1800000000001
+            1800000000000000001            | 1800000000001    | 1800000000001
+            9999999999999999999            | 10000000000000   | 10000000000000
+            2027-01-15T08:00:00Z           | 1800000000000    | 1800000000000
+            2027-01-15T08:00Z              | 1800000000000    | 1800000000000
+            2027-01-15T08:00:00.000001Z    | 1800000000001    | 1800000000001
+            2027-01-15T08:00:00,5+00:00    | 1800000000500    | 1800000000500
+            2027-01-15T10:00:00+02         | 1800000000000    | 1800000000000
+            2027-01-15T13:30:00+0530       | 1800000000000    | 1800000000000
+            2027-01-15T02:30:00-05:30      | 1800000000000    | 1800000000000
+            """)
+    void timeIsStoredAsMilliseconds(final String sent, final String stored, final long ms) {
+        member.ask(SCHEDULE, "XADD later 1 n #1 at " + sent + " z at");
+        member.idle(1);
+        assertTrue(member.ask("XRANGE later - +").endsWith("at $" + stored.length() + " " + stored + " $1 z $2 at"));
+        assertTrue(member.ask("XINFO WAITING later").contains("next-time :" + ms + " "));
+    }
+
+    @Test
+    void delayCountsFromTheFirstAttemptAlsoInAnInlineCommand() {
+        final String request = "XADD later IDMPAUTO p * n #1 at +2s500ms";
+        member.ask(SCHEDULE, "XADD later * n #2 at 1970-01-02T00:00:00Z");
+        member.client.sendInline(request);
+        member.client.await();
+        final String id = member.client.replies();
+        member.idle(2);
+        assertEquals(id, member.ask(request));
+        assertEquals(List.of(2), moved());
+        member.idle(1);
+        assertEquals(List.of(2, 1), moved());
+        assertEquals(0, errors());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "at 30",
+                "at +30",
+                "at 30s",
+                "at +1.5h",
+                "at -5",
+                "at NaN",
+                "at tomorrow",
+                "at 0000000030",
+                "at 18000000000",
+                "at 253402300799000",
+                "at 9999-12-31T23:59:59Z",
+                "at +999999999d",
+                "at +999999999-01-01T00:00:00Z",
+                "at 2027-01-15",
+                "at 2027-01-15T08:00:00",
+                "at 2027-02-30T08:00:00Z",
+                "at 0 at 0",
+                "when at"
+            })
+    void unreadableTimeIsRefusedAndStaysIfItIsAlreadyThere(final String fields) {
+        member.ask("XADD later 1 n #1 " + fields, SCHEDULE, add(2, 0));
+        member.assertError("ERR this stream's SCHEDULE needs a time in the field 'at'", "XADD later 3 " + fields);
+        member.idle(1);
+        assertEquals(List.of(2), moved());
+        assertWarned("message 1-0 of stream 'later' stays there");
+        assertEquals(
+                "*8 $9 scheduled :1 $9 next-time $-1 $10 overdue-ms :0 $6 errors :1",
+                member.ask("XINFO WAITING later"));
+    }
+
+    @Test
+    void unreadableTimeAbortsAForwardedTransaction() {
+        final ScriptedCluster cluster = new ScriptedCluster(3).forwarding();
+        final ScriptedCluster.Member leader = cluster.awaitAllFollow();
+        cluster.await("the newest level", () -> leader.ask("LEVEL").startsWith("*2 :" + Level.NEWEST));
+        final ScriptedCluster.Member follower = cluster.except(leader).get(0);
+        follower.ask(SCHEDULE, "XADD jobs 1 f v", "XGROUP CREATE jobs g 0", "XREADGROUP GROUP g c STREAMS jobs >");
+        final String reply = follower.ask("MULTI", "XACK jobs g 1", "XADD later * at 30", "EXEC");
+        assertTrue(reply.contains("-EXECABORT") && reply.contains("field 'at'"), reply);
+        assertTrue(follower.ask("MULTI", "XACK jobs g 1", "XADD later * at +1s", "XADD later * at +1h", "EXEC")
+                .contains("*3 :1 $"));
+        cluster.kill(leader);
+        cluster.run(2000);
+        assertEquals(":1 :2", follower.ask("XLEN later", "XLEN jobs"));
+    }
+
+    @Test
+    void wrongFieldMovesNothingAndTheOldOneRestoresTheTimes() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT);
+        member.ask(SCHEDULE);
+        addAll(1, 1000, i -> i <= 10 ? 8000 : DAY_MS);
+        member.ask("XCFGSET later SCHEDULE run_at jobs");
+        member.idle(1);
+        member.restart();
+        assertEquals(1000, errors());
+        member.ask("XDEL later 700");
+        member.idle(1);
+        assertEquals(999, errors());
+        member.ask(SCHEDULE);
+        member.idle(1);
+        assertEquals(0, errors());
+        assertEquals(List.of(), moved());
+        member.idle(5);
+        assertEquals(10, moved().size());
+    }
+
+    @Test
+    void deadLetterWithADelayStaysInASchedule() {
+        member.ask(
+                SCHEDULE,
+                "XADD s 1 n #1 at +1s",
+                "XADD s 2 n #2 at 1600000000",
+                "XGROUP CREATE s g 0",
+                "XGROUP POLICY s g REDELIVER 1 MAXDELIVER 1 DEADLETTER later",
+                "XREADGROUP GROUP g c COUNT 1 STREAMS s >",
+                "XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+        member.idle(3);
+        assertEquals(List.of(2), moved());
+        assertEquals(1, errors());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MAXLEN ~ 2", "MAXLEN 0", "MINID 99", "MAXLEN 1 DELREF", "MINID ~ 99 LIMIT 2 ACKED"})
+    void addTrimsNothing(final String option) {
+        member.ask("XADD later 1 at 1800000000000", "XADD later 2 at 1800000000000", SCHEDULE);
+        member.ask("XADD later " + option + " 3 at +1d", "MULTI", "XADD later " + option + " 4 at +1d", "EXEC");
+        assertEquals(4, member.number("XLEN later"));
+        assertWarned("XADD ignores MAXLEN and MINID on stream 'later'");
+        assertEquals(1, member.notices.size());
+        assertEquals(":3 $3 5-0", member.ask("XTRIM later MAXLEN 1", "XADD later 5 at +1d"));
+        member.ask("XCFGSET later SCHEDULE OFF", "XADD later MAXLEN 1 6 f v");
+        assertEquals(1, member.number("XLEN later"));
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "at 1800000000, looks like seconds",
-        "at 60000, or a delay",
-        "at 1800000000000000, is not a Unix time",
-        "at 2027-01-01T00:00:00Z, is not a Unix time",
-        "at -5, is not a Unix time",
-        "at NaN, is not a Unix time",
-        "when 1800000000000, is missing"
+        "SCHEDULE at jobs, MAXAGE 500, ignored",
+        "MAXAGE 500, SCHEDULE at jobs, removed",
+        "IDMP-MAXSIZE 5, MAXAGE 500 SCHEDULE at jobs, ignored"
     })
-    void invalidTimeMovesAtOnceWithAWarning(final String field, final String warning) {
-        member.ask(SCHEDULE, "XADD later 1 n #1 " + field);
-        member.idle(1);
+    void maxAgeIsAcceptedButNotStored(final String first, final String second, final String warning) {
+        member.ask("XADD later * n #1 at " + (member.wallMs() + 3000));
+        assertEquals("+OK +OK", member.ask("XCFGSET later " + first, "XCFGSET later " + second));
+        assertTrue(member.ask("XINFO CONFIG later").contains("maxage :0 "));
+        member.idle(4);
         assertEquals(List.of(1), moved());
-        assertTrue(member.notices.toString().contains(warning), member.notices::toString);
-        assertEquals(1, member.replica.figures().schedules().errors());
+        assertWarned("MAXAGE of stream 'later' is " + warning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL later", "PEXPIRE later 100", "FLUSHALL"})
+    void endOfTheSettingWithItsStreamIsLogged(final String request) {
+        member.ask(SCHEDULE, "DEL later", SCHEDULE, "XCFGSET later SCHEDULE OFF", SCHEDULE, add(1, DAY_MS));
+        member.idle(1);
+        assertEquals(List.of(), member.notices);
+        member.ask(request);
+        member.idle(3);
+        assertWarned("stream 'later' was deleted or has expired");
+    }
+
+    @Test
+    void pipelinesOnSeveralSchedulesStopAtTheLimit() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT.withTableBytes(156_000));
+        IntStream.range(0, 10).forEach(i -> member.ask("XCFGSET later" + i + " SCHEDULE at jobs"));
+        member.ask(IntStream.range(0, 3000)
+                .mapToObj(i -> "XADD later" + i % 10 + " * at 1800000000000")
+                .toArray(String[]::new));
+        member.idle(1);
+        assertEquals(990, member.replica.figures().schedules().messages());
+    }
+
+    @Test
+    void deadLettersStopAtTheLimitAndChainedSchedulesDoNot() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT.withTableBytes(156_000));
+        member.ask(SCHEDULE, "XCFGSET first SCHEDULE at later", "XADD first * n #0 at " + (member.wallMs() + 5000));
+        member.ask(IntStream.range(0, 1500)
+                .mapToObj(i -> "XADD s * at 1800000000000")
+                .toArray(String[]::new));
+        final String read = "XREADGROUP GROUP g c COUNT 750 STREAMS s >";
+        member.ask("XGROUP CREATE s g 0", read, read, "XGROUP POLICY s g REDELIVER 1 MAXDELIVER 1 DEADLETTER later");
+        member.idle(3);
+        assertEquals(997, member.number("XLEN later"));
+        assertWarned("as many scheduled messages as table-bytes allows");
+        member.idle(3);
+        assertEquals(List.of(0), moved());
+        member.ask("XTRIM later MAXLEN 0");
+        member.idle(3);
+        assertEquals(502, member.number("XLEN later"));
+    }
+
+    @Test
+    void dueMessagesAndDeadLettersMoveOnAFullTable() {
+        member.ask(
+                "XADD s 1 f v",
+                "XGROUP CREATE s g 0",
+                "XGROUP POLICY s g REDELIVER 2000 MAXDELIVER 1 DEADLETTER dead",
+                "XREADGROUP GROUP g c STREAMS s >",
+                SCHEDULE);
+        addAll(1, 100, i -> 2000);
+        member.ask(IntStream.range(0, 2000)
+                .mapToObj(i -> "XADD filler" + i + " 1 f v")
+                .toArray(String[]::new));
+        member.ask("XCFGSET later SCHEDULE OFF");
+        member.ask(SCHEDULE);
+        member.limits = TableLimits.DEFAULT.withTableBytes(32_000);
+        member.restart();
+        member.assertError(Errors.REDIS_OOM, "XADD s * f v");
+        member.idle(6);
+        assertEquals(":0 :100 :1", member.ask("XLEN later", "XLEN jobs", "XLEN dead"));
     }
 
     @Test
@@ -139,6 +344,42 @@ class ScheduleTest {
         member.idle(2);
         assertEquals(List.of(2), moved());
         assertEquals("later", member.replica.figures().schedules().overdueStream());
+        assertWarned("restart this node to accept it now");
+        member.restart();
+        assertEquals(List.of(2, 1), moved());
+    }
+
+    @Test
+    void confirmedJumpAppliesAtOnceAndTheNextOneDoesNot() {
+        member.ask(SCHEDULE, add(1, DAY_MS), add(2, 3 * DAY_MS));
+        final long beforeMs = member.wallMs();
+        member.clockJumpMs = 2 * DAY_MS;
+        member.iterate();
+        member.replica.onClockConfirmed(beforeMs);
+        IntStream.range(0, 100).forEach(i -> member.iterate());
+        assertEquals(List.of(), moved());
+        member.replica.onClockConfirmed(member.wallMs());
+        member.idle(2);
+        assertEquals(List.of(1), moved());
+        assertTrue(member.notices.stream().noneMatch(line -> line.contains("are late")), member.notices::toString);
+        member.clockJumpMs = 4 * DAY_MS;
+        member.idle(1);
+        assertEquals(List.of(1), moved());
+        member.stall(3_600_000);
+        member.idle(1);
+        assertEquals(List.of(1, 2), moved());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {DAY_MS, -DAY_MS})
+    void jumpThatIsUndoneDelaysNothing(final long jumpMs) {
+        member.ask(SCHEDULE, add(1, 1500));
+        member.clockJumpMs = jumpMs;
+        member.idle(1);
+        assertEquals(List.of(), moved());
+        member.clockJumpMs = 0;
+        member.idle(1);
+        assertEquals(List.of(1), moved());
     }
 
     @Test
@@ -173,9 +414,12 @@ class ScheduleTest {
         member.idle(1);
         assertEquals(":1 :1", member.ask("XLEN later", "XLEN " + target));
         assertTrue(member.notices.toString().contains("would exceed max-entry-bytes"), member.notices::toString);
+        member.idle(61);
+        assertEquals(1, errors());
         member.ask(SCHEDULE);
         member.idle(61);
         assertEquals(":0 :1", member.ask("XLEN later", "XLEN jobs"));
+        assertEquals(0, errors());
     }
 
     @Test

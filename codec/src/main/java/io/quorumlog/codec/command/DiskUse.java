@@ -3,6 +3,8 @@ package io.quorumlog.codec.command;
 /** The kinds of writes, in the order in which they stop as a disk fills. */
 public enum DiskUse {
     MESSAGES,
+    /** Scheduled messages that are due, and dead letters. */
+    MOVES,
     /** Deliveries, claims and plain entries. */
     DELIVERIES,
     /** Acknowledgments and other small changes, including XDEL, which may write more than it frees. */

@@ -21,11 +21,12 @@ import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.Schedule;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XADD. It allocates only for an error or a duplicate. */
+/** XADD. It allocates only for an error, a duplicate or a {@link ScheduledMessage}. */
 public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     private static final String NOT_RISING =
@@ -141,11 +142,13 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     public Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
         final boolean exists = Lookups.select(request, 1, streams);
-        final int length = streams.writer().fieldsOffset() + fieldsLength();
+        final Schedule schedule = exists ? streams.schedules().settings() : null;
+        final ScheduledMessage scheduled =
+                schedule == null ? null : new ScheduledMessage(request, firstField, schedule, streams.nowMs());
+        final int length =
+                streams.writer().fieldsOffset() + (scheduled == null ? fieldsLength() : scheduled.fieldsLength());
         final int maxLength = streams.writer().maxMessageBytes();
-        final int growth = length > maxLength - MessageEntry.MAX_NAME_LENGTH
-                ? streams.schedules().growth()
-                : 0;
+        final int growth = scheduled == null ? 0 : scheduled.growth(streams);
         if (length + growth > maxLength) {
             final String tooBig = "TOOBIG the message takes " + (length + growth)
                     + " bytes with its name and framing, but" + " max-entry-bytes allows " + maxLength;
@@ -158,6 +161,10 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (token != null && streams.idmp().find(token, id)) {
             return result.reply(new KnownId(id.ms(), id.sequence()));
         }
+        final CommandError wrongTime = scheduled == null ? null : scheduled.timeError();
+        if (wrongTime != null) {
+            return result.error(wrongTime);
+        }
         // The last of the disk space is for the commands that remove messages.
         final String diskError = call.diskError(DiskUse.MESSAGES);
         if (diskError != null) {
@@ -167,11 +174,26 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (wrongId != null) {
             return result.error(wrongId);
         }
-        final CommandError noRoom = tableError(streams, exists);
+        final CommandError noRoom = tableError(streams, exists, scheduled != null);
         if (noRoom != null) {
             return result.error(noRoom);
         }
-        final Removal removal = exists ? trim.removal : null;
+        if (scheduled == null) {
+            return addAndTrim(length, token, exists ? trim.removal : null, call, result);
+        }
+        if (trim.isGiven()) {
+            streams.scheduleWarnings().onTrimOption();
+        }
+        return result.of(Value.ADDED_ID, id.ms(), id.sequence()).changed(scheduled.add(id, length, token, streams));
+    }
+
+    private Result addAndTrim(
+            final int length,
+            final @Nullable DirectBuffer token,
+            final @Nullable Removal removal,
+            final Call call,
+            final Result result) {
+        final Streams streams = call.streams();
         if (removal != null) {
             // What does not fit the message's batch is trimmed first.
             if (!trim.isComplete || (!removal.isPlainTrim() && length > StreamWriter.SMALL_MESSAGE_BYTES)) {
@@ -179,8 +201,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             }
             trim.include(id, removal, streams.row());
         }
-        return result.of(Value.ADDED_ID, id.ms(), id.sequence())
-                .changed(streams.operations().add(id, length, this, token, removal));
+        final boolean isAdded = streams.operations().add(id, length, this, token, removal);
+        streams.schedules().rememberOff();
+        return result.of(Value.ADDED_ID, id.ms(), id.sequence()).changed(isAdded);
     }
 
     /** The reply to a repeated idempotent ID. As a pending reply, it does not hold up a pipeline. */
@@ -219,11 +242,11 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         return id.compare(last) <= 0 ? NOT_RISING : null;
     }
 
-    private @Nullable CommandError tableError(final Streams streams, final boolean exists) {
+    private @Nullable CommandError tableError(final Streams streams, final boolean exists, final boolean isScheduled) {
         if (idmpAt > 0 && !streams.hasRoom(true)) {
             return ConfigCommand.noRoom(streams);
         }
-        if (exists && streams.schedules().isFull()) {
+        if (isScheduled && (!streams.hasRoom(true) || streams.schedules().isAtLimit())) {
             return ConfigCommand.scheduleIsFull(streams);
         }
         return streams.hasRoom(!exists)

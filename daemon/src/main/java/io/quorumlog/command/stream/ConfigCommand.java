@@ -116,21 +116,26 @@ public final class ConfigCommand implements Handler {
             return result.error(refusal);
         }
         final StreamSettings old = StreamSettings.of(streams);
+        final Schedule nextSchedule = setsSchedule ? schedule : old.schedule();
+        final long wantedAgeMs = maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs;
         final StreamSettings next = new StreamSettings(
                 seconds == 0 ? old.idmpSeconds() : (int) seconds,
                 maxIds == 0 ? old.idmpMaxIds() : (int) maxIds,
-                maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs,
+                nextSchedule == null ? wantedAgeMs : 0,
                 keptAcknowledged == NOT_GIVEN ? old.keptAcknowledged() : keptAcknowledged,
-                setsSchedule ? schedule : old.schedule());
-        if (next.equals(old)) {
-            return result.ok();
-        }
+                nextSchedule);
         CommandError obstacle = roomError(old, next, streams);
         if (obstacle == null && schedule != null && !schedule.equals(old.schedule())) {
             obstacle = scheduleError(schedule, old.schedule(), streams);
         }
-        return obstacle != null
-                ? result.error(obstacle)
+        if (obstacle != null) {
+            return result.error(obstacle);
+        }
+        if (wantedAgeMs != next.maxAgeMs()) {
+            streams.scheduleWarnings().onMaxAge(old.maxAgeMs() > 0);
+        }
+        return next.equals(old)
+                ? result.ok()
                 : result.ok().changed(Lookups.audited(streams.operations().configure(old, next), request, call));
     }
 

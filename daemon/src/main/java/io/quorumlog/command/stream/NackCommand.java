@@ -114,7 +114,7 @@ public final class NackCommand implements Handler {
         // Otherwise it is released, and the leader moves it when it can.
         if (index > 0
                 && index <= call.lastIndex()
-                && call.diskError(DiskUse.MESSAGES) == null
+                && call.diskError(DiskUse.MOVES) == null
                 && streams.reader().prefetchMessage(index)) {
             deadLetterIndex = index;
         }

@@ -40,6 +40,7 @@ final class WaitingInfo {
         for (int i = 0; i < MAX_CANCELED && next != null && !streams.tree().contains(next.id()); i++) {
             next = schedule.after(next);
         }
+        next = next == null || next.isHeld() ? null : next;
         replies.mapHeader(4);
         replies.field("scheduled", scheduled);
         replies.bulk("next-time");

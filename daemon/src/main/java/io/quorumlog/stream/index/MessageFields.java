@@ -37,6 +37,17 @@ public final class MessageFields {
         return null;
     }
 
+    /** How many fields have this name. */
+    public static int count(final DirectBuffer fields, final DirectBuffer name) {
+        final UnsafeBuffer word = new UnsafeBuffer(0, 0);
+        int count = 0;
+        for (int at = start(fields); at < fields.capacity(); at = readWord(fields, at, word)) {
+            at = readWord(fields, at, word);
+            count += word.compareTo(name) == 0 ? 1 : 0;
+        }
+        return count;
+    }
+
     private static int readWord(final DirectBuffer fields, final int header, final UnsafeBuffer word) {
         final int from = afterLine(fields, header);
         word.wrap(fields, from, numberAt(fields, header));

@@ -19,7 +19,7 @@ public final class MessageCopy {
     public enum Obstacle {
         NOT_ACCEPTED("the log takes no entries now"),
         TOO_BIG("its copy would exceed max-entry-bytes"),
-        TABLE_FULL("table-bytes is used up"),
+        SCHEDULE_FULL("the target stream has as many scheduled messages as table-bytes allows"),
         NO_ID("the target stream has used its last ID");
 
         final String text;
@@ -47,14 +47,17 @@ public final class MessageCopy {
     }
 
     /**
-     * Returns null if it is done. Afterwards the target is selected.
+     * Returns null if it is done. Afterwards the target is selected. A full table is no obstacle, because only the target's row is added,
+     * and moving messages is what empties the table.
      *
      * @param otherBytes reserved in the same batch, for the change of the source
      */
     @Nullable
     Obstacle add(final StreamId id, final long index, final int otherBytes) {
-        if (!streams.hasRoom(!streams.select(target, 0, target.capacity()))) {
-            return Obstacle.TABLE_FULL;
+        // From one schedule to another, the number of scheduled messages stays the same.
+        final boolean isScheduled = streams.schedules().isOn();
+        if (streams.select(target, 0, target.capacity()) && !isScheduled && streams.schedules().isAtLimit()) {
+            return Obstacle.SCHEDULE_FULL;
         }
         final StreamId newId = new StreamId().set(streams.nowMs(), 0);
         if (newId.compare(streams.row().lastId()) <= 0

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ public final class PolicySweeper implements BackgroundTask {
     private final Streams streams;
     private final Groups groups;
     private final AgeLimit ageLimit;
-    private final Supplier<@Nullable String> diskError;
+    private final MoveRoom room;
     private final Consumer<String> warnings;
     private final TableScan scan;
 
@@ -82,14 +81,14 @@ public final class PolicySweeper implements BackgroundTask {
             final Proposer proposer,
             final Streams streams,
             final AgeLimit ageLimit,
-            final Supplier<@Nullable String> diskError,
+            final MoveRoom room,
             final Consumer<String> warnings) {
         this.raft = raft;
         this.rows = rows;
         this.proposer = proposer;
         this.streams = streams;
         this.ageLimit = ageLimit;
-        this.diskError = diskError;
+        this.room = room;
         this.warnings = warnings;
         groups = streams.groups();
         scan = new TableScan(rows, PolicyRows.TYPE);
@@ -150,12 +149,17 @@ public final class PolicySweeper implements BackgroundTask {
             return false;
         }
         final boolean exists = PolicyRows.select(scan.row(), streams);
-        final long maxAgeMs = exists ? PolicyRows.maxAgeMs(scan.row()) : 0;
+        final long maxAgeMs = exists ? maxAgeMs() : 0;
         final long kept = exists ? streams.policies().keptAcknowledged() : PolicyRows.KEEPS_ALL;
         final long expired = Math.max(
                 maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0,
                 kept == PolicyRows.KEEPS_ALL ? 0 : countAcknowledged(kept));
+        final boolean dropsMaxAge = exists && maxAgeMs != PolicyRows.maxAgeMs(scan.row());
         scan.pass();
+        if (dropsMaxAge && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
+            streams.policies().put(0);
+            streams.scheduleWarnings().onMaxAge(true);
+        }
         if (expired > 0
                 && (raft.acceptsProposals() || expired >= Math.min(MIN_TRIM_WHEN_FULL, streams.row().length / 2))) {
             streams.operations().trim(expired);
@@ -168,6 +172,12 @@ public final class PolicySweeper implements BackgroundTask {
             streams.policies().delete(scan.key());
         }
         return true;
+    }
+
+    /** Version 0.5 stores MAXAGE also on a stream with SCHEDULE. It is removed there. */
+    private long maxAgeMs() {
+        final long maxAgeMs = PolicyRows.maxAgeMs(scan.row());
+        return maxAgeMs > 0 && streams.schedules().isOn() ? 0 : maxAgeMs;
     }
 
     private void enter(final boolean exists) {
@@ -257,9 +267,9 @@ public final class PolicySweeper implements BackgroundTask {
 
     /** Returns false if no other message can be moved either. */
     private boolean move(final DueIndex.Due due) {
-        final String noRoom = diskError.get();
+        final String noRoom = room.refusal(raft.appendedBytes() - (sliceEnd - BYTES_PER_ITERATION), passNs);
         if (noRoom != null) {
-            warn(due.id(), "the disks are full");
+            warn(due.id(), noRoom);
             return false;
         }
         final long index = streams.tree().indexOf(due.id());

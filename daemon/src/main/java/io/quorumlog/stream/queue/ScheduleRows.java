@@ -15,8 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of the selected stream's SCHEDULE. The {@link Scheduler} adds one for each message that it has read. That of a
- * canceled message stays until the scheduler finds it.
+ * The rows of the selected stream's SCHEDULE. XADD adds one with its message, and the {@link Scheduler} adds those of messages that
+ * came in another way. That of a canceled message stays until the scheduler finds it.
  *
  * <pre>
  *  't' | stream number (8)                        last ID read (16) | rows (8) | errors (8) | last ID when it was set (16) | names
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The names are those of the stream, the field and the target, each after its length (2). Times and IDs in keys are big-endian.
+ * The rows of messages that can't move have times that never come, so version 0.5 leaves them alone too. "Errors" is their number.
  */
 public final class ScheduleRows {
     public static final byte TYPE = 't';
@@ -33,8 +34,14 @@ public final class ScheduleRows {
     public static final int CONFIGURE_BYTES =
             ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
 
+    /** Is added to the time of the next attempt to move a message that is too big. */
+    static final long HELD = 1L << 62;
+    /** The time of a message whose field can't be read. */
+    static final long NEVER = Long.MAX_VALUE;
+
     private static final int STATE_LENGTH = 4 * Long.BYTES;
     static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
+    public static final int ADD_BYTES = ROW_EFFECT_BYTES + STORE_BYTES;
     private static final int NAMES_OFFSET = STATE_LENGTH + 2 * Long.BYTES;
     private static final int NAME = 0;
     private static final int FIELD = 1;
@@ -42,12 +49,15 @@ public final class ScheduleRows {
 
     /** The rows may take the table's size divided by this. */
     private static final int TABLE_SHARE = 4;
-    /** Further from the limit than this, XADD does not look whether its stream has a schedule. */
-    private static final int MAX_UNREAD = 16_384;
 
     /** A message's row. */
     public record Entry(long timeMs, StreamId id) {
         static final Entry LOWEST = new Entry(0, new StreamId());
+        static final Entry BEFORE_HELD = new Entry(HELD, new StreamId());
+
+        public boolean isHeld() {
+            return timeMs >= HELD;
+        }
 
         /** Since its time, or since it was added if that was later. */
         public long overdueMs(final long nowMs) {
@@ -68,6 +78,10 @@ public final class ScheduleRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
+    // A stream that had no schedule at this version of the table.
+    private long ordinaryNumber;
+    private long ordinaryVersion = -1;
+
     public ScheduleRows(final RowMap rows, final Proposer proposer, final Streams streams) {
         this.rows = rows;
         this.proposer = proposer;
@@ -75,7 +89,15 @@ public final class ScheduleRows {
     }
 
     public boolean isOn() {
-        return rows.count(TYPE) > 0 && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
+        return rows.count(TYPE) > 0
+                && (rows.version() != ordinaryVersion || streams.row().number != ordinaryNumber)
+                && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
+    }
+
+    /** Spares the next XADD of a pipeline the search, if the selected stream is known to have no schedule. */
+    public void rememberOff() {
+        ordinaryNumber = streams.row().number;
+        ordinaryVersion = rows.version();
     }
 
     /** Writes the key of a stream's settings, with which all its rows start. */
@@ -105,6 +127,8 @@ public final class ScheduleRows {
         entries = number(2);
         errors = number(3);
         lastAtStart.set(number(4), number(5));
+        // Version 0.5 counts all errors that have ever occurred.
+        errors = errors == 0 || after(Entry.BEFORE_HELD) == null ? 0 : errors;
         return true;
     }
 
@@ -138,7 +162,7 @@ public final class ScheduleRows {
                 && load();
     }
 
-    /** How many messages had no valid time, or were too big for the target. */
+    /** How many messages stay, because they have no valid time, or are too big for the target. */
     public long errors() {
         return load() ? errors : 0;
     }
@@ -171,20 +195,9 @@ public final class ScheduleRows {
         return streams.hasRoom(true) ? Math.max(0, limit() - rows.count(TYPE)) : 0;
     }
 
-    /** Whether the selected stream has a schedule that can take no further message. */
-    public boolean isFull() {
-        return rows.count(TYPE) > 0
-                && room() <= MAX_UNREAD
-                && load()
-                && room() <= Math.max(0, streams.row().length - entries);
-    }
-
-    /** By how much a message of the selected stream grows when it moves, because it contains its stream's name. */
-    public int growth() {
-        final Schedule schedule = settings();
-        return schedule == null
-                ? 0
-                : Math.max(0, schedule.target().capacity() - streams.row().nameLength());
+    /** Whether the selected stream has a schedule, and one more message in it would exceed the {@link #limit}. */
+    public boolean isAtLimit() {
+        return load() && rows.count(TYPE) + Math.max(0, streams.row().length - entries) >= limit();
     }
 
     // Changes. The caller has reserved their effects.
@@ -228,11 +241,25 @@ public final class ScheduleRows {
     void add(final Entry entry) {
         proposer.put(key(entry), KEY_LENGTH, 0);
         entries++;
+        errors += entry.isHeld() ? 1 : 0;
     }
 
     void remove(final Entry entry) {
         proposer.delete(key(entry), KEY_LENGTH);
         entries--;
+        errors -= entry.isHeld() ? 1 : 0;
+    }
+
+    /** Whether each message has its row, so that XADD may write the next one. It reads nothing from the log. */
+    public boolean hasReadAll() {
+        return load() && (streams.row().length == 0 || lastRead.compare(streams.row().lastId()) >= 0);
+    }
+
+    /** For the message that was added right after {@link #hasReadAll}. */
+    public void addNew(final long timeMs, final StreamId id) {
+        add(new Entry(timeMs, id));
+        lastRead.set(id);
+        store();
     }
 
     /** Must follow {@link #add} and {@link #remove} in the same batch. */

@@ -1,36 +1,118 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.codec.text.TimeText;
+import io.quorumlog.stream.index.MessageFields;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in a message's SCHEDULE field.
+ * The time in a message's SCHEDULE field. Fractions of a millisecond are rounded up, so that no message is early.
  *
  * @param ms 0 means at once
- * @param fault why the value is not used; otherwise null
+ * @param isConverted whether the field holds another form than Unix milliseconds, which are all that version 0.5 reads
+ * @param fault why the time can't be read; otherwise null
  */
-record ScheduledTime(long ms, @Nullable String fault) {
-    /** Later than the year 5000, so it is in microseconds or nanoseconds. */
-    private static final double MAX_MS = 1e14;
+public record ScheduledTime(long ms, boolean isConverted, @Nullable String fault) {
+    public static final ScheduledTime MISSING = unreadable("is missing");
+    public static final ScheduledTime REPEATED = unreadable("occurs more than once");
+
+    /** In the year 5138. Version 0.5 takes a later time for invalid, and moves its message at once. */
+    private static final long MAX_MS = 100_000_000_000_000L;
 
     private static final int MAX_LENGTH = 40;
+    private static final long NO_DELAYS = -1;
+    private static final int NANOS_PER_MS = 1_000_000;
+
     /** Also as languages print a floating-point number. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]+(\\.[0-9]*)?([eE]\\+?[0-9]+)?");
 
-    static ScheduledTime of(final @Nullable DirectBuffer value) {
+    /** Seconds, microseconds or nanoseconds. */
+    private static final Pattern OTHER_UNIT = Pattern.compile("([1-9](?:[0-9]{9}|[0-9]{15}|[0-9]{18}))(?:\\.[0-9]*)?");
+
+    private static final int DIGITS_OF_MS = 13;
+
+    /** The offset may be Z, +02, +0200 or +02:00. */
+    private static final DateTimeFormatter ISO_8601 = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(DateTimeFormatter.ISO_LOCAL_DATE_TIME.getResolverStyle());
+
+    /** Of a message that is already in the stream. A delay is unreadable there, because its start is unknown. */
+    static ScheduledTime stored(final DirectBuffer fields, final DirectBuffer name) {
+        final DirectBuffer value = MessageFields.value(fields, name);
         if (value == null) {
-            return new ScheduledTime(0, "is missing");
+            return MISSING;
         }
+        return MessageFields.count(fields, name) > 1 ? REPEATED : sent(value, NO_DELAYS);
+    }
+
+    /** Of a value that a producer sends at this time. */
+    public static ScheduledTime sent(final DirectBuffer value, final long nowMs) {
         final String text = value.capacity() > MAX_LENGTH
                 ? ""
                 : value.getStringWithoutLengthAscii(0, value.capacity()).strip();
-        final double ms = NUMBER.matcher(text).matches() ? Math.ceil(Double.parseDouble(text)) : MAX_MS;
-        if (ms >= MAX_MS) {
-            return new ScheduledTime(0, "is not a Unix time in milliseconds");
+        if (NUMBER.matcher(text).matches()) {
+            return ofNumber(text);
         }
-        return ms > 0 && ms < PolicyRows.FIRST_TIME_MS
-                ? new ScheduledTime(0, "looks like seconds or a delay, but must be a Unix time in milliseconds")
-                : new ScheduledTime((long) ms, null);
+        return text.startsWith("+") && nowMs != NO_DELAYS ? ofDelay(text.substring(1), nowMs) : ofDate(text);
+    }
+
+    private static ScheduledTime ofNumber(final String text) {
+        final double ms = Math.ceil(Double.parseDouble(text));
+        if (ms == 0 || (ms >= PolicyRows.FIRST_TIME_MS && ms < MAX_MS)) {
+            return new ScheduledTime((long) ms, false, null);
+        }
+        final Matcher other = OTHER_UNIT.matcher(text);
+        if (!other.matches()) {
+            return unreadable("is a number, but not a Unix time between the years 2001 and 5138");
+        }
+        return converted(new BigDecimal(text)
+                .scaleByPowerOfTen(DIGITS_OF_MS - other.group(1).length())
+                .setScale(0, RoundingMode.CEILING)
+                .longValueExact());
+    }
+
+    private static ScheduledTime ofDelay(final String text, final long nowMs) {
+        final Duration delay = TimeText.duration(text);
+        if (delay == null) {
+            return unreadable("is not a delay in whole ms, s, m, h or d");
+        }
+        return nowMs < PolicyRows.FIRST_TIME_MS
+                ? unreadable("is a delay, but the leader's clock is not set")
+                : converted(nowMs + delay.toMillis());
+    }
+
+    private static ScheduledTime ofDate(final String text) {
+        try {
+            final Instant time =
+                    OffsetDateTime.parse(text.replace(',', '.'), ISO_8601).toInstant();
+            return converted(time.plusNanos(NANOS_PER_MS - 1).toEpochMilli());
+        } catch (final DateTimeException | ArithmeticException e) {
+            return unreadable("is neither a Unix time nor an ISO 8601 time with Z or an offset");
+        }
+    }
+
+    private static ScheduledTime converted(final long ms) {
+        return ms >= MAX_MS
+                ? unreadable("is later than the limit, which is in the year 5138")
+                : new ScheduledTime(ms < PolicyRows.FIRST_TIME_MS ? 0 : ms, true, null);
+    }
+
+    private static ScheduledTime unreadable(final String fault) {
+        return new ScheduledTime(ScheduleRows.NEVER, false, fault);
     }
 }

@@ -9,7 +9,7 @@ import io.quorumlog.status.ScheduleFigures;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
-import io.quorumlog.stream.index.MessageFields;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
@@ -18,9 +18,6 @@ import io.quorumlog.table.TableScan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,10 +42,9 @@ public final class Scheduler implements BackgroundTask {
     private final Proposer proposer;
     private final Streams streams;
     private final ScheduleRows schedule;
-    private final LongUnaryOperator clock;
-    private final Supplier<@Nullable String> diskError;
-    private final Consumer<String> warnings;
-    private final WarningLimit warningLimit = new WarningLimit(TimeUnit.MINUTES.toNanos(1));
+    private final DueClock clock;
+    private final MoveRoom room;
+    private final ScheduleWarnings warnings;
     private final TableScan scan;
     private final UnsafeBuffer position = new UnsafeBuffer(new byte[ScheduleRows.SETTINGS_KEY_LENGTH + 1]);
     /** Where the search for canceled messages continues, by the stream's number. */
@@ -60,25 +56,23 @@ public final class Scheduler implements BackgroundTask {
     private long completeTerm;
     private long iterationNs;
     private long notBeforeNs = Long.MIN_VALUE;
-    private long sliceEnd;
+    private long sliceStart;
     private long bytesRead;
 
-    /** @param clock turns the time of an iteration into the time up to which messages are due */
     public Scheduler(
             final Raft raft,
             final RowMap rows,
             final Proposer proposer,
             final Streams streams,
-            final LongUnaryOperator clock,
-            final Supplier<@Nullable String> diskError,
-            final Consumer<String> warnings) {
+            final DueClock clock,
+            final MoveRoom room) {
         this.raft = raft;
         this.rows = rows;
         this.proposer = proposer;
         this.streams = streams;
         this.clock = clock;
-        this.diskError = diskError;
-        this.warnings = warnings;
+        this.room = room;
+        warnings = streams.scheduleWarnings();
         schedule = streams.schedules();
         scan = new TableScan(rows, ScheduleRows.TYPE);
         position.putByte(ScheduleRows.SETTINGS_KEY_LENGTH, (byte) 0xFF); // After all times.
@@ -100,6 +94,7 @@ public final class Scheduler implements BackgroundTask {
 
     @Override
     public void onIteration(final long nowNs) {
+        warnings.time(nowNs);
         if (deadlineNs(nowNs) > nowNs) {
             return;
         }
@@ -110,7 +105,7 @@ public final class Scheduler implements BackgroundTask {
             scan.start();
         }
         iterationNs = nowNs;
-        sliceEnd = raft.appendedBytes() + BYTES_PER_ITERATION;
+        sliceStart = raft.appendedBytes();
         bytesRead = 0;
         int visited = 0;
         do {
@@ -120,7 +115,7 @@ public final class Scheduler implements BackgroundTask {
     }
 
     private boolean hasBudget() {
-        return raft.appendedBytes() + bytesRead < sliceEnd && streams.work().mayRead();
+        return raft.appendedBytes() - sliceStart + bytesRead < BYTES_PER_ITERATION && streams.work().mayRead();
     }
 
     /** Returns false at the end of the pass. */
@@ -137,6 +132,10 @@ public final class Scheduler implements BackgroundTask {
             current = figures;
         } else if (proposer.reserveDeletion(ScheduleRows.ROW_EFFECT_BYTES)) {
             proposer.clear(position, ScheduleRows.SETTINGS_KEY_LENGTH);
+            // The stream may have been created again with the setting.
+            if (!schedule.isOn()) {
+                warnings.onEnded();
+            }
         }
         scan.pass(position, 0, position.capacity());
         return true;
@@ -163,7 +162,11 @@ public final class Scheduler implements BackgroundTask {
             // The messages that were there before the setting are all read first, so that they move in the order of
             // their times.
             if (schedule.lastRead.compare(schedule.lastAtStart) >= 0 || !mayReadNew()) {
-                moveDue(settings);
+                moveDue(settings, ScheduleRows.Entry.LOWEST);
+                if (schedule.errors > 0) {
+                    moveDue(settings, ScheduleRows.Entry.BEFORE_HELD);
+                }
+                warnOfClock();
             }
             if (mayReadNew()) {
                 readNew(settings);
@@ -180,32 +183,23 @@ public final class Scheduler implements BackgroundTask {
 
     private boolean mayReadNew() {
         final boolean hasNew = streams.tree().hasAfter(schedule.lastRead);
-        if (hasNew && !streams.hasRoom(false)) {
-            warn("messages", "may be late: " + MessageCopy.Obstacle.TABLE_FULL.text, Topic.LATE);
+        // Up to the limit, they were promised their rows when they were accepted.
+        if (hasNew && !streams.hasRoom(false) && rows.count(ScheduleRows.TYPE) >= schedule.limit()) {
+            warnings.onLate("table-bytes is used up. Cancel some of them, or raise the setting on all members");
             return false;
         }
         return hasNew;
     }
 
-    /** Gives the next new messages their rows. */
+    /** Gives the next messages their rows, if XADD has not. */
     private void readNew(final Schedule settings) {
         final StreamTree tree = streams.tree();
         final List<ScheduleRows.Entry> found = new ArrayList<>();
-        int errors = 0;
         long rank = tree.rankAfter(schedule.lastRead);
         try {
             do {
                 final long index = tree.iterate(rank);
-                final DirectBuffer fields = streams.reader().fields(index, tree.id());
-                final ScheduledTime time = ScheduledTime.of(MessageFields.value(fields, settings.field()));
-                bytesRead += fields.capacity();
-                found.add(new ScheduleRows.Entry(time.ms(), tree.id().copy()));
-                if (time.fault() != null && errors++ == 0) {
-                    warn(
-                            "message " + tree.id(),
-                            "moves at once, because its field '" + text(settings.field()) + "' " + time.fault(),
-                            Topic.INVALID);
-                }
+                found.add(new ScheduleRows.Entry(readTime(index, tree.id(), settings), tree.id().copy()));
             } while (++rank < tree.end()
                     && found.size() < READS_PER_STEP
                     && bytesRead < BYTES_PER_ITERATION
@@ -219,36 +213,55 @@ public final class Scheduler implements BackgroundTask {
         if (reserveRows(found.size())) {
             found.forEach(schedule::add);
             schedule.lastRead.set(found.get(found.size() - 1).id());
-            schedule.errors += errors;
             schedule.store();
         }
+    }
+
+    private long readTime(final long index, final StreamId id, final Schedule settings) {
+        final DirectBuffer fields = streams.reader().fields(index, id);
+        final ScheduledTime time = ScheduledTime.stored(fields, settings.field());
+        bytesRead += fields.capacity();
+        if (time.fault() != null) {
+            warnings.onUnreadable(id, settings.field(), time.fault());
+        }
+        return time.ms();
     }
 
     private boolean reserveRows(final int count) {
         return proposer.reserve(0, 0, count * ScheduleRows.ROW_EFFECT_BYTES + ScheduleRows.STORE_BYTES);
     }
 
-    private void moveDue(final Schedule settings) {
-        final long dueMs = clock.applyAsLong(iterationNs);
+    /** Moves the due messages after a row, whose time is also the origin of theirs. */
+    private void moveDue(final Schedule settings, final ScheduleRows.Entry start) {
+        final long dueMs = start.timeMs() + clock.nowMs();
         int moves = 0;
-        ScheduleRows.Entry first = schedule.after(null);
+        ScheduleRows.Entry first = schedule.after(start);
         try {
             while (first != null
                     && first.timeMs() <= dueMs
-                    && move(first, settings, dueMs)
+                    && move(first, settings)
                     && ++moves < ROWS_PER_STEP
                     && hasBudget()) {
-                first = schedule.after(null);
+                first = schedule.after(start);
             }
         } catch (final ReadPending e) {
-            lookAhead(dueMs);
+            lookAhead(start, dueMs);
             throw e;
         }
     }
 
-    private void lookAhead(final long dueMs) {
+    private void warnOfClock() {
+        final ScheduleRows.Entry first = clock.ignoredMs() == 0 ? null : schedule.after(null);
+        if (first != null && first.timeMs() > clock.nowMs() && first.timeMs() <= streams.nowMs()) {
+            warnings.onLate("the clock has jumped ahead by " + TimeUnit.MILLISECONDS.toSeconds(clock.ignoredMs())
+                    + " s, and fewer than two other members confirm that, so schedules ignore the jump for an hour. If the new time is"
+                    + " right, restart this node to accept it now");
+        }
+    }
+
+    private void lookAhead(final ScheduleRows.Entry start, final long dueMs) {
         final IdList ids = new IdList();
-        for (ScheduleRows.Entry next = schedule.after(null);
+        for (ScheduleRows.Entry next = schedule.after(start);
                 next != null && next.timeMs() <= dueMs && ids.size() < DiskReads.LOOK_AHEAD;
                 next = schedule.after(next)) {
             ids.add(next.id());
@@ -257,14 +270,20 @@ public final class Scheduler implements BackgroundTask {
     }
 
     /** Adds the message to the target and deletes it in one atomic batch. Returns false if no later one can move either. */
-    private boolean move(final ScheduleRows.Entry entry, final Schedule settings, final long nowMs) {
+    private boolean move(final ScheduleRows.Entry entry, final Schedule settings) {
         final long index = streams.tree().indexOf(entry.id());
         if (index == 0) {
             return drop(List.of(entry));
         }
-        if (diskError.get() != null) {
-            warn("message " + entry.id(), "is late: the disks are full", Topic.LATE);
+        final String noRoom = room.refusal(raft.appendedBytes() - sliceStart, iterationNs);
+        if (noRoom != null) {
+            warnings.onLate(noRoom);
             return false;
+        }
+        // Version 0.5 has given this time also to the messages whose field it could not read.
+        final long timeMs = entry.timeMs() == 0 ? readTime(index, entry.id(), settings) : 0;
+        if (timeMs != 0) {
+            return postpone(entry, timeMs);
         }
         final UnsafeBuffer source = new UnsafeBuffer(streams.row().name());
         final Removal removal = new Removal(streams, Removal.Mode.KEEPREF);
@@ -280,7 +299,7 @@ public final class Scheduler implements BackgroundTask {
             streams.find(source);
         }
         if (obstacle != null) {
-            return onObstacle(entry, obstacle, nowMs);
+            return onObstacle(entry, obstacle);
         }
         removal.applyReserved();
         streams.writer().store();
@@ -289,17 +308,21 @@ public final class Scheduler implements BackgroundTask {
         return true;
     }
 
-    private boolean onObstacle(final ScheduleRows.Entry entry, final MessageCopy.Obstacle obstacle, final long nowMs) {
+    private boolean onObstacle(final ScheduleRows.Entry entry, final MessageCopy.Obstacle obstacle) {
         if (obstacle != MessageCopy.Obstacle.NOT_ACCEPTED) {
-            warn("message " + entry.id(), "is late: " + obstacle.text, Topic.LATE);
-        }
-        if (obstacle != MessageCopy.Obstacle.TOO_BIG || !reserveRows(2)) {
-            return false;
+            warnings.onLate("message " + entry.id() + " can't move, because " + obstacle.text);
         }
         // It must not hold up the others.
+        return obstacle == MessageCopy.Obstacle.TOO_BIG
+                && postpone(entry, ScheduleRows.HELD + clock.nowMs() + TOO_BIG_RETRY_MS);
+    }
+
+    private boolean postpone(final ScheduleRows.Entry entry, final long timeMs) {
+        if (!reserveRows(2)) {
+            return false;
+        }
         schedule.remove(entry);
-        schedule.add(new ScheduleRows.Entry(nowMs + TOO_BIG_RETRY_MS, entry.id()));
-        schedule.errors++;
+        schedule.add(new ScheduleRows.Entry(timeMs, entry.id()));
         schedule.store();
         return true;
     }
@@ -313,10 +336,11 @@ public final class Scheduler implements BackgroundTask {
         return true;
     }
 
-    /** Keeps the rows of canceled messages from using up the limit until their time comes. Returns whether it has searched. */
+    /** Keeps the rows of canceled messages from using up the limit until their time comes. Returns whether to hurry on. */
     private boolean dropCanceled() {
         final long surplus = schedule.entries - streams.row().length;
-        if (surplus <= 0 || (surplus < schedule.entries / CANCELED_SHARE && schedule.room() > 0)) {
+        final boolean isUrgent = surplus >= schedule.entries / CANCELED_SHARE || schedule.room() == 0;
+        if (surplus <= 0 || (!isUrgent && schedule.errors == 0)) {
             return false;
         }
         final StreamTree tree = streams.tree();
@@ -324,7 +348,10 @@ public final class Scheduler implements BackgroundTask {
         if (searches.size() > MAX_SEARCHES) {
             searches.clear();
         }
-        ScheduleRows.Entry next = schedule.after(searches.get(streams.row().number));
+        final ScheduleRows.Entry last = searches.get(streams.row().number);
+        // An error must end when its message is canceled, however few of those there are.
+        ScheduleRows.Entry next =
+                schedule.after(isUrgent || (last != null && last.isHeld()) ? last : ScheduleRows.Entry.BEFORE_HELD);
         try {
             for (int i = 0;
                     next != null
@@ -345,25 +372,10 @@ public final class Scheduler implements BackgroundTask {
         if (next == null) {
             searches.remove(streams.row().number);
         }
-        return canceled.isEmpty() || drop(canceled);
-    }
-
-    private enum Topic {
-        INVALID,
-        LATE
-    }
-
-    private void warn(final String subject, final String predicate, final Topic topic) {
-        if (warningLimit.allows(topic == Topic.LATE ? -streams.row().number : streams.row().number, iterationNs)) {
-            warnings.accept("scheduled " + subject + " of stream '" + streamName() + "' " + predicate);
-        }
+        return (canceled.isEmpty() || drop(canceled)) && isUrgent;
     }
 
     private String streamName() {
         return GroupLags.text(streams.row().name(), streams.row().nameLength());
-    }
-
-    private static String text(final UnsafeBuffer name) {
-        return GroupLags.text(name.byteArray(), name.capacity());
     }
 }

@@ -1,0 +1,83 @@
+package io.quorumlog.stream.queue;
+
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.Streams;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Tells the operator why a schedule does not do what its producers expect. Each kind has a rate limit per stream. */
+public final class ScheduleWarnings {
+    private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Streams streams;
+    private final WarningLimit unreadable = new WarningLimit(MINUTE_NS);
+    private final WarningLimit late = new WarningLimit(MINUTE_NS);
+    private final WarningLimit ended = new WarningLimit(MINUTE_NS);
+    private final WarningLimit maxAge = new WarningLimit(MINUTE_NS);
+    /** A library repeats its option in every XADD. */
+    private final WarningLimit trim = new WarningLimit(10 * MINUTE_NS);
+
+    private Consumer<String> log = text -> {};
+    private long nowNs;
+
+    public ScheduleWarnings(final Streams streams) {
+        this.streams = streams;
+    }
+
+    public void logTo(final Consumer<String> warnings) {
+        log = warnings;
+    }
+
+    void time(final long iterationNs) {
+        nowNs = iterationNs;
+    }
+
+    // All of these are about the selected stream.
+
+    void onUnreadable(final Object id, final UnsafeBuffer field, final String fault) {
+        if (allows(unreadable)) {
+            log.accept("scheduled message " + id + " of " + stream() + " stays there, because its field '"
+                    + GroupLags.text(field.byteArray(), field.capacity()) + "' " + fault
+                    + ". If SCHEDULE names the wrong field, set the right one. Otherwise, add the message again with a valid time, and"
+                    + " XDEL this one");
+        }
+    }
+
+    void onLate(final String reason) {
+        if (allows(late)) {
+            log.accept("scheduled messages of " + stream() + " are late: " + reason);
+        }
+    }
+
+    void onEnded() {
+        if (ended.allows(stream().hashCode(), nowNs)) {
+            log.accept(stream() + " was deleted or has expired, which has canceled its messages and ended its SCHEDULE."
+                    + " Messages that are added from now on do not move until you set SCHEDULE again. To cancel all messages and keep"
+                    + " the setting, use XTRIM key MAXLEN 0");
+        }
+    }
+
+    /** @param wasSet whether it was in effect until now */
+    public void onMaxAge(final boolean wasSet) {
+        if (allows(maxAge) || wasSet) {
+            log.accept("MAXAGE of " + stream() + " is " + (wasSet ? "removed" : "ignored")
+                    + ", because it would delete scheduled messages before they are due. Set it on the target of SCHEDULE instead");
+        }
+    }
+
+    public void onTrimOption() {
+        if (allows(trim)) {
+            log.accept("XADD ignores MAXLEN and MINID on " + stream()
+                    + ", because they would delete scheduled messages before they are due. To cancel messages, use XDEL or XTRIM");
+        }
+    }
+
+    private boolean allows(final WarningLimit limit) {
+        return limit.allows(streams.row().number, nowNs);
+    }
+
+    private String stream() {
+        return "stream '" + GroupLags.text(streams.row().name(), streams.row().nameLength()) + "'";
+    }
+}

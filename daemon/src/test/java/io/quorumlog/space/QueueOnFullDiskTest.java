@@ -1,0 +1,103 @@
+package io.quorumlog.space;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Due messages and dead letters move while producers get OOM, and leave the room for workers and for compaction. */
+class QueueOnFullDiskTest {
+    private static final String PAYLOAD = " f " + "v".repeat(23_000);
+    private static final int DUE_MS = 12_000;
+
+    private final ScriptedCluster cluster =
+            new ScriptedCluster(3, 512 * 1024, id -> new TableLimits(4096, 4096, 16, 100, 100));
+    private final Member leader = start();
+
+    private Member start() {
+        for (final Member each : cluster.members) {
+            cluster.cutOff(each);
+            each.disk.size = 16 << 20;
+            each.maxEntryBytes = 32 * 1024;
+            each.restart();
+            each.afterFrame = () -> assertFalse(each.disk.isUsingReserve());
+        }
+        cluster.connect(cluster.members);
+        final Member elected = cluster.awaitAllFollow();
+        cluster.await("the newest level", () -> elected.ask("LEVEL").startsWith("*2 :" + Level.NEWEST));
+        elected.ask("COMPACTION auto", "XGROUP CREATE jobs g 0 MKSTREAM", "XCFGSET jobs TRIMACKED 0");
+        return elected;
+    }
+
+    /** Returns how many were accepted. */
+    private int fill(final IntFunction<String> request) {
+        int count = 0;
+        while (!leader.ask(request.apply(count)).startsWith("-OOM")) {
+            assertTrue(++count < 5000);
+        }
+        return count;
+    }
+
+    private int schedule(final int stride) {
+        leader.ask("XCFGSET later SCHEDULE at jobs");
+        final long dueMs = cluster.wallMs() + DUE_MS;
+        final int count = fill(i -> "XADD later * at " + (dueMs + i * stride % 1009) + PAYLOAD);
+        assertEquals(":0", leader.ask("XLEN jobs"));
+        cluster.run((int) (dueMs + 1500 - cluster.wallMs()));
+        return count;
+    }
+
+    private int work() {
+        final String reply = leader.ask("XREADGROUP GROUP g c NOACK STREAMS jobs >");
+        assertFalse(reply.startsWith("-"), reply);
+        return reply.split(" f ", -1).length - 1;
+    }
+
+    /** With the larger stride, the messages that have moved are scattered over the log. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 389})
+    void scheduleThatHasFilledTheDiskEmpties(final int stride) {
+        int left = schedule(stride);
+        for (int round = 0; left > 0 && round < 600; round++) {
+            left -= work();
+            cluster.run(200);
+        }
+        assertEquals(0, left);
+        cluster.run(3000);
+        assertFalse(leader.ask("XADD later * at +1s" + PAYLOAD).startsWith("-"));
+    }
+
+    @Test
+    void movesStopBeforeDeliveriesDo() {
+        leader.ask("COMPACTION off");
+        final int count = schedule(1);
+        final int moved = work();
+        assertTrue(moved > 0 && moved < count, () -> moved + " of " + count);
+        assertTrue(leader.environment.notices().toString().contains("are late: the disk of member"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XNACK jobs g FATAL IDS 1 1", "XNACK jobs g FAIL IDS 1 1"})
+    void poisonMessageDoesNotKeepTheDiskFull(final String failure) {
+        leader.ask(
+                "XGROUP POLICY jobs g REDELIVER 600000 MAXDELIVER 1 DEADLETTER dead",
+                "XADD jobs 1" + PAYLOAD,
+                "XREADGROUP GROUP g c STREAMS jobs >");
+        int left = fill(i -> "XADD jobs *" + PAYLOAD);
+        for (int round = 0; left > 0 && round < 600; round++) {
+            left -= work();
+        }
+        leader.ask(failure);
+        cluster.run(4000);
+        assertEquals(":1 :0", leader.ask("XLEN dead", "XLEN jobs"));
+        assertFalse(leader.ask("XADD jobs *" + PAYLOAD).startsWith("-"));
+    }
+}
