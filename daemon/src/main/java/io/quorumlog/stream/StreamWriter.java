@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class StreamWriter {
     /** Room beside a message in a peer frame, for the nodes and effects of an index of any height. */
     private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
+
+    /** Of that room, or beyond a small {@code max-entry-bytes}. A dead letter is less than 1 KiB larger than its message. */
+    private static final int GROWTH_BYTES = 2 * 1024;
 
     /** Larger messages are assembled outside the heap, which connections may have filled. */
     public static final int SMALL_MESSAGE_BYTES = 64 * 1024;
@@ -70,9 +74,14 @@ public final class StreamWriter {
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
 
-    /** The limit on a message's whole payload. */
+    /** The limit on the whole payload of a message that a client adds. */
     public int maxMessageBytes() {
         return maxMessageBytes;
+    }
+
+    /** The same for a copy that the leader makes. The cleaner of version 0.5 can't move one above {@link #maxMessageBytes}. */
+    public int maxCopyBytes() {
+        return maxMessageBytes + (log.level() >= Level.VERSION_0_6 ? GROWTH_BYTES : 0);
     }
 
     /** Where a message's fields start in its payload. */
@@ -100,7 +109,7 @@ public final class StreamWriter {
 
     private UnsafeBuffer largeMessage() {
         if (largeMessage == null) {
-            largeMessage = memory.allocate(maxMessageBytes);
+            largeMessage = memory.allocate(maxMessageBytes + GROWTH_BYTES);
         }
         return largeMessage;
     }

@@ -407,6 +407,7 @@ class ScheduleTest {
 
     @Test
     void messageThatIsTooBigForTheTargetHoldsUpNoOther() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
         final String big = "XADD later * at 0 f " + "x".repeat(SingleMember.MAX_ENTRY_BYTES - 32 * 1024 - 100);
         final String target = "t".repeat(200);
         member.ask(big, "XADD later * at 0", "XCFGSET later SCHEDULE at " + target);

@@ -163,7 +163,7 @@ final class MessageMover {
         }
         final int length = entry.payloadLength();
         // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
-        if (length > writer.maxMessageBytes() || !batch.take(entry.length())) {
+        if (length > writer.maxCopyBytes() || !batch.take(entry.length())) {
             batch.fill();
             return false;
         }

@@ -70,7 +70,7 @@ public final class MessageCopy {
         final int from = MessageFields.start(fields);
         final int to = writer.fieldsOffset() + ReplyWriter.headerLength(words);
         final int length = to + fields.capacity() - from + added.length;
-        if (length > writer.maxMessageBytes()) {
+        if (length > writer.maxCopyBytes()) {
             return Obstacle.TOO_BIG;
         }
         writer.chooseBuffer(length);
