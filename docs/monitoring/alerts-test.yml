@@ -702,7 +702,7 @@ tests:
       - series: quorumlog_scheduled_overdue_seconds{job="quorumlog", instance="node1:7500"}
         values: "1+60x20"
       - series: quorumlog_scheduled_errors{job="quorumlog", instance="node1:7500"}
-        values: "3x2 4x20"
+        values: "_x2 3x20 0x5"
     alert_rule_test:
       - eval_time: 9m
         alertname: QuorumlogGroupHeldUp
@@ -720,11 +720,20 @@ tests:
           - exp_labels: {severity: warning, job: quorumlog, stream: later}
             exp_annotations:
               summary: Scheduled messages of stream later are more than a minute overdue
-      - eval_time: 2m
+      - eval_time: 1m
         alertname: QuorumlogScheduleErrors
-      - eval_time: 3m
+      - eval_time: 24m
+        alertname: QuorumlogScheduleErrors
+      # The series of a first deployment starts with its errors.
+      - eval_time: 2m
         alertname: QuorumlogScheduleErrors
         exp_alerts:
           - exp_labels: {severity: warning, job: quorumlog}
             exp_annotations:
-              summary: A scheduled message in quorumlog had an invalid time, or was too big to move
+              summary: Scheduled messages in quorumlog can't move, because of an invalid time or their size
+      - eval_time: 21m
+        alertname: QuorumlogScheduleErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog}
+            exp_annotations:
+              summary: Scheduled messages in quorumlog can't move, because of an invalid time or their size

@@ -242,12 +242,11 @@ groups:
           summary: "Scheduled messages{{ if $labels.stream }} of stream {{ $labels.stream }}{{ end }} are more than a minute overdue"
 
       - alert: QuorumlogScheduleErrors
-        expr: |
-          max by (job) (quorumlog_scheduled_errors) - min by (job) (min_over_time(quorumlog_scheduled_errors[15m])) > 0
+        expr: max by (job) (last_over_time(quorumlog_scheduled_errors[2m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "A scheduled message in {{ $labels.job }} had an invalid time, or was too big to move"
+          summary: "Scheduled messages in {{ $labels.job }} can't move, because of an invalid time or their size"
 
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.

@@ -76,10 +76,11 @@ final class RestoredTable {
         }
     }
 
-    private void visitSchedule() {
+    /** Returns whether the stream has one. */
+    private boolean visitSchedule() {
         final Row found = new Row();
         if (!rows.find(ScheduleRows.key(stream.number, policy), 0, ScheduleRows.SETTINGS_KEY_LENGTH, found)) {
-            return;
+            return false;
         }
         final byte[] target = ScheduleRows.settings(found).target().byteArray();
         if (clearsExpiry) {
@@ -94,18 +95,20 @@ final class RestoredTable {
         } else if (schedules.size() == MAX_NAMED) {
             schedules.add("the same holds for further streams");
         }
+        return true;
     }
 
     private void visit(final Row row) {
         stream.decode(row);
         messages += stream.length;
-        visitSchedule();
+        final boolean isScheduled = visitSchedule();
         final Row found = new Row();
         final int length = PolicyRows.encode(stream, 0, policy);
         final long maxAgeMs = rows.find(policy, 0, PolicyRows.KEY_LENGTH, found) ? PolicyRows.maxAgeMs(found) : 0;
         if (maxAgeMs > 0 && clearsExpiry) {
             changes.put(policy, PolicyRows.KEY_LENGTH, length);
         } else if (maxAgeMs > 0
+                && !isScheduled
                 && stream.length > 0
                 && stream.lastId.ms() >= PolicyRows.FIRST_TIME_MS
                 && expired++ < MAX_NAMED) {

@@ -145,9 +145,13 @@ final class StreamDispatch {
     private static Reply changeStream(Session session, List<byte[]> words) {
         session.refuseForWriter(words);
         boolean retries = command(words).equals(StreamWrites.XADD);
+        final List<String> warnings = ScheduleWarning.before(words, session.client());
         for (int repeats = 0; ; repeats++) {
             Reply reply = StreamWrites.sendOne(session.client(), words);
             if (!retries || !StreamWrites.isUncertain(reply) || !session.mayRepeat(repeats)) {
+                if (reply instanceof Reply.Number changed && changed.value() > 0) {
+                    warnings.forEach(session.errors()::line);
+                }
                 return StreamWrites.checked(words, reply);
             }
         }

@@ -68,7 +68,7 @@ export class StreamView {
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
         }), actionButton({
             verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
-            consequence: 'All its messages and consumer groups are lost. Only a backup can bring them back.',
+            consequence: 'All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.',
             run: () => this.#source.change('delete-stream', {stream}),
         }, isDone => isDone ? go({view: 'streams'}) : this.#refresh()));
     }
@@ -139,7 +139,7 @@ function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
         expiresInMs === undefined ? '' : ` The stream expires in ${duration(expiresInMs)}.`,
         idmp ? ` IDMP remembers ${counted(idmp.size, 'ID')} per producer for ${whole.format(idmp.seconds)} s.` : '');
     return [state, !!schedule?.overdueMs && make('p', {class: 'diagnosis'}, `The next message is overdue by ${duration(schedule.overdueMs)}. The leader's log tells why.`),
-        !!schedule?.errors && make('p', {class: 'diagnosis'}, `${counted(schedule.errors, 'message')} had an invalid time or could not move. The leader's log tells which.`)];
+        !!schedule?.errors && make('p', {class: 'diagnosis'}, `${counted(schedule.errors, 'message')} can't move, because of an invalid time or the size. The leader's log tells which.`)];
 }
 
 /** @param {GroupPage | Problem} page */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The CLI's stream commands when a scripted node fails, refuses, or removes messages. */
@@ -66,6 +67,30 @@ class StreamCommandsTest {
                     result.errors().matches(".*UNCERTAIN.*may or may not.*check before you retry\n"), result.errors());
         }
         assertEquals(2, Collections.frequency(node.received(), line));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"del s later, true", "unlink later, true", "expire later 5, true", "del s, false", "del secret, false"})
+    void deletionWarnsThatAScheduleEnds(final String line, final boolean warns) {
+        node.script((words, session) -> {
+            final boolean isKnown = line.startsWith(words.get(0)) || words.get(0).equals("XINFO");
+            if (isKnown) {
+                session.reply(
+                        switch (String.join(" ", words)) {
+                            case "XINFO CONFIG later" -> "*2\r\n" + bulk("schedule-field") + bulk("at");
+                            case "XINFO CONFIG s" -> "*2\r\n" + bulk("maxage") + ":0\r\n";
+                            case "XINFO CONFIG secret" -> "-NOPERM no right\r\n";
+                            default -> ":1\r\n";
+                        });
+            }
+            return isKnown;
+        });
+
+        for (final Result result : List.of(run("", line.split(" ", -1)), run(line + "\n"))) {
+            assertEquals(0, result.status(), result.errors());
+            assertEquals(warns, result.errors().contains("SCHEDULE of 'later' ends"), result.errors());
+            assertEquals(warns ? 1 : 0, result.errors().lines().count());
+        }
     }
 
     @Test

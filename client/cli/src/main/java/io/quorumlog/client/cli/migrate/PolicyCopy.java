@@ -24,8 +24,11 @@ final class PolicyCopy {
         return StreamReplies.array(source.server().checked(settings, "XINFO"), 0);
     }
 
+    /** Version 0.5 stores it also with SCHEDULE, where it would delete messages before they are due. */
     static long maxAgeMs(final List<Reply> settings) {
-        return optional(settings, "maxage") instanceof Reply.Number age ? age.value() : 0;
+        return optional(settings, "schedule-field") == null && optional(settings, "maxage") instanceof Reply.Number age
+                ? age.value()
+                : 0;
     }
 
     /** Returns the commands that give the target the policies of the source's groups, and MAXAGE. */
