@@ -63,6 +63,12 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
+    public String client() {
+        final String user = context.auth().user();
+        return (user == null ? "a client" : "user '" + user + "'") + " at " + context.auth().address();
+    }
+
+    @Override
     public void audit(final Request request, final int from, final int to, final String remark) {
         if (isInTransaction()) {
             final String text = AuditText.of(request, from, to) + remark;

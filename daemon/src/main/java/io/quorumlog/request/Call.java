@@ -24,6 +24,9 @@ public interface Call {
     @Nullable
     List<StreamRule> rights();
 
+    /** The client's user and address, for a log line. */
+    String client();
+
     /** Logs a destructive change that was just accepted, with the arguments from {@code from} to before {@code to}. */
     default void audit(final Request request, final int from, final int to) {
         audit(request, from, to, "");

@@ -6,6 +6,7 @@ import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.SkippedRange;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
@@ -81,6 +82,7 @@ public final class RowAudit {
             if (group.policy().isOrdered()) {
                 checkQueues();
             }
+            visitedRows += SkippedRange.exists(group, probe) ? 1 : 0;
             groups++;
             pendingMessages += group.pending;
         }

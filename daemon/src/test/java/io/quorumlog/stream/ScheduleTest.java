@@ -12,12 +12,18 @@ import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.request.Errors;
 import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.PolicyRows;
+import io.quorumlog.stream.queue.Schedule;
+import io.quorumlog.stream.queue.ScheduleRows;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -492,6 +498,75 @@ class ScheduleTest {
         assertTrue(member.ask("XINFO CONFIG s").endsWith("$9 trimacked :3"));
         assertEquals(0, lengthAfter("XCFGSET s TRIMACKED 0"));
         assertEquals(1, lengthAfter("DEL s", "XADD s 1 f v", "XGROUP CREATE s a $"));
+    }
+
+    @Test
+    void maxAgeThatAnEarlierVersionHasStoredIsRemoved() {
+        member.ask(SCHEDULE, "XADD later * n #1 at +3s");
+        final Streams streams = member.replica.sessions().node().ports().streams();
+        streams.find(new UnsafeBuffer("later".getBytes(StandardCharsets.US_ASCII)));
+        assertTrue(streams.writer().reserve(PolicyRows.EFFECT_BYTES));
+        streams.policies().put(100);
+        member.idle(4);
+        assertEquals(List.of(1), moved());
+        assertTrue(member.ask("XINFO CONFIG later").contains("maxage :0 "));
+        assertWarned("MAXAGE of stream 'later' is removed");
+    }
+
+    /** Version 0.5 gives the time 0 to the row of a message whose field it can't read. */
+    @Test
+    void rowOfAnEarlierVersionMovesNothingEarly() {
+        member.ask("XADD later 1 n #1 at 1800000000", "XADD later 2 n #2 at soon");
+        final Streams streams = member.replica.sessions().node().ports().streams();
+        final UnsafeBuffer name = new UnsafeBuffer("later".getBytes(StandardCharsets.US_ASCII));
+        streams.find(name);
+        assertTrue(streams.writer().reserve(ScheduleRows.CONFIGURE_BYTES + 2 * ScheduleRows.ADD_BYTES));
+        streams.schedules()
+                .configure(new Schedule(
+                        new UnsafeBuffer(new byte[] {'a', 't'}), new UnsafeBuffer(new byte[] {'j', 'o', 'b', 's'})));
+        streams.schedules().addNew(0, new StreamId().set(1, 0));
+        streams.schedules().addNew(0, new StreamId().set(2, 0));
+        member.idle(1);
+        assertEquals(
+                "*8 $9 scheduled :2 $9 next-time :1800000000000 $10 overdue-ms :0 $6 errors :1",
+                member.ask("XINFO WAITING later"));
+    }
+
+    /** The stream has the messages 1 to 10, and TRIMACKED is set last. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10 | CREATE s a $
+            4  | CREATE s a 4; read a
+            4  | CREATE s a $; CREATE s b 4; read b
+            10 | CREATE s a 4; SETID s a $
+            3  | CREATE s a $; SETID s a 3; read a
+            9  | CREATE s a 0; one a; SETID s a $
+            0  | CREATE s a 0; read a
+            0  | CREATE s a $; SETID s a 0; read a
+            0  | CREATE s a $; CREATE s b 0; read b
+            0  | CREATE s a 0; read a; CREATE s b $
+            0  | CREATE s a $ ENTRIESREAD 10
+            """)
+    void trimAckedCountsWhatNoGroupReceived(final int unread, final String steps) {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT);
+        member.ask(adds("s", 1, 10));
+        for (final String step : steps.split("; ", -1)) {
+            final String[] words = step.split(" ", -1);
+            member.ask(
+                    words.length > 2
+                            ? "XGROUP " + step
+                            : "XREADGROUP GROUP " + words[1] + " c NOACK COUNT " + (words[0].equals("one") ? 1 : 10)
+                                    + " STREAMS s >");
+        }
+        member.restart();
+        assertEquals(8, lengthAfter("XCFGSET s TRIMACKED 8"));
+        assertEquals(0, lengthAfter("XCFGSET s TRIMACKED 0"));
+        member.idle(2);
+        assertEquals(unread, member.replica.figures().groups().trouble().removedUnread());
+        assertEquals(unread == 0, member.notices.isEmpty(), member.notices::toString);
+        if (unread > 0) {
+            assertWarned("that no group received, because a client at");
+        }
     }
 
     private long lengthAfter(final String... requests) {

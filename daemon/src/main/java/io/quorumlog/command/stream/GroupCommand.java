@@ -57,6 +57,7 @@ public final class GroupCommand implements Handler {
     private String subcommand = "";
     private boolean makesStream;
     private boolean isAtEnd;
+    private boolean hasEntriesRead;
     private long entriesRead = GroupRow.UNKNOWN_ENTRIES_READ;
     private @Nullable String idError;
     private @Nullable PolicyOptions policy;
@@ -73,6 +74,7 @@ public final class GroupCommand implements Handler {
             if (isCreate && arguments.accept(Keyword.MKSTREAM)) {
                 makesStream = true;
             } else if (arguments.accept(Keyword.ENTRIESREAD, 1)) {
+                hasEntriesRead = true;
                 entriesRead = arguments.atLeast(
                         GroupRow.UNKNOWN_ENTRIES_READ, "ERR value for ENTRIESREAD must be positive or -1");
             } else {
@@ -153,14 +155,12 @@ public final class GroupCommand implements Handler {
             case "CREATE" ->
                 hasGroup
                         ? result.error("BUSYGROUP Consumer Group name already exists")
-                        : create(request, hasStream, streams, result);
+                        : create(request, hasStream, call, result);
             case "SETID" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
                 yield isAtEnd && streams.groups().row().policy().isOrdered()
                         ? skipToEnd(request, call, result)
-                        : result.ok()
-                                .changed(Lookups.audited(
-                                        streams.operations().moveGroup(id, entriesRead), request, call));
+                        : move(request, call, result);
             }
             case "DESTROY" -> {
                 call.wakeReaders(request.argumentBytes(KEY));
@@ -172,10 +172,17 @@ public final class GroupCommand implements Handler {
         };
     }
 
+    private Result move(final Request request, final Call call, final Result result) {
+        final StreamId from = call.streams().groups().row().lastId().copy();
+        final boolean isMoved = call.streams().operations().moveGroup(id, entriesRead);
+        return result.ok().changed(Lookups.audited(recordSkip(isMoved, from, call), request, call));
+    }
+
     private Result skipToEnd(final Request request, final Call call, final Result result) {
         final Parts parts = call.parts();
         final WaitingSkip skip = new WaitingSkip(call.streams(), parts.lastId());
-        if (!skip.apply(entriesRead)) {
+        final StreamId from = call.streams().groups().row().lastId().copy();
+        if (!recordSkip(skip.apply(entriesRead), from, call)) {
             return result.changed(false);
         }
         if (!skip.isLast()) {
@@ -189,16 +196,28 @@ public final class GroupCommand implements Handler {
         return result.ok().changed(true);
     }
 
-    private Result create(final Request request, final boolean hasStream, final Streams streams, final Result result) {
+    private Result create(final Request request, final boolean hasStream, final Call call, final Result result) {
+        final Streams streams = call.streams();
         if (hasStream && streams.schedules().isOn()) {
             return result.error(
                     "ERR a group would get this stream's scheduled messages early; create it on the target of SCHEDULE");
         }
         final CommandError error = Lookups.tableError(streams, true);
         final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(GROUP));
-        return error != null
-                ? result.error(error)
-                : result.ok().changed(streams.operations().createGroup(name, !hasStream, id, entriesRead));
+        if (error != null) {
+            return result.error(error);
+        }
+        final boolean isCreated = streams.operations().createGroup(name, !hasStream, id, entriesRead);
+        return result.ok().changed(recordSkip(isCreated, new StreamId(), call));
+    }
+
+    /** Returns whether the change was accepted. ENTRIESREAD says that the group has received the earlier messages. */
+    private boolean recordSkip(final boolean isAccepted, final StreamId from, final Call call) {
+        if (isAccepted) {
+            final boolean skips = !hasEntriesRead && call.streams().row().length() > 0;
+            call.streams().groups().skipped().onMoved(from, skips ? call.client() : null);
+        }
+        return isAccepted;
     }
 
     private static Result createConsumer(final Request request, final Streams streams, final Result result) {

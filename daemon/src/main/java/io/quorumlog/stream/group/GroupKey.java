@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * 'G' | stream number (8) | group number (8) | 'd'                 the name of the dead-letter stream
  *  'G' | stream number (8) | group number (8) | 'f'                the name of the ORDERBY field
  *  'G' | stream number (8) | group number (8) | 'k' or 'o' | ...   {@link KeyQueues}
+ *  'G' | stream number (8) | group number (8) | 'u'                {@link SkippedRange}
  * </pre>
  */
 public final class GroupKey {
@@ -34,6 +35,7 @@ public final class GroupKey {
     static final byte ORDER_FIELD = 'f';
     static final byte KEY_QUEUE = 'k';
     static final byte KEY_OF_MESSAGE = 'o';
+    static final byte SKIPPED = 'u';
 
     // The lengths of the prefixes.
     static final int OF_STREAM = 1 + Long.BYTES;

@@ -36,6 +36,7 @@ public final class Groups {
     private final DueIndexes due;
     private final Outages outages = new Outages();
     private final DeletionMarks marks;
+    private final SkippedRange skipped;
     private final KeyQueues queues;
     private final Backlogs backlogs;
     private final GroupRow visited;
@@ -60,6 +61,11 @@ public final class Groups {
         writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks, backlogs, this::nowMs);
         queues = new KeyQueues(rows, group);
         probe = new GroupKey(rows);
+        skipped = new SkippedRange(log, rows, proposer, group);
+    }
+
+    public SkippedRange skipped() {
+        return skipped;
     }
 
     public void time(final long wallClockMs) {

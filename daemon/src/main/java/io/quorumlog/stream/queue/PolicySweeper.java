@@ -65,6 +65,7 @@ public final class PolicySweeper implements BackgroundTask {
     private final Map<String, Long> warnedNs = new HashMap<>();
 
     private final WarningLimit maxAgeWarnings = new WarningLimit(MAX_AGE_WARNING_PAUSE_NS);
+    private final WarningLimit unreadWarnings = new WarningLimit(WARNING_PAUSE_NS);
 
     /** The group at which the stream that the scan has passed last continues. */
     private @Nullable UnsafeBuffer group;
@@ -158,9 +159,10 @@ public final class PolicySweeper implements BackgroundTask {
         final boolean exists = PolicyRows.select(scan.row(), streams);
         final long maxAgeMs = exists ? maxAgeMs() : 0;
         final long kept = exists ? streams.policies().keptAcknowledged() : PolicyRows.KEEPS_ALL;
-        final long expired = Math.max(
-                maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0,
-                kept == PolicyRows.KEEPS_ALL ? 0 : countAcknowledged(kept));
+        final long acknowledged = kept == PolicyRows.KEEPS_ALL ? 0 : countAcknowledged(kept);
+        final UnreadMessages unread = acknowledged == 0 ? null : UnreadMessages.among(acknowledged, streams);
+        final long expired =
+                Math.max(maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0, acknowledged);
         final boolean dropsMaxAge = exists && maxAgeMs != PolicyRows.maxAgeMs(scan.row());
         scan.pass();
         if (dropsMaxAge && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
@@ -169,7 +171,7 @@ public final class PolicySweeper implements BackgroundTask {
         }
         if (expired > 0
                 && (raft.acceptsProposals() || expired >= Math.min(MIN_TRIM_WHEN_FULL, streams.row().length / 2))) {
-            streams.operations().trim(expired);
+            trim(expired, unread);
         }
         enter(exists && groups.first());
         if (group == null
@@ -179,6 +181,14 @@ public final class PolicySweeper implements BackgroundTask {
             streams.policies().delete(scan.key());
         }
         return true;
+    }
+
+    private void trim(final long oldest, final @Nullable UnreadMessages unread) {
+        if (unread == null) {
+            streams.operations().trim(oldest);
+        } else if (unread.trim(oldest, streams) && unreadWarnings.allows(streams.row().number, passNs)) {
+            warnings.accept(unread.warning(streams));
+        }
     }
 
     /** Version 0.5 stores MAXAGE also on a stream with SCHEDULE. It is removed there. */
