@@ -3,7 +3,6 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.DEAD_LETTERS;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.GROUPS;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.KEPT;
-import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.LATER;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.ORDERED;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.PREFIX;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.QUEUE;
@@ -14,7 +13,7 @@ import io.quorumlog.sim.invariant.QueuesKeepTheirPromises;
 import java.util.List;
 import java.util.Map;
 
-/** Once faults end, due messages move, no message waits forever, acknowledged ones are trimmed, and XACK wakes a blocked worker. */
+/** Once faults end, no message waits forever, acknowledged ones are trimmed, and XACK wakes a blocked worker. */
 final class QueueLiveness {
     private static final String WOKEN = PREFIX + "woken";
     private static final int MAX_ROUNDS = 200;
@@ -30,8 +29,6 @@ final class QueueLiveness {
 
     void check() {
         Map.of(
-                        Outcome.SCHEDULED_MESSAGE_MOVED,
-                        rule.moves(),
                         Outcome.MESSAGE_WAITED_FOR_ITS_KEY,
                         rule.waits(),
                         Outcome.ACKNOWLEDGED_MESSAGE_TRIMMED,
@@ -52,19 +49,12 @@ final class QueueLiveness {
             call(SimQueueClient.policy(group, group == ORDERED));
         }
         call(SimQueueClient.TRIM_ACKED);
-        call(SimQueueClient.SCHEDULE);
-        // Otherwise the times may be far ahead, or the leader may distrust its clock.
-        if (simulation.plan().wallJumpMeanNs == 0 && simulation.plan().clockLieMeanNs == 0) {
-            final long soonMs = simulation.leader().clock().wallClockMs() + 300;
-            simulation.await("a due message does not move", () -> !rule.hasDue(soonMs));
-        }
-        call("DEL " + LATER);
         GROUPS.forEach(this::drain);
         simulation.await(
                 "acknowledged messages are not trimmed", () -> rule.ids(QUEUE).size() <= KEPT);
         wakeWorker();
         call("DEL " + QUEUE + " " + DEAD_LETTERS + " " + WOKEN);
-        simulation.await("the rows of deleted streams stay", () -> !rule.hasSetting('t') && !rule.hasSetting('a'));
+        simulation.await("the rows of deleted streams stay", () -> !rule.hasSetting('a'));
         simulation.comeToRest();
     }
 

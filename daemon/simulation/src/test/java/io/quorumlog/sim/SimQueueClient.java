@@ -3,7 +3,6 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.DEAD_LETTERS;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.GROUPS;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.KEPT;
-import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.LATER;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.LIMITED;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.ORDERED;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.QUEUE;
@@ -13,11 +12,10 @@ import io.quorumlog.sim.invariant.QueuesKeepTheirPromises;
 import java.util.List;
 
 /**
- * Schedules and cancels messages, and works on them in a group with ORDERBY and in one with MAXPENDING. As a worker, it
+ * Adds messages, and works on them in a group with ORDERBY and in one with MAXPENDING. As a worker, it
  * renews, hands over, fails and leaves. It also requeues messages, and sets the policies again.
  */
 final class SimQueueClient {
-    static final String SCHEDULE = "XCFGSET " + LATER + " SCHEDULE at " + QUEUE;
     static final String TRIM_ACKED = "XCFGSET " + QUEUE + " TRIMACKED " + KEPT;
 
     private static final int PIPELINE = 3;
@@ -72,12 +70,11 @@ final class SimQueueClient {
         if (!rule.exists(group) || !rule.hasPolicy(group)) {
             call("XGROUP CREATE " + where + " 0 MKSTREAM");
             call(policy(group, group == ORDERED));
-        } else if (choice == 0 || (choice < 50 && !(rule.hasSetting('t') && rule.hasSetting('a')))) {
-            call(random.percent(10) ? "XCFGSET " + LATER + " SCHEDULE OFF" : SCHEDULE);
+        } else if (choice == 0 || (choice < 50 && !rule.hasSetting('a'))) {
             call(TRIM_ACKED);
         } else if (choice < 3) {
             call(policy(group, group == ORDERED && random.percent(70)));
-        } else if (choice < 30 && rule.ids(QUEUE).size() + rule.ids(LATER).size() < MAX_BACKLOG) {
+        } else if (choice < 30 && rule.ids(QUEUE).size() < MAX_BACKLOG) {
             produce();
         } else if (choice < 60) {
             call("XREADGROUP GROUP " + group + " " + name + " COUNT " + random.between(1, 4)
@@ -92,11 +89,7 @@ final class SimQueueClient {
 
     private void produce() {
         final String fields = " * 999 " + name + "." + messages++ + " k " + random.below(KEYS) + " at ";
-        final int choice = random.below(10);
-        if (choice < 5) {
-            call("XADD " + LATER + fields
-                    + (choice == 0 ? "invalid" : Long.toString(rule.nowMs() + random.below(300))));
-        } else if (choice == 5 && simulation.has(Feature.TRANSACTIONS)) {
+        if (random.percent(10) && simulation.has(Feature.TRANSACTIONS)) {
             List.of(
                             "MULTI",
                             "XADD " + QUEUE + fields + "direct",
@@ -111,8 +104,7 @@ final class SimQueueClient {
     private void disturb(final char group, final String where) {
         final List<String> one = some(rule.pending(group), 1);
         switch (random.below(9)) {
-            case 0 -> send("XDEL", LATER, LATER, some(rule.ids(LATER), 2), "");
-            case 1 -> send("XDEL", QUEUE, QUEUE, random.percent(30) ? some(rule.ids(QUEUE), 1) : List.of(), "");
+            case 0, 1 -> send("XDEL", QUEUE, QUEUE, random.percent(30) ? some(rule.ids(QUEUE), 1) : List.of(), "");
             case 2 -> send("XNACK", group, where + " FAIL IDS 1", some(rule.ids(QUEUE), 1), " RETRYCOUNT 0 FORCE");
             case 3 ->
                 one.forEach(id -> call("XNACK " + where + (random.percent(50) ? " FATAL" : " FAIL") + " IDS 1 " + id));

@@ -69,6 +69,7 @@ final class Simulation {
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimQueueClient> queueClients = new ArrayList<>();
     private final List<SimBacklogClient> backlogClients = new ArrayList<>();
+    private final List<SimScheduleClient> scheduleClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimSequenceClient> sequenceClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
@@ -159,6 +160,9 @@ final class Simulation {
             invariants.backlogs().use(writerPlan.limits().tableBytes());
             backlogClients.add(new SimBacklogClient(this, ++id, random.split()));
         }
+        if (has(Feature.QUEUES)) {
+            scheduleClients.add(new SimScheduleClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -192,6 +196,7 @@ final class Simulation {
             groupClients.forEach(client -> queue.at(0, client::step));
             queueClients.forEach(client -> queue.at(0, client::step));
             backlogClients.forEach(client -> queue.at(0, client::step));
+            scheduleClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
@@ -227,6 +232,7 @@ final class Simulation {
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
             if (has(Feature.QUEUES)) {
+                ScheduleLiveness.check(this);
                 new QueueLiveness(this).check();
             }
             if (has(Feature.BACKLOGS)) {
@@ -589,6 +595,9 @@ final class Simulation {
                 || !backlogClients.stream().allMatch(SimBacklogClient::isAnswered)
                 || !queueClients.stream().allMatch(SimQueueClient::isAnswered)) {
             return "a consumer is not answered";
+        }
+        if (!scheduleClients.stream().allMatch(SimScheduleClient::isAnswered)) {
+            return "a producer of scheduled messages is not answered";
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {
             return "a transaction is not answered";

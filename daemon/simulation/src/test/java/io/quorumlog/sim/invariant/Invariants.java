@@ -37,6 +37,7 @@ public final class Invariants {
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
+    private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -93,6 +94,7 @@ public final class Invariants {
             groups,
             queues,
             backlogs,
+            schedules,
             messages,
         };
     }
@@ -111,6 +113,10 @@ public final class Invariants {
 
     public BacklogsKeepTheirOrder backlogs() {
         return backlogs;
+    }
+
+    public SchedulesKeepTheirTimes schedules() {
+        return schedules;
     }
 
     public TransactionsAreAtomic transactions() {

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,15 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * With the committed log as the witness: a scheduled message moves exactly once and never early, unless it is canceled. A key has
- * one message that may be delivered, and first deliveries are in order. No new message is delivered beyond MAXPENDING. TRIMACKED
- * removes only what no group needs.
+ * With the committed log as the witness: a key has one message that may be delivered, and first deliveries are in order. No new
+ * message is delivered beyond MAXPENDING. TRIMACKED removes only what no group needs.
  *
- * <p>A message's value is {@code text k key at time}.
+ * <p>A message's value is {@code text k key at direct}.
  */
 public final class QueuesKeepTheirPromises extends SimulationInvariant {
     public static final String PREFIX = "q:";
-    public static final String LATER = PREFIX + "later";
     public static final String QUEUE = PREFIX + "queue";
     public static final String DEAD_LETTERS = PREFIX + "dead";
     public static final char ORDERED = 'o';
@@ -37,7 +33,6 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     public static final int KEPT = 2;
 
     private static final int KEY_WORD = 2;
-    private static final int TIME_WORD = 4;
     private static final int DEAD_ID_WORD = 8;
     private static final int DEAD_GROUP_WORD = 10;
     private static final int NAME_IN_KEY = 7;
@@ -49,24 +44,16 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
         }
     }
 
-    private record State(
-            Queue later, Queue queue, Map<Character, ObservedGroup> groups, SortedMap<byte[], byte[]> rows) {}
+    private record State(Queue queue, Map<Character, ObservedGroup> groups, SortedMap<byte[], byte[]> rows) {}
 
     private final TableIsReplay tables;
     private final StreamsAreLinearizable streams;
-    /** By their values: the messages of {@link #LATER} that have not moved or vanished. */
-    private final Map<String, Message> scheduled = new HashMap<>();
-
     private final Map<String, Message> queuedById = new HashMap<>();
     /** What clients have sent, and which dead letters exist: a kind, a stream or group, and an ID. */
     private final Set<List<Object>> excuses = new HashSet<>();
 
-    private final List<String> movedInBatch = new ArrayList<>();
-    private final Set<Message> scheduledInBatch = new HashSet<>();
     private State current;
     private boolean isUsed;
-    private long nowMs;
-    private int moves;
     private int waits;
     private int trims;
 
@@ -92,14 +79,6 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
 
     // What clients may know.
 
-    public long nowMs() {
-        return nowMs;
-    }
-
-    public int moves() {
-        return moves;
-    }
-
     public int waits() {
         return waits;
     }
@@ -114,13 +93,6 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 .toList();
     }
 
-    /** Whether a scheduled message is due at this time. */
-    public boolean hasDue(final long timeMs) {
-        return current.later().messages().stream()
-                .map(message -> word(message, TIME_WORD))
-                .anyMatch(time -> time.equals("invalid") || Long.parseLong(time) <= timeMs);
-    }
-
     public boolean exists(final char group) {
         return current.groups().get(group).number() != 0;
     }
@@ -129,7 +101,7 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
         return current.groups().get(group).hasPolicy();
     }
 
-    /** Whether the table has a row of this type: 't' for SCHEDULE, 'a' for TRIMACKED. */
+    /** Whether the table has a row of this type: 'a' for TRIMACKED. */
     public boolean hasSetting(final char type) {
         return current.rows().keySet().stream().anyMatch(key -> key[0] == type);
     }
@@ -153,15 +125,14 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
 
     @Override
     void onCommitted(final ObservedEntry entry) {
-        nowMs = entry.timestampMs();
         if (isUsed && entry.kind() == RecordKind.MESSAGE) {
-            onMessage(Message.of(entry), entry);
+            onMessage(Message.of(entry));
         }
         if (isUsed && !entry.hasMore() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.MESSAGE)) {
             final State before = current;
             current = state(tables.rowsAfter(entry.index(), entry.term()));
             final String fault = Stream.concat(
-                            Stream.of(scheduleFault(before), rowFault(), trimFault(before)),
+                            Stream.of(trimFault(before)),
                             GROUPS.stream().map(group -> groupFault(group, before)))
                     .filter(Objects::nonNull)
                     .findFirst()
@@ -176,32 +147,16 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
         return message.value().split(" ", -1)[position];
     }
 
-    private void onMessage(final Message message, final ObservedEntry entry) {
-        if (message.stream().equals(LATER)) {
-            scheduled.put(message.value(), message);
-            scheduledInBatch.add(message);
-        } else if (message.stream().equals(DEAD_LETTERS)) {
+    private void onMessage(final Message message) {
+        if (message.stream().equals(DEAD_LETTERS)) {
             onSent("XACK", word(message, DEAD_GROUP_WORD).charAt(0), List.of(word(message, DEAD_ID_WORD)));
         } else if (message.stream().equals(QUEUE)) {
             queuedById.put(message.id(), message);
-            final String time = word(message, TIME_WORD);
-            if (time.equals("direct")) {
-                return;
-            }
-            if (scheduled.remove(message.value()) == null) {
-                throw broken(message + " moves twice, or after it was canceled");
-            }
-            if (!time.equals("invalid") && entry.timestampMs() < Long.parseLong(time)) {
-                throw broken(message + " moves early, at " + entry.timestampMs());
-            }
-            movedInBatch.add(message.value());
-            moves++;
         }
     }
 
     private State state(final SortedMap<byte[], byte[]> rows) {
         return new State(
-                queue(LATER, rows),
                 queue(QUEUE, rows),
                 Map.of(ORDERED, ObservedGroup.of(rows, ORDERED), LIMITED, ObservedGroup.of(rows, LIMITED)),
                 rows);
@@ -216,47 +171,6 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 .findFirst()
                 .orElse(0);
         return new Queue(number, streams.stream(streams.now(), name).messages());
-    }
-
-    private String scheduleFault(final State before) {
-        final Set<String> values =
-                current.later().messages().stream().map(Message::value).collect(Collectors.toSet());
-        final boolean isHalfMoved = movedInBatch.stream().anyMatch(values::contains);
-        final List<Message> gone = scheduled.values().stream()
-                .filter(each -> !values.contains(each.value()))
-                .toList();
-        final boolean isLost = gone.stream()
-                .anyMatch(each -> !was("XDEL", LATER, each.id())
-                        && (before.later().number() == current.later().number() || scheduledInBatch.contains(each)));
-        gone.forEach(each -> scheduled.remove(each.value()));
-        movedInBatch.clear();
-        scheduledInBatch.clear();
-        return isHalfMoved ? "a message is in both streams" : isLost ? "one of " + gone + " is lost" : null;
-    }
-
-    /** A message that the scheduler has read without giving it a row would never move. */
-    private String rowFault() {
-        final Set<String> withRows = new HashSet<>();
-        String lastRead = "0-0";
-        for (final Map.Entry<byte[], byte[]> row :
-                current.rows().subMap(new byte[] {'t'}, new byte[] {'t' + 1}).entrySet()) {
-            final ByteBuffer key = ByteBuffer.wrap(row.getKey()).position(1);
-            final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(ByteOrder.LITTLE_ENDIAN);
-            if (Long.reverseBytes(key.getLong()) != current.later().number()) {
-                continue;
-            }
-            if (key.hasRemaining()) {
-                withRows.add(key.position(key.position() + Long.BYTES).getLong() + "-" + key.getLong());
-            } else {
-                lastRead = value.getLong() + "-" + value.getLong();
-            }
-        }
-        for (final Message message : current.later().messages()) {
-            if (message.compareTo(lastRead) <= 0 && !withRows.contains(message.id())) {
-                return message + " was read, but has no row";
-            }
-        }
-        return null;
     }
 
     private String trimFault(final State before) {

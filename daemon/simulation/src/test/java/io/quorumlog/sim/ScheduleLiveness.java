@@ -1,0 +1,41 @@
+package io.quorumlog.sim;
+
+import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.SOURCES;
+import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.TARGET;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.sim.invariant.SchedulesKeepTheirTimes;
+
+/** Once faults end, due messages move, and the rows of a deleted schedule are removed. */
+final class ScheduleLiveness {
+    private ScheduleLiveness() {}
+
+    static void check(final Simulation simulation) {
+        final SchedulesKeepTheirTimes rule = simulation.invariants().schedules();
+        if (!simulation.plan().disks.isFinite() && simulation.leader().log().level() >= Level.VERSION_0_5) {
+            drain(simulation, rule);
+        }
+        for (int i = 0; i < rule.moves(); i++) {
+            simulation.reached(Outcome.SCHEDULED_MESSAGE_MOVED);
+        }
+    }
+
+    private static void drain(final Simulation simulation, final SchedulesKeepTheirTimes rule) {
+        final SimStreamClient client = simulation.streamClientAt(simulation.leader());
+        SOURCES.forEach(source -> call(SimScheduleClient.setting(source), client, simulation));
+        // Otherwise the times may be far ahead, or the leader may distrust its clock.
+        if (simulation.plan().wallJumpMeanNs == 0 && simulation.plan().clockLieMeanNs == 0) {
+            final long soonMs = simulation.leader().clock().wallClockMs() + 300;
+            simulation.await("a due message does not move", () -> !rule.hasDue(soonMs));
+        }
+        call("DEL " + String.join(" ", SOURCES) + " " + TARGET, client, simulation);
+        simulation.await("the rows of deleted schedules stay", () -> !rule.hasRows());
+        simulation.comeToRest();
+    }
+
+    private static void call(final String request, final SimStreamClient client, final Simulation simulation) {
+        final int before = client.successes();
+        client.call(request, reply -> {});
+        simulation.await(request + " does not succeed", () -> client.successes() > before);
+    }
+}
