@@ -65,7 +65,8 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     @Override
     public String client() {
         final String user = context.auth().user();
-        return (user == null ? "a client" : "user '" + user + "'") + " at " + context.auth().address();
+        return (user == null ? "a client" : "user '" + user + "'") + " at "
+                + context.auth().address();
     }
 
     @Override

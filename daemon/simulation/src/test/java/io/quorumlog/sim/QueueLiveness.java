@@ -28,11 +28,7 @@ final class QueueLiveness {
     }
 
     void check() {
-        Map.of(
-                        Outcome.MESSAGE_WAITED_FOR_ITS_KEY,
-                        rule.waits(),
-                        Outcome.ACKNOWLEDGED_MESSAGE_TRIMMED,
-                        rule.trims())
+        Map.of(Outcome.MESSAGE_WAITED_FOR_ITS_KEY, rule.waits(), Outcome.ACKNOWLEDGED_MESSAGE_TRIMMED, rule.trims())
                 .forEach((outcome, count) -> {
                     if (count > 0) {
                         simulation.reached(outcome);

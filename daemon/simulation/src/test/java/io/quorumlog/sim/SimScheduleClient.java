@@ -78,7 +78,7 @@ final class SimScheduleClient {
         if (isTransaction) {
             call("MULTI");
         }
-        for (long i = random.between(4, 20); i > 0; i--) {
+        for (long i = random.between(6, 26); i > 0; i--) {
             call(add(source));
         }
         if (isTransaction) {
@@ -89,15 +89,14 @@ final class SimScheduleClient {
     private String add(final String source) {
         final long timeMs = rule.nowMs() + random.below(MAX_DELAY_MS);
         final int form = random.below(24);
-        final String time =
-                switch (form) {
-                    case 0 -> "0 at " + (random.percent(50) ? "tomorrow" : "30");
-                    case 1 -> "0 at 0";
-                    case 2, 3 -> "0 at +" + random.below(MAX_DELAY_MS) + "ms";
-                    case 4, 5 -> timeMs + " at " + Instant.ofEpochMilli(timeMs);
-                    case 6, 7 -> timeMs + " at " + timeMs * 1000;
-                    default -> timeMs + " at " + timeMs;
-                };
+        final String time = switch (form) {
+            case 0 -> "0 at " + (random.percent(50) ? "tomorrow" : "30");
+            case 1 -> "0 at 0";
+            case 2, 3 -> "0 at +" + random.below(MAX_DELAY_MS) + "ms";
+            case 4, 5 -> timeMs + " at " + Instant.ofEpochMilli(timeMs);
+            case 6, 7 -> timeMs + " at " + timeMs * 1000;
+            default -> timeMs + " at " + timeMs;
+        };
         final String options = source.equals(STEADY) ? " NOMKSTREAM" + (form >= 18 ? " MAXLEN ~ 1" : "") : "";
         return "XADD " + source + options + " * 999 s" + messages++ + " from " + time;
     }

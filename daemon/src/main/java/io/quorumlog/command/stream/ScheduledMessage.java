@@ -64,9 +64,10 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
             return null;
         }
         final UnsafeBuffer field = schedule.field();
-        return CommandError.aborting("ERR this stream's SCHEDULE needs a time in the field '"
-                + GroupLags.text(field.byteArray(), field.capacity()) + "', but that field " + time.fault()
-                + "; send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s");
+        return CommandError.aborting(
+                "ERR this stream's SCHEDULE needs a time in the field '"
+                        + GroupLags.text(field.byteArray(), field.capacity()) + "', but that field " + time.fault()
+                        + "; send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s");
     }
 
     int fieldsLength() {

@@ -56,7 +56,9 @@ public final class MessageCopy {
     Obstacle add(final StreamId id, final long index, final int otherBytes) {
         // From one schedule to another, the number of scheduled messages stays the same.
         final boolean isScheduled = streams.schedules().isOn();
-        if (streams.select(target, 0, target.capacity()) && !isScheduled && streams.schedules().isAtLimit()) {
+        if (streams.select(target, 0, target.capacity())
+                && !isScheduled
+                && streams.schedules().isAtLimit()) {
             return Obstacle.SCHEDULE_FULL;
         }
         final StreamId newId = new StreamId().set(streams.nowMs(), 0);

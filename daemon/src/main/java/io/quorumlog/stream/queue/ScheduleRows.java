@@ -252,7 +252,8 @@ public final class ScheduleRows {
 
     /** Whether each message has its row, so that XADD may write the next one. It reads nothing from the log. */
     public boolean hasReadAll() {
-        return load() && (streams.row().length == 0 || lastRead.compare(streams.row().lastId()) >= 0);
+        return load()
+                && (streams.row().length == 0 || lastRead.compare(streams.row().lastId()) >= 0);
     }
 
     /** For the message that was added right after {@link #hasReadAll}. */

@@ -2,6 +2,7 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -35,7 +36,7 @@ public final class ScheduleWarnings {
 
     // All of these are about the selected stream.
 
-    void onUnreadable(final Object id, final UnsafeBuffer field, final String fault) {
+    void onUnreadable(final StreamId id, final UnsafeBuffer field, final String fault) {
         if (allows(unreadable)) {
             log.accept("scheduled message " + id + " of " + stream() + " stays there, because its field '"
                     + GroupLags.text(field.byteArray(), field.capacity()) + "' " + fault
@@ -61,15 +62,17 @@ public final class ScheduleWarnings {
     /** @param wasSet whether it was in effect until now */
     public void onMaxAge(final boolean wasSet) {
         if (allows(maxAge) || wasSet) {
-            log.accept("MAXAGE of " + stream() + " is " + (wasSet ? "removed" : "ignored")
-                    + ", because it would delete scheduled messages before they are due. Set it on the target of SCHEDULE instead");
+            log.accept(
+                    "MAXAGE of " + stream() + " is " + (wasSet ? "removed" : "ignored")
+                            + ", because it would delete scheduled messages before they are due. Set it on the target of SCHEDULE instead");
         }
     }
 
     public void onTrimOption() {
         if (allows(trim)) {
-            log.accept("XADD ignores MAXLEN and MINID on " + stream()
-                    + ", because they would delete scheduled messages before they are due. To cancel messages, use XDEL or XTRIM");
+            log.accept(
+                    "XADD ignores MAXLEN and MINID on " + stream()
+                            + ", because they would delete scheduled messages before they are due. To cancel messages, use XDEL or XTRIM");
         }
     }
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param isConverted whether the field holds another form than Unix milliseconds, which are all that version 0.5 reads
  * @param fault why the time can't be read; otherwise null
  */
-public record ScheduledTime(long ms, boolean isConverted, @Nullable String fault) {
+public record ScheduledTime(
+        long ms, boolean isConverted, @Nullable String fault) {
     public static final ScheduledTime MISSING = unreadable("is missing");
     public static final ScheduledTime REPEATED = unreadable("occurs more than once");
 

@@ -115,7 +115,8 @@ public final class Scheduler implements BackgroundTask {
     }
 
     private boolean hasBudget() {
-        return raft.appendedBytes() - sliceStart + bytesRead < BYTES_PER_ITERATION && streams.work().mayRead();
+        return raft.appendedBytes() - sliceStart + bytesRead < BYTES_PER_ITERATION
+                && streams.work().mayRead();
     }
 
     /** Returns false at the end of the pass. */
@@ -199,7 +200,8 @@ public final class Scheduler implements BackgroundTask {
         try {
             do {
                 final long index = tree.iterate(rank);
-                found.add(new ScheduleRows.Entry(readTime(index, tree.id(), settings), tree.id().copy()));
+                found.add(new ScheduleRows.Entry(
+                        readTime(index, tree.id(), settings), tree.id().copy()));
             } while (++rank < tree.end()
                     && found.size() < READS_PER_STEP
                     && bytesRead < BYTES_PER_ITERATION

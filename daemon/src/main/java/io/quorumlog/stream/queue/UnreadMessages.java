@@ -34,7 +34,8 @@ record UnreadMessages(long count, UnsafeBuffer group, String client) {
                 return null;
             }
             if (found == null || to - from < found.count) {
-                found = new UnreadMessages(to - from, new UnsafeBuffer(groups.row().name()), range.client());
+                found = new UnreadMessages(
+                        to - from, new UnsafeBuffer(groups.row().name()), range.client());
             }
         }
         return found;

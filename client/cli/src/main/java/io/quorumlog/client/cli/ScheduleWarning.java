@@ -17,12 +17,11 @@ final class ScheduleWarning {
 
     /** The lines to print if the command succeeds. It must be called before the command is sent. */
     static List<String> before(final List<byte[]> words, final QuorumLogClient client) {
-        final int streams =
-                switch (Words.command(words)) {
-                    case "del", "unlink" -> MAX_STREAMS;
-                    case "expire", "pexpire", "expireat", "pexpireat" -> 1;
-                    default -> 0;
-                };
+        final int streams = switch (Words.command(words)) {
+            case "del", "unlink" -> MAX_STREAMS;
+            case "expire", "pexpire", "expireat", "pexpireat" -> 1;
+            default -> 0;
+        };
         return words.stream()
                 .skip(1)
                 .limit(streams)

@@ -66,7 +66,8 @@ final class WaitingCommand {
                 : schedule.nextMs() > 0 ? ", and the next is due at " + Instant.ofEpochMilli(schedule.nextMs()) : "";
         final String errors = schedule.errors() == 0
                 ? ""
-                : "; " + schedule.errors() + " can't move, because of an invalid time or their size, as the leader's log tells";
+                : "; " + schedule.errors()
+                        + " can't move, because of an invalid time or their size, as the leader's log tells";
         print(
                 stream,
                 NONE,

@@ -73,7 +73,8 @@ class StreamCommandsTest {
     @CsvSource({"del s later, true", "unlink later, true", "expire later 5, true", "del s, false", "del secret, false"})
     void deletionWarnsThatAScheduleEnds(final String line, final boolean warns) {
         node.script((words, session) -> {
-            final boolean isKnown = line.startsWith(words.get(0)) || words.get(0).equals("XINFO");
+            final boolean isKnown =
+                    line.startsWith(words.get(0)) || words.get(0).equals("XINFO");
             if (isKnown) {
                 session.reply(
                         switch (String.join(" ", words)) {

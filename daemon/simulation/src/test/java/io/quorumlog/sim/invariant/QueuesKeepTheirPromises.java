@@ -132,8 +132,7 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
             final State before = current;
             current = state(tables.rowsAfter(entry.index(), entry.term()));
             final String fault = Stream.concat(
-                            Stream.of(trimFault(before)),
-                            GROUPS.stream().map(group -> groupFault(group, before)))
+                            Stream.of(trimFault(before)), GROUPS.stream().map(group -> groupFault(group, before)))
                     .filter(Objects::nonNull)
                     .findFirst()
                     .orElse(null);
