@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.status.GroupLags;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PolicyTest {
     private static final String READ = "XREADGROUP GROUP g c STREAMS s >";
 
-    private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
+    private SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
 
     private void start(final int messages, final String policy) {
         member.ask("XGROUP CREATE s g 0 MKSTREAM");
@@ -113,6 +114,7 @@ class PolicyTest {
 
     @Test
     void messageThatCannotBeMovedStaysPendingAndHoldsUpNoOther() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
         start(1, "MAXDELIVER 5 DEADLETTER dead");
         member.ask("XADD s 2 f " + "x".repeat(SingleMember.MAX_ENTRY_BYTES - 32 * 1024 - 100), "XADD s 3 f v");
         read();
