@@ -7,7 +7,7 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
-import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.queue.LagCollector;
 import io.quorumlog.stream.queue.Scheduler;
 
 /** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */

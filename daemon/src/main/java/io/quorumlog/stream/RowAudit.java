@@ -10,7 +10,6 @@ import io.quorumlog.stream.group.SkippedRange;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
-import io.quorumlog.stream.queue.ScheduleRows;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.util.ArrayList;

@@ -8,8 +8,6 @@ import io.quorumlog.stream.index.IdCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
-import io.quorumlog.stream.queue.PolicyRows;
-import io.quorumlog.stream.queue.ScheduleRows;
 import java.util.Arrays;
 import java.util.Objects;
 import org.agrona.DirectBuffer;

@@ -1,7 +1,5 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.stream.queue.PolicyRows;
-import io.quorumlog.stream.queue.Schedule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -46,7 +46,7 @@ public final class TrimmedPending {
         return true;
     }
 
-    boolean hasUncounted() {
+    public boolean hasUncounted() {
         if (group.pending() == 0 || streams.row().entriesAdded == streams.row().length) {
             return false;
         }

@@ -13,12 +13,12 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
+import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.StreamSettings;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.queue.MessageCopy;
-import io.quorumlog.stream.queue.PolicyRows;
-import io.quorumlog.stream.queue.Schedule;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 

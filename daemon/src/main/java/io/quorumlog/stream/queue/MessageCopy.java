@@ -1,6 +1,7 @@
 package io.quorumlog.stream.queue;
 
 import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageFields;

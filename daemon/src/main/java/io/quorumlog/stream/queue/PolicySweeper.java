@@ -2,8 +2,10 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.WarningLimit;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;

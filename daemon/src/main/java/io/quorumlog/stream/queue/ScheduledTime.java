@@ -1,6 +1,8 @@
 package io.quorumlog.stream.queue;
 
 import io.quorumlog.codec.text.TimeText;
+import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.index.MessageFields;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

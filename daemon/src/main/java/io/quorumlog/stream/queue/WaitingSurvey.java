@@ -2,6 +2,7 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.WarningLimit;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
@@ -29,7 +30,7 @@ public final class WaitingSurvey {
     private long messages;
     private int heldUpGroups;
 
-    public WaitingSurvey(final Consumer<String> warnings) {
+    WaitingSurvey(final Consumer<String> warnings) {
         this.warnings = warnings;
     }
 
@@ -42,7 +43,7 @@ public final class WaitingSurvey {
     }
 
     /** Adds the selected group, and returns how many of its messages it has visited. It reads the log before it changes anything. */
-    public long add(final Streams streams, final long nowNs) {
+    long add(final Streams streams, final long nowNs) {
         final GroupRow group = streams.groups().row();
         final boolean isAtLimit = isAtLimit(streams);
         final KeyQueues.Queue longest = !isAtLimit
@@ -93,7 +94,7 @@ public final class WaitingSurvey {
     }
 
     /** Returns the result, and starts again. */
-    public GroupLags.Waiting take() {
+    GroupLags.Waiting take() {
         final GroupLags.Waiting result = worst.isEmpty()
                 ? GroupLags.Waiting.NONE
                 : new GroupLags.Waiting(messages, heldUpGroups, List.copyOf(worst));

@@ -1,8 +1,7 @@
-package io.quorumlog.stream.queue;
+package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.TableEntry;
-import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
@@ -12,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lists the streams that the {@link PolicySweeper} must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with TRIMACKED also has {@code 'a' | stream number (8) → messages to keep (8)}.
+ * Lists the streams that the policy sweeper must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with TRIMACKED also has {@code 'a' | stream number (8) → messages to keep (8)}.
  * The sweeper deletes the rows that are no longer needed.
  */
 public final class PolicyRows {
@@ -79,7 +78,7 @@ public final class PolicyRows {
     }
 
     /** Deletes the row with this key, and its stream's TRIMACKED. */
-    void delete(final DirectBuffer key) {
+    public void delete(final DirectBuffer key) {
         if (findTrimAcked(key.getLong(1, ByteOrder.LITTLE_ENDIAN))) {
             proposer.delete(buffer, KEY_LENGTH);
         }
@@ -96,7 +95,7 @@ public final class PolicyRows {
     }
 
     /** Selects a row's stream, and returns whether that still exists. */
-    static boolean select(final Row found, final Streams streams) {
+    public static boolean select(final Row found, final Streams streams) {
         return streams.find(found.buffer(), found.valueOffset() + Long.BYTES, found.valueLength() - Long.BYTES)
                 && streams.row().number == found.buffer().getLong(found.keyOffset() + 1, ByteOrder.LITTLE_ENDIAN);
     }

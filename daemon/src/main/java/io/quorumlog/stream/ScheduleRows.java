@@ -1,11 +1,10 @@
-package io.quorumlog.stream.queue;
+package io.quorumlog.stream;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
@@ -15,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of the selected stream's SCHEDULE. XADD adds one with its message, and the {@link Scheduler} adds those of messages that
+ * The rows of the selected stream's SCHEDULE. XADD adds one with its message, and the scheduler adds those of messages that
  * came in another way. That of a canceled message stays until the scheduler finds it.
  *
  * <pre>
@@ -30,17 +29,17 @@ public final class ScheduleRows {
     public static final byte TYPE = 't';
     public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
-    static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
+    public static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
     public static final int CONFIGURE_BYTES =
             ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
 
     /** Is added to the time of the next attempt to move a message that is too big. */
-    static final long HELD = 1L << 62;
+    public static final long HELD = 1L << 62;
     /** The time of a message whose field can't be read. */
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = Long.MAX_VALUE;
 
     private static final int STATE_LENGTH = 4 * Long.BYTES;
-    static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
+    public static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
     public static final int ADD_BYTES = ROW_EFFECT_BYTES + STORE_BYTES;
     private static final int NAMES_OFFSET = STATE_LENGTH + 2 * Long.BYTES;
     private static final int NAME = 0;
@@ -52,8 +51,8 @@ public final class ScheduleRows {
 
     /** A message's row. */
     public record Entry(long timeMs, StreamId id) {
-        static final Entry LOWEST = new Entry(0, new StreamId());
-        static final Entry BEFORE_HELD = new Entry(HELD, new StreamId());
+        public static final Entry LOWEST = new Entry(0, new StreamId());
+        public static final Entry BEFORE_HELD = new Entry(HELD, new StreamId());
 
         public boolean isHeld() {
             return timeMs >= HELD;
@@ -67,10 +66,10 @@ public final class ScheduleRows {
     }
 
     // The state that the last call of load has found.
-    final StreamId lastRead = new StreamId();
-    final StreamId lastAtStart = new StreamId();
-    long entries;
-    long errors;
+    public final StreamId lastRead = new StreamId();
+    public final StreamId lastAtStart = new StreamId();
+    public long entries;
+    public long errors;
 
     private final RowMap rows;
     private final Proposer proposer;
@@ -156,7 +155,7 @@ public final class ScheduleRows {
     }
 
     /** Selects the stream of a row with settings, and returns whether that still exists. */
-    boolean select(final Row found) {
+    public boolean select(final Row found) {
         return streams.find(name(found, NAME))
                 && streams.row().number == found.buffer().getLong(found.keyOffset() + 1, LITTLE_ENDIAN)
                 && load();
@@ -238,13 +237,13 @@ public final class ScheduleRows {
         buffer.putLong(offset + 3 * Long.BYTES, errors, LITTLE_ENDIAN);
     }
 
-    void add(final Entry entry) {
+    public void add(final Entry entry) {
         proposer.put(key(entry), KEY_LENGTH, 0);
         entries++;
         errors += entry.isHeld() ? 1 : 0;
     }
 
-    void remove(final Entry entry) {
+    public void remove(final Entry entry) {
         proposer.delete(key(entry), KEY_LENGTH);
         entries--;
         errors -= entry.isHeld() ? 1 : 0;
@@ -264,7 +263,7 @@ public final class ScheduleRows {
     }
 
     /** Must follow {@link #add} and {@link #remove} in the same batch. */
-    void store() {
+    public void store() {
         Invariant.check(isOn(), "a schedule has no settings");
         encodeState(0);
         proposer.patch(row, buffer, STATE_LENGTH);

@@ -1,17 +1,18 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TrimmedPending;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.LagRanking;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
-import io.quorumlog.stream.queue.PolicyRows;
-import io.quorumlog.stream.queue.WaitingSurvey;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;

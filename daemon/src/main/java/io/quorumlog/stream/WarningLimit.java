@@ -1,20 +1,20 @@
-package io.quorumlog.stream.queue;
+package io.quorumlog.stream;
 
 import org.agrona.collections.LongHashSet;
 
 /** Allows one warning per topic in each period, so that the first topic does not hide the others. */
-final class WarningLimit {
+public final class WarningLimit {
     private static final int MAX_TOPICS = 100;
 
     private final long periodNs;
     private final LongHashSet warned = new LongHashSet();
     private long startNs;
 
-    WarningLimit(final long periodNs) {
+    public WarningLimit(final long periodNs) {
         this.periodNs = periodNs;
     }
 
-    boolean allows(final long topic, final long nowNs) {
+    public boolean allows(final long topic, final long nowNs) {
         if (nowNs - startNs >= periodNs) {
             startNs = nowNs;
             warned.clear();

@@ -1,6 +1,7 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupRow;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,7 +1,6 @@
-package io.quorumlog.stream.queue;
+package io.quorumlog.stream;
 
 import io.quorumlog.status.GroupLags;
-import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,13 +29,13 @@ public final class ScheduleWarnings {
         log = warnings;
     }
 
-    void time(final long iterationNs) {
+    public void time(final long iterationNs) {
         nowNs = iterationNs;
     }
 
     // All of these are about the selected stream.
 
-    void onUnreadable(final StreamId id, final UnsafeBuffer field, final String fault) {
+    public void onUnreadable(final StreamId id, final UnsafeBuffer field, final String fault) {
         if (allows(unreadable)) {
             log.accept("scheduled message " + id + " of " + stream() + " stays there, because its field '"
                     + GroupLags.text(field.byteArray(), field.capacity()) + "' " + fault
@@ -45,13 +44,13 @@ public final class ScheduleWarnings {
         }
     }
 
-    void onLate(final String reason) {
+    public void onLate(final String reason) {
         if (allows(late)) {
             log.accept("scheduled messages of " + stream() + " are late: " + reason);
         }
     }
 
-    void onEnded() {
+    public void onEnded() {
         if (ended.allows(stream().hashCode(), nowNs)) {
             log.accept(stream() + " was deleted or has expired, which has canceled its messages and ended its SCHEDULE."
                     + " Messages that are added from now on do not move until you set SCHEDULE again. To cancel all messages and keep"
