@@ -9,11 +9,13 @@ import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Due messages and dead letters move while producers get OOM, and leave the room for workers and for compaction. */
+@Tag("slow")
 class QueueOnFullDiskTest {
     private static final String PAYLOAD = " f " + "v".repeat(23_000);
     private static final int DUE_MS = 12_000;

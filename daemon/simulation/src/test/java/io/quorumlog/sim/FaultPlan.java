@@ -1,6 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.Level;
+import java.util.List;
 import java.util.StringJoiner;
 
 /**
@@ -9,6 +10,9 @@ import java.util.StringJoiner;
  * always comes lets nothing else happen. 0 means that a fault is off. Means are times between two events of a kind.
  */
 final class FaultPlan {
+    private static final List<Integer> OLDER_LEVELS =
+            List.of(Level.STREAMS, Level.STREAMS, Level.STREAMS, Level.VERSION_0_4, Level.VERSION_0_5);
+
     private static final long MICROSECOND = 1_000;
     private static final long MILLISECOND = 1_000_000;
     private static final long SECOND = 1_000 * MILLISECOND;
@@ -134,7 +138,7 @@ final class FaultPlan {
     // Levels, and what is kept of the log.
     /** What all members speak at first. */
     final int firstLevel;
-    /** The level of members that are not upgraded: that of release 0.1, 0.3 or 0.4. */
+    /** The level of members that are not upgraded: that of release 0.1, 0.3, 0.4 or 0.5. */
     final int olderLevel;
     /** Members are upgraded, and go back, when they start. */
     final boolean upgrades;
@@ -257,7 +261,7 @@ final class FaultPlan {
         // A run with streams would do little at the first level.
         olderLevel = random.percent(mix.usesStreams() ? 20 : 65)
                 ? Level.FIRST
-                : random.percent(60) ? Level.STREAMS : Level.VERSION_0_4;
+                : OLDER_LEVELS.get(random.below(100) * OLDER_LEVELS.size() / 100);
         firstLevel = mayBeOld && (!upgrades || random.percent(60)) ? olderLevel : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
