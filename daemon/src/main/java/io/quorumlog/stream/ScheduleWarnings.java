@@ -58,7 +58,7 @@ public final class ScheduleWarnings {
         }
     }
 
-    /** @param wasSet whether it was in effect until now */
+    /** MAXAGE is not stored. {@code wasSet} says whether it was in effect until now. */
     public void onMaxAge(final boolean wasSet) {
         if (allows(maxAge) || wasSet) {
             log.accept(
