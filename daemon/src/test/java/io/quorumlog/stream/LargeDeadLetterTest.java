@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -8,6 +9,7 @@ import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,10 +28,13 @@ class LargeDeadLetterTest {
         while (server.apply("XADD s 1 f " + "x".repeat(length)).startsWith("-TOOBIG")) {
             length--;
         }
-        server.apply("XADD s 2 f next");
-        server.apply("XGROUP CREATE s " + GROUP + " 0");
-        server.apply("XGROUP POLICY s " + GROUP + " REDELIVER 500 ORDERBY k MAXDELIVER 1 DEADLETTER " + DEAD);
-        server.apply(READ);
+        for (final String request : List.of(
+                "XADD s 2 f next",
+                "XGROUP CREATE s " + GROUP + " 0",
+                "XGROUP POLICY s " + GROUP + " REDELIVER 500 ORDERBY k MAXDELIVER 1 DEADLETTER " + DEAD,
+                READ)) {
+            assertFalse(server.apply(request).startsWith("-"), request);
+        }
     }
 
     @ParameterizedTest
