@@ -45,7 +45,8 @@ final class TestModule {
                 .forEach(name -> command.add("-D" + name + "=" + property(name)));
         command.add("-cp");
         command.add(String.join(File.pathSeparator, testClasses().toString(), classPath(), runner.classPath()));
-        command.add(TestLauncher.class.getName());
+        // This JVM cannot load that class, because it has no JUnit.
+        command.add("io.quorumlog.ci.TestLauncher");
         command.addAll(List.of(arguments));
         return command;
     }
