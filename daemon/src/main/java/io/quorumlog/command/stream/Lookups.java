@@ -64,7 +64,7 @@ final class Lookups {
                 + text(request.argumentBytes(2)) + "'";
     }
 
-    private static String text(final byte[] name) {
+    static String text(final byte[] name) {
         return new String(name, 0, Math.min(name.length, Groups.MAX_NAME_LENGTH), UTF_8);
     }
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.CommandError;
-import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.StreamOperations;
@@ -66,7 +65,7 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
         final UnsafeBuffer field = schedule.field();
         return CommandError.aborting(
                 "ERR this stream's SCHEDULE needs a time in the field '"
-                        + GroupLags.text(field.byteArray(), field.capacity()) + "', but that field " + time.fault()
+                        + Lookups.text(field.byteArray()) + "', but that field " + time.fault()
                         + "; send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s");
     }
 

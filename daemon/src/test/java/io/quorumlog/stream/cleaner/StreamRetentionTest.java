@@ -31,9 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * these tests, because {@code max-entry-bytes} is lowered after they were added.
  */
 class StreamRetentionTest {
-    private static final String FILLER = "APPEND " + "x".repeat(2000);
-    private static final String LARGE = "v".repeat(2200);
-    private static final int LOWERED_ENTRY_BYTES = 2100;
+    private static final String FILLER = "APPEND " + "x".repeat(1950);
+    /** A copy may exceed the setting by 2 KiB. */
+    private static final String LARGE = "v".repeat(4000);
+
+    private static final int LOWERED_ENTRY_BYTES = 1950;
 
     private final SingleMember member =
             new SingleMember(16 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
