@@ -127,6 +127,12 @@ public final class Claim {
                 && writer.consumerOfPending() == groups.consumer().number()) {
             return Action.RENEW;
         }
+        // A message that has timed out waits for its turn, as after a reset.
+        if (policy.isOrdered()
+                && !groups.isInFlight(writer.consumerOfPending(), writer.deliveredMs(), writer.deliveries())
+                && (id.compare(groups.row().lastId()) > 0 || groups.queues().hasEarlier(id))) {
+            return Action.NONE;
+        }
         final boolean counts = !isJustId && deliveries < 0;
         if (!isIdle(writer.deliveredMs()) || (counts && policy.reserves(writer.deliveries()))) {
             return Action.NONE;

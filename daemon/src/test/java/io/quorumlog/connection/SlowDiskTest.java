@@ -101,6 +101,15 @@ class SlowDiskTest {
     }
 
     @Test
+    void xdelInATransactionWaitsForTheDiskAlsoIfAGroupHasMaxPending() {
+        start(LARGE, 3000, "XGROUP POLICY s g REDELIVER 60000 MAXPENDING 5", "XREADGROUP GROUP g c STREAMS s >");
+        final ReplicaClient waiting = execOnHungDisk("XDEL s 700 1900");
+        disk.delay = 3;
+
+        assertEquals(exec(warm.client, "XDEL s 700 1900"), waiting.ask());
+    }
+
+    @Test
     void conditionsAreCheckedAgainAfterTheWait() {
         start(LARGE, 3000);
         final ReplicaClient conditional = execOnHungDisk("XADD out IFLAST 0 5 f v", "XDEL s 700");

@@ -176,6 +176,23 @@ class BacklogTest extends QueueFixture {
     }
 
     @Test
+    void transactionThatReadsManyStreamsLooksAheadInSteps() {
+        start("a".repeat(5000), PATIENT);
+        read(READ_ONE);
+        final List<String> others =
+                IntStream.range(0, 600).mapToObj(i -> "t" + i).toList();
+        member.ask(others.stream()
+                .map(name -> "XGROUP CREATE " + name + " g 0 MKSTREAM")
+                .toArray(String[]::new));
+
+        others.forEach(name -> member.ask("XGROUP CREATECONSUMER " + name + " g c"));
+        final String reply = member.ask(
+                "MULTI", "XREADGROUP GROUP g c STREAMS s " + String.join(" ", others) + " >".repeat(601), "EXEC");
+        assertFalse(reply.contains("EXECABORT"), reply);
+        assertEquals(512, waiting("g"));
+    }
+
+    @Test
     void transactionsLookPastABacklogThatIsLargerThanOneOfThem() {
         start("a".repeat(1500) + "b", PATIENT);
         read(READ_ONE);

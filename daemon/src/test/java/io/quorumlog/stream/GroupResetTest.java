@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** XGROUP SETID under ORDERBY. */
@@ -70,6 +71,75 @@ class GroupResetTest extends QueueFixture {
         member.ask("XGROUP SETID s g 0");
 
         assertEquals(range(1, 400), drain());
+    }
+
+    @Test
+    void replayIsInOrderWhilePendingMessagesFindNoRoomInTheirQueue() {
+        start("a".repeat(400), "REDELIVER 99000");
+        read();
+        member.ask("XACK s g 1 2 3", "XGROUP DELCONSUMER s g c");
+        restartWithTable(64 << 10);
+        member.ask("XGROUP POLICY s g " + PATIENT, "XGROUP SETID s g 0");
+
+        assertEquals(range(1, 400), drain());
+    }
+
+    @Test
+    void replayIsInOrderWhileRequeuedMessagesFindNoRoomInTheirQueue() {
+        start("a".repeat(400), PATIENT);
+        restartWithTable(64 << 10);
+        finish(4);
+        member.ask(
+                READ,
+                "XGROUP DELCONSUMER s g c",
+                "XGROUP SETID s g 0",
+                "XNACK s g FAIL IDS 3 2 3 4 RETRYCOUNT 0 FORCE");
+
+        assertEquals(range(1, 400), drain());
+    }
+
+    @Test
+    void claimTakesNoTimedOutMessageAheadOfTheReplay() {
+        start("aaa", ORDERED);
+        finish(1);
+        member.ask(READ, "XGROUP SETID s g 0");
+        member.idle(3);
+
+        assertEquals("*0", member.ask("XCLAIM s g d 1 2 JUSTID"));
+        assertEquals(range(1, 3), drain());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "XNACK s g SILENT IDS 1 1, 1",
+        "XNACK s g FAIL IDS 1 1 RETRYCOUNT 0, 1",
+        "XNACK s g FAIL IDS 1 2 RETRYCOUNT 0 FORCE, 2"
+    })
+    void resetToTheEndKeepsAMessageThatWasReturnedWithoutADelivery(final String request, final int pending) {
+        start("aaa", PATIENT);
+        member.ask(READ, request, "XGROUP SETID s g $");
+
+        assertEquals(pending, field("XINFO WAITING s g", "pending"));
+    }
+
+    @Test
+    void trimAckedCountsSkippedWaitingMessagesAsUnread() {
+        start("aaaaa", PATIENT);
+        member.ask("XCFGSET s TRIMACKED 0", READ, "XGROUP SETID s g $", "XACK s g 1");
+        member.idle(4);
+
+        assertEquals(4, member.replica.figures().groups().trouble().removedUnread());
+    }
+
+    @Test
+    void trimAckedCountsNothingThatWasReceivedBeforeAnAbandonedReplay() {
+        start("abcde", PATIENT);
+        drain();
+        add("fg");
+        member.ask("XGROUP SETID s g 0", "XGROUP SETID s g $", "XCFGSET s TRIMACKED 0");
+        member.idle(4);
+
+        assertEquals(2, member.replica.figures().groups().trouble().removedUnread());
     }
 
     @ParameterizedTest

@@ -250,6 +250,28 @@ class OrderedGroupTest extends QueueFixture {
     }
 
     @Test
+    void claimAtTheLimitPassesTheMessagesThatWaitForRoom() {
+        start("abcd", "REDELIVER 99000 MAXPENDING 2");
+        member.ask(READ, "XNACK s g FAIL IDS 2 1 2", READ, "XNACK s g FAIL IDS 2 1 2");
+        assertEquals(List.of(3, 4), read());
+        member.idle(2);
+
+        assertEquals(List.of(3), read("XREADGROUP GROUP g d COUNT 1 CLAIM 1000 STREAMS s >"));
+        assertEquals(List.of(), read("XREADGROUP GROUP g d CLAIM 9000 STREAMS s >"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ORDERBY k", "MAXPENDING 1"})
+    void fatalIsRefusedIfNoDeadLetterWouldFreeTheKey(final String order) {
+        start("aa", "REDELIVER 2500 " + order);
+        read();
+
+        member.assertError("ERR FATAL would hold up", "XNACK s g FATAL IDS 1 1");
+        member.idle(3);
+        assertEquals(List.of(1, 2), drain());
+    }
+
+    @Test
     void timeoutWakesAWorkerThatWaitsAtTheLimit() {
         start("ab", "REDELIVER 2500 MAXPENDING 1");
         read();

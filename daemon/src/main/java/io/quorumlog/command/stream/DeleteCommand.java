@@ -69,7 +69,7 @@ public final class DeleteCommand implements Handler {
         int done = 0;
         while (done < ids.size()
                 && (done == 0 || !removal.isFull())
-                && removal.delete(ids.get(done), null) != Removal.UNFINISHED) {
+                && (!live.contains(ids.get(done)) || removal.delete(ids.get(done), null) != Removal.UNFINISHED)) {
             done++;
         }
         if (!removal.isEmpty() && !removal.apply()) {

@@ -83,6 +83,16 @@ public final class NackCommand implements Handler {
             error = rest.error();
         }
         error = error == null ? call.levelError("XNACK", Level.VERSION_0_4) : error;
+        final Policy policy = streams.groups().row().policy();
+        if (error == null
+                && isFatal
+                && deliveries < 0
+                && policy.maxDeliveries() == 0
+                && (policy.isOrdered() || policy.maxPending() == 1)) {
+            error =
+                    "ERR FATAL would hold up later messages for good, because the group's policy has no DEADLETTER; add one, or"
+                            + " acknowledge the message";
+        }
         if (error == null) {
             choose(rest.at(Math.max(first, position)), call);
         }
@@ -156,6 +166,9 @@ public final class NackCommand implements Handler {
             return false;
         }
         for (int i = 0; i < ids.size(); i++) {
+            if (isForced || isSilent || deliveries == 0) {
+                writer.markRequeued(ids.get(i));
+            }
             if (writer.isPending(ids.get(i)) && groups.row().isWaiting(writer.deliveredMs())) {
                 continue; // It must keep waiting for its key.
             }
@@ -175,9 +188,6 @@ public final class NackCommand implements Handler {
                     deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0)));
         }
         writer.store();
-        if (isForced && groups.row().hasUnqueued()) {
-            groups.forgetRefusals();
-        }
         return true;
     }
 }

@@ -150,6 +150,7 @@ public final class XReadGroup extends StreamsRead {
         // A message for a stream that an earlier part has passed would wake nobody again.
         if (answeredStreams == 0
                 && parts.wasInterrupted()
+                && mayLookFurther()
                 && sources.stream().anyMatch(source -> !select(source) || mayDeliverNew())) {
             return parts.endSlice(result.outcome(Outcome.YIELD));
         }
@@ -194,6 +195,10 @@ public final class XReadGroup extends StreamsRead {
         return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().equals(Policy.OFF);
     }
 
+    private boolean mayLookFurther() {
+        return parts.canResume() || passed < MAX_PASSED_IN_TRANSACTION;
+    }
+
     private boolean mayDeliverNew() {
         return hasNew() && (!groups.row().policy().isLimited() || mayDeliver(true));
     }
@@ -221,7 +226,7 @@ public final class XReadGroup extends StreamsRead {
             streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
         }
         passed += delivery.changes();
-        if (delivery.onlyCleansUp() && (parts.canResume() || passed < MAX_PASSED_IN_TRANSACTION)) {
+        if (delivery.onlyCleansUp() && mayLookFurther()) {
             return Outcome.YIELD;
         }
         nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);

@@ -402,6 +402,13 @@ public final class GroupWriter {
         }
     }
 
+    /** Makes SETID $ keep a message whose delivery count does not show that a consumer has received it. */
+    public void markRequeued(final StreamId id) {
+        if (group.policy.isOrdered() && queues.contains(id)) {
+            queues.putOrigin(queues.foundHash(), id, false, effects);
+        }
+    }
+
     /** Makes a message wait in its queue. If it was the head, the caller must give the queue another one. */
     public void makeWait(final StreamId id) {
         setPending(id, PendingCursor.RELEASED, PendingCursor.WAITING, isPending(id) ? deliveries() : 0);

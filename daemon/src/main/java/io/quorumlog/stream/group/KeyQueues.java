@@ -120,10 +120,14 @@ public final class KeyQueues {
 
     void add(final long hash, final StreamId message, final boolean isNew, final GroupEffects effects) {
         effects.put(key.begin(group, GroupKey.KEY_QUEUE).add(hash).add(message), 0);
+        putOrigin(hash, message, isNew, effects);
+        group.queued++;
+    }
+
+    void putOrigin(final long hash, final StreamId message, final boolean isNew, final GroupEffects effects) {
         key.begin(group, GroupKey.KEY_OF_MESSAGE).add(message).setField(0, hash);
         key.setField(1, isNew ? 1 : 0);
         effects.put(key, Long.BYTES + 1);
-        group.queued++;
     }
 
     void remove(final long hash, final StreamId message, final GroupEffects effects) {

@@ -7,18 +7,25 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that XGROUP CREATE or SETID last made the selected group skip, so that TRIMACKED can tell them from finished ones.
- * The row's value is {@code ID before the range (16) | its last ID (16) | client}. The offline checks of version 0.5 would reject it.
+ * The row's value is {@code ID before the range (16) | its last ID (16) | highest ID received before a reset (16) | client}. The offline checks of version 0.5 would reject it.
  */
 public final class SkippedRange {
-    private static final int CLIENT_OFFSET = 4 * Long.BYTES;
+    private static final int CLIENT_OFFSET = 6 * Long.BYTES;
     private static final int MAX_CLIENT_BYTES = 200;
 
-    /** The IDs after {@code after}, up to and including {@code last}, and who skipped them. */
-    public record Range(StreamId after, StreamId last, String client) {}
+    /**
+     * The IDs after {@code after}, up to and including {@code last}, and who skipped them. It may be empty.
+     *
+     * @param received the furthest position from which the group was moved back; skipping a replay up to there leaves nothing unread
+     */
+    public record Range(StreamId after, StreamId last, StreamId received, String client) {
+        private static final Range NONE = new Range(new StreamId(), new StreamId(), new StreamId(), "");
+    }
 
     private final ReplicaLog log;
     private final Proposer proposer;
@@ -46,6 +53,7 @@ public final class SkippedRange {
         return new Range(
                 new StreamId().set(key.field(0), key.field(1)),
                 new StreamId().set(key.field(2), key.field(3)),
+                new StreamId().set(key.field(4), key.field(5)),
                 new String(client, UTF_8));
     }
 
@@ -55,15 +63,26 @@ public final class SkippedRange {
      * @param client null if the group has received the messages before its new position elsewhere, as after an import
      */
     public void onMoved(final StreamId from, final @Nullable String client) {
-        final Range old = get();
-        final StreamId to = group.lastId;
-        if (to.compare(from) > 0 && client != null && log.level() >= Level.VERSION_0_6) {
-            put(new Range(old != null && old.last().compare(from) == 0 ? old.after() : from, to, client));
-        } else if (old != null && to.compare(old.after()) <= 0) {
-            proposer.delete(key.buffer, key.length);
-        } else if (old != null && to.compare(old.last()) < 0) {
-            put(new Range(old.after(), to, old.client()));
+        if (log.level() < Level.VERSION_0_6) {
+            return;
         }
+        final Range old = Objects.requireNonNullElse(get(), Range.NONE);
+        final StreamId to = group.lastId;
+        // If the group has not moved since its last skip, it has received nothing after that began.
+        final StreamId received = max(old.received(), old.last().compare(from) == 0 ? old.after() : from);
+        if (to.compare(from) < 0) {
+            put(new Range(
+                    old.after(),
+                    to.compare(old.last()) < 0 ? max(to, old.after()) : old.last(),
+                    received,
+                    old.client()));
+        } else if (to.compare(from) > 0 && to.compare(received) > 0 && client != null) {
+            put(new Range(received, to, old.received(), client));
+        }
+    }
+
+    private static StreamId max(final StreamId one, final StreamId other) {
+        return one.compare(other) > 0 ? one : other;
     }
 
     private void put(final Range range) {
@@ -73,6 +92,8 @@ public final class SkippedRange {
         key.setField(1, range.after().sequence());
         key.setField(2, range.last().ms());
         key.setField(3, range.last().sequence());
+        key.setField(4, range.received().ms());
+        key.setField(5, range.received().sequence());
         key.buffer.putBytes(key.length + CLIENT_OFFSET, client, 0, length);
         proposer.put(key.buffer, key.length, CLIENT_OFFSET + length);
     }

@@ -66,6 +66,8 @@ final class Intake {
     Intake planUnqueued() {
         final StreamTree tree = streams.tree();
         final PendingCursor pending = groups.pending();
+        pending.seek(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        final StreamId lowest = pending.id().copy();
         boolean has = pending.seek(group.unqueuedFrom, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         Invariant.check(has, "a group has too few queued messages (group, count)", group.number, group.queued);
         try {
@@ -73,14 +75,14 @@ final class Intake {
                 final StreamId id = pending.id().copy();
                 final Step step =
                         groups.queues().contains(id) ? new Step(id, 0, Action.SKIP) : step(id, tree.indexOf(id));
-                // A group with empty queues would have nothing to deliver, so one message joins even a full table.
-                isBlocked = step.action() == Action.LEAD
-                        && !streams.allowsBacklog()
-                        && (group.queued > 0 || seenKeys.size() > 1);
+                // The group may have nothing else to deliver, so its oldest message joins even a full table.
+                isBlocked = step.action() == Action.LEAD && !streams.allowsBacklog() && id.compare(lowest) > 0;
                 if (!admit(step)) {
                     break;
                 }
-                endsRefusals = true;
+                if (step.displaced() != null) {
+                    break; // The search for the head has moved the cursor.
+                }
             }
         } catch (final ReadPending e) {
             if (steps.isEmpty()) {
@@ -97,8 +99,13 @@ final class Intake {
         firstRank = tree.rankAfter(group.lastId());
         long rank = firstRank;
         final StreamId lastExamined = new StreamId();
+        // No new message may pass one that has yet to join its queue.
+        final long end = group.hasUnqueued()
+                        && groups.pending().seek(group.unqueuedFrom, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                ? tree.rankFrom(groups.pending().id())
+                : tree.end();
         try {
-            for (; rank < tree.end() && deliveries < wanted && mayExamine(); rank++) {
+            for (; rank < end && deliveries < wanted && mayExamine(); rank++) {
                 final long index = tree.iterate(rank);
                 final StreamId id = tree.id().copy();
                 lastExamined.set(id);
@@ -148,7 +155,7 @@ final class Intake {
         if (first == null) {
             return new Step(id, hash, Action.LEAD);
         }
-        if (areNew && id.compare(first) < 0) {
+        if (id.compare(first) < 0 && first.compare(group.lastId()) > 0) {
             final PendingCursor head = groups.headOf(hash);
             if (!groups.isInFlight(head.consumer(), head.deliveredMs(), head.deliveries())) {
                 return new Step(id, hash, Action.LEAD, head.id().copy());
@@ -181,6 +188,7 @@ final class Intake {
     void apply(final boolean isTracked, final IdList delivered) {
         final GroupWriter writer = groups.writer();
         final StreamTree tree = streams.tree();
+        final StreamId unqueuedFrom = group.unqueuedFrom.copy();
         for (int i = 0; i < steps.size() && writer.mayAssign(); i++) {
             final Step step = steps.get(i);
             if (areNew) {
@@ -201,6 +209,9 @@ final class Intake {
                 group.deliveries++;
                 delivered.add(step.id());
             }
+        }
+        if (areNew && keys != null) {
+            group.unqueuedFrom.set(unqueuedFrom); // They have joined their queues.
         }
     }
 }

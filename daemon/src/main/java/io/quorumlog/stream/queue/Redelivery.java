@@ -28,6 +28,8 @@ public final class Redelivery {
     /** Nothing wakes a blocked consumer when another group or stream makes room in the table. */
     private static final long TABLE_POLL_MS = 1000;
 
+    private static final long CLAIM_POLL_MS = 100;
+
     /** The delivered messages. */
     public final IdList ids = new IdList();
 
@@ -134,7 +136,10 @@ public final class Redelivery {
 
     private boolean findDue(final int wanted, final StreamTree tree, final List<DueIndex.Due> found) {
         final Predicate<StreamId> isInTurn = id -> isInTurn(id, tree);
-        final boolean redelivers = room > 0 && !policy.equals(Policy.OFF);
+        if (room == 0) {
+            findIdleInFlight(wanted, isInTurn, found);
+            return true;
+        }
         if ((claimMs != NO_CLAIM
                         && !find(
                                 DueOrder.IDLE,
@@ -142,7 +147,7 @@ public final class Redelivery {
                                 wanted,
                                 id -> mayExist(id, tree) && isInTurn.test(id),
                                 found))
-                || (redelivers && !find(DueOrder.REDELIVERY, 0, room, isInTurn, found))) {
+                || (!policy.equals(Policy.OFF) && !find(DueOrder.REDELIVERY, 0, room, isInTurn, found))) {
             return false;
         }
         if (hasGuessed) {
@@ -151,10 +156,32 @@ public final class Redelivery {
         return allExist(found, tree) || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, isInTurn, found);
     }
 
+    /** At MAXPENDING, CLAIM can only take over what other consumers have. The index would offer the released messages first. */
+    private void findIdleInFlight(
+            final int wanted, final Predicate<StreamId> isInTurn, final List<DueIndex.Due> found) {
+        if (claimMs == NO_CLAIM) {
+            return;
+        }
+        nextDueMs = Math.min(nextDueMs, groups.nowMs() + CLAIM_POLL_MS);
+        final PendingCursor pending = groups.pending();
+        boolean has = pending.seek(
+                new StreamId(),
+                PendingCursor.ANY_CONSUMER,
+                timeMs -> !PendingCursor.isReleased(timeMs) && groups.idleMs(timeMs, policy) >= claimMs);
+        for (; has && found.size() < wanted; has = pending.next()) {
+            if (groups.isInFlight(pending.consumer(), pending.deliveredMs(), pending.deliveries())
+                    && isInTurn.test(pending.id())
+                    && streams.tree().contains(pending.id())) {
+                found.add(new DueIndex.Due(
+                        pending.id().copy(), pending.deliveredMs(), pending.deliveredMs(), pending.deliveries()));
+            }
+        }
+    }
+
     /** Under ORDERBY, a pending message must first be in its queue, and after a reset, the group must reach it again. */
     private boolean isInTurn(final StreamId id, final StreamTree tree) {
-        if (groups.row().hasUnqueued()) {
-            return groups.queues().contains(id);
+        if (groups.row().hasUnqueued() && !groups.queues().contains(id)) {
+            return false;
         }
         // The last two kinds are not delivered, but moved out of the way.
         return !policy.isOrdered()
@@ -168,9 +195,7 @@ public final class Redelivery {
         if (limits == null) {
             return groups.row().lag(tree);
         }
-        if (room == 0
-                || groups.row().hasUnqueued()
-                || !tree.hasAfter(groups.row().lastId())) {
+        if (room == 0 || !tree.hasAfter(groups.row().lastId())) {
             return 0;
         }
         final long allowed = limits.roomForNew();

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -42,8 +43,12 @@ public final class WaitingSkip {
         }
     }
 
-    /** Returns false if Raft accepts nothing now. */
-    public boolean apply(final long entriesRead) {
+    /**
+     * Returns false if Raft accepts nothing now.
+     *
+     * @param skippedBefore by the earlier parts
+     */
+    public boolean apply(final long entriesRead, final long skippedBefore) {
         final GroupWriter writer = groups.writer();
         if (!writer.reserve(writer.changeBytes(unread.size()))) {
             return false;
@@ -53,6 +58,11 @@ public final class WaitingSkip {
         writer.setLag(0);
         while (skipped < unread.size() && writer.mayAcknowledge()) {
             writer.acknowledge(unread.get(skipped++));
+        }
+        // They lie between finished messages, so TRIMACKED could not tell them from those. Another group may still
+        // receive them.
+        if (streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL && groups.count() == 1) {
+            groups.skipped().countAsUnread(skippedBefore + skipped);
         }
         writer.store();
         after.set(skipped < unread.size() ? unread.get(skipped - 1) : lastExamined);

@@ -199,13 +199,13 @@ public final class BacklogsKeepTheirOrder extends SimulationInvariant {
 
     private String orderFault(final String id, final ObservedGroup before) {
         final Message message = byId.get(id);
+        if (message.compareTo(before.lastId()) > 0 && message.compareTo(group.lastId()) > 0) {
+            return id + " is delivered before the replay has reached it";
+        }
         // While a requeued message finds no room in its queue, the others must move without it.
         if (before.limits().queued() < before.pending().size()
                 || group.limits().queued() < group.pending().size()) {
             return null;
-        }
-        if (message.compareTo(before.lastId()) > 0 && message.compareTo(group.lastId()) > 0) {
-            return id + " is delivered before the replay has reached it";
         }
         for (final String other : group.pending().keySet()) {
             if (other.equals(id) || !keyOf(other).equals(keyOf(id))) {
