@@ -66,17 +66,29 @@ class PageCacheLimiterTest {
         write(2);
         write(3);
         try (PageCacheLimiter pages = new PageCacheLimiter(directory, 1, () -> KEPT)) {
+            reload(1);
             pages.evict(1, FILE);
             assertEquals(FILE, cachedBytes(1));
 
             pages.evict(2, 10L * StoreLayout.MIB + 5);
             assertEquals(FILE - (FILE + 10L * StoreLayout.MIB - KEPT), cachedBytes(1));
 
+            reload(3);
             pages.evict(3, KEPT);
             assertEquals(0, cachedBytes(1));
             assertEquals(0, cachedBytes(2));
             pages.evict(3, FILE);
             assertEquals(FILE, cachedBytes(3));
+        }
+    }
+
+    /** Proactive reclaim can take a few pages of one file while the others are written, and spare the untouched one. */
+    private void reload(final int file) throws IOException {
+        try (FileChannel channel = FileChannel.open(path(file))) {
+            final ByteBuffer bytes = ByteBuffer.allocateDirect(StoreLayout.MIB);
+            while (channel.position() < FILE) {
+                channel.read(bytes.clear());
+            }
         }
     }
 
