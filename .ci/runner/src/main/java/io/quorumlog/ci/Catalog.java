@@ -115,6 +115,7 @@ final class Catalog {
         if (tests.part() == Part.TIMING) {
             return Load.EXCLUSIVE;
         }
-        return module.directory().endsWith(SIMULATION) ? Load.BACKGROUND : Load.SHARED;
+        // At the lowest priority, a required job would wait for the optional ones, and end long after them.
+        return module.directory().endsWith(SIMULATION) && !tests.isRequired() ? Load.BACKGROUND : Load.SHARED;
     }
 }
