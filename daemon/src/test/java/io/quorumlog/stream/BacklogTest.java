@@ -166,6 +166,24 @@ class BacklogTest extends QueueFixture {
     }
 
     @Test
+    void roomThatAnotherGroupFreesLetsPendingMessagesJoinForABlockedWorker() {
+        start("a".repeat(400) + "b", "REDELIVER 99000");
+        member.ask(READ, "XGROUP DELCONSUMER s g c");
+        restartWithTable(TABLE_BYTES);
+        member.ask("XGROUP CREATE t g 0 MKSTREAM", "XGROUP POLICY t g " + PATIENT);
+        member.ask(IntStream.range(0, 800).mapToObj(i -> "XADD t * k a").toArray(String[]::new));
+        member.ask("XREADGROUP GROUP g c STREAMS t >", "XREADGROUP GROUP g c STREAMS t >");
+        assertEquals(List.of(1), readAfter("XGROUP POLICY s g " + PATIENT));
+        final ReplicaClient blocked = member.connect();
+        blocked.send("XREADGROUP GROUP g other BLOCK 0 STREAMS s >");
+        member.idle(2);
+
+        member.ask("DEL t");
+        member.idle(2);
+        assertTrue(blocked.replies().contains("401-0"));
+    }
+
+    @Test
     void trimFreesTheRoomOfWaitingMessages() {
         start("a".repeat(2000), PATIENT);
         read();

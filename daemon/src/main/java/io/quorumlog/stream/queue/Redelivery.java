@@ -81,7 +81,7 @@ public final class Redelivery {
         if (room == GroupLimits.UNKNOWN) {
             return false;
         }
-        nextDueMs = limits == null ? nextDueMs : limits.nextRoomMs;
+        nextDueMs = limits == null ? nextDueMs : Math.min(nextDueMs, limits.nextRoomMs);
         final List<DueIndex.Due> found = new ArrayList<>();
         // A redelivery can split a row. MAXPENDING bounds that growth, and only redeliveries empty a backlog.
         if (limits == null && !streams.hasRoom(false)) {
