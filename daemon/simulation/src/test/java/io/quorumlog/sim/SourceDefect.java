@@ -1170,7 +1170,7 @@ enum SourceDefect implements KnownMistake {
             "after a reset, a key's pending message is delivered before the earlier ones",
             Mix.of(BACKLOGS),
             Set.of("BacklogsKeepTheirOrder"),
-            "stream/queue/Redelivery.java",
+            "stream/queue/DueSearch.java",
             "id.compare(groups.row().lastId()) <= 0",
             "true"),
     RESET_THAT_SKIPS_A_REQUEUED_MESSAGE(

@@ -1,9 +1,7 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.DueIndex;
-import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
@@ -16,19 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One delivery to the selected consumer under a policy or CLAIM: pending messages that are due, and then new ones. */
 public final class Redelivery {
     public static final long NO_CLAIM = -1;
 
-    private static final int DELETED_PER_STEP = 512;
+    static final int DELETED_PER_STEP = 512;
 
     /** Nothing wakes a blocked consumer when another group or stream makes room in the table. */
     private static final long TABLE_POLL_MS = 1000;
-
-    private static final long CLAIM_POLL_MS = 100;
 
     /** The delivered messages. */
     public final IdList ids = new IdList();
@@ -60,7 +55,6 @@ public final class Redelivery {
     /** Under MAXPENDING, it chooses the new messages. */
     private @Nullable Intake intake;
 
-    private boolean hasGuessed;
     private boolean takesTurns;
 
     public Redelivery(final Streams streams, final long claimMs) {
@@ -82,13 +76,15 @@ public final class Redelivery {
             return false;
         }
         nextDueMs = limits == null ? nextDueMs : Math.min(nextDueMs, limits.nextRoomMs);
-        final List<DueIndex.Due> found = new ArrayList<>();
+        final DueSearch search = new DueSearch(streams, claimMs, tree);
+        final List<DueIndex.Due> found = search.found;
         // A redelivery can split a row. MAXPENDING bounds that growth, and only redeliveries empty a backlog.
         if (limits == null && !streams.hasRoom(false)) {
             pollForTable();
-        } else if (!findDue(wanted, tree, found)) {
+        } else if (!search.run(wanted, room)) {
             return false;
         }
+        nextDueMs = Math.min(nextDueMs, search.nextDueMs);
         if (takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
             // After XGROUP SETID, these are about to be delivered as new.
             found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
@@ -132,62 +128,6 @@ public final class Redelivery {
         intake = joining;
         groups.forgetRefusals();
         return true;
-    }
-
-    private boolean findDue(final int wanted, final StreamTree tree, final List<DueIndex.Due> found) {
-        final Predicate<StreamId> isInTurn = id -> isInTurn(id, tree);
-        if (room == 0) {
-            findIdleInFlight(wanted, isInTurn, found);
-            return true;
-        }
-        if ((claimMs != NO_CLAIM
-                        && !find(
-                                DueOrder.IDLE,
-                                Math.min(claimMs, groups.nowMs() + 1),
-                                wanted,
-                                id -> mayExist(id, tree) && isInTurn.test(id),
-                                found))
-                || (!policy.equals(Policy.OFF) && !find(DueOrder.REDELIVERY, 0, room, isInTurn, found))) {
-            return false;
-        }
-        if (hasGuessed) {
-            throw ReadPending.INSTANCE;
-        }
-        return allExist(found, tree) || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, isInTurn, found);
-    }
-
-    /** At MAXPENDING, CLAIM can only take over what other consumers have. The index would offer the released messages first. */
-    private void findIdleInFlight(
-            final int wanted, final Predicate<StreamId> isInTurn, final List<DueIndex.Due> found) {
-        if (claimMs == NO_CLAIM) {
-            return;
-        }
-        nextDueMs = Math.min(nextDueMs, groups.nowMs() + CLAIM_POLL_MS);
-        final PendingCursor pending = groups.pending();
-        boolean has = pending.seek(
-                new StreamId(),
-                PendingCursor.ANY_CONSUMER,
-                timeMs -> !PendingCursor.isReleased(timeMs) && groups.idleMs(timeMs, policy) >= claimMs);
-        for (; has && found.size() < wanted; has = pending.next()) {
-            if (groups.isInFlight(pending.consumer(), pending.deliveredMs(), pending.deliveries())
-                    && isInTurn.test(pending.id())
-                    && streams.tree().contains(pending.id())) {
-                found.add(new DueIndex.Due(
-                        pending.id().copy(), pending.deliveredMs(), pending.deliveredMs(), pending.deliveries()));
-            }
-        }
-    }
-
-    /** Under ORDERBY, a pending message must first be in its queue, and after a reset, the group must reach it again. */
-    private boolean isInTurn(final StreamId id, final StreamTree tree) {
-        if (groups.row().hasUnqueued() && !groups.queues().contains(id)) {
-            return false;
-        }
-        // The last two kinds are not delivered, but moved out of the way.
-        return !policy.isOrdered()
-                || id.compare(groups.row().lastId()) <= 0
-                || groups.queues().hasEarlier(id)
-                || !tree.contains(id);
     }
 
     /** The most new messages that it could deliver or examine. */
@@ -264,41 +204,6 @@ public final class Redelivery {
             tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
         }
         room -= fresh;
-    }
-
-    /** The search continues past a node that needs the disk, so that many are read at once. */
-    private boolean mayExist(final StreamId id, final StreamTree tree) {
-        try {
-            return tree.contains(id);
-        } catch (ReadPending e) {
-            if (!streams.reader().reads().mayLookAhead()) {
-                throw e;
-            }
-            hasGuessed = true;
-            return true;
-        }
-    }
-
-    private boolean allExist(final List<DueIndex.Due> found, final StreamTree tree) {
-        try {
-            return found.stream().filter(due -> tree.contains(due.id())).count() == found.size();
-        } catch (ReadPending e) {
-            found.forEach(due -> mayExist(due.id(), tree));
-            throw e;
-        }
-    }
-
-    private boolean find(
-            final DueOrder order,
-            final long waitMs,
-            final int most,
-            final Predicate<StreamId> isWanted,
-            final List<DueIndex.Due> found) {
-        final DueIndex index = groups.due(order);
-        final List<DueIndex.Due> due = index.find(groups.nowMs() - waitMs, most, isWanted);
-        nextDueMs = Math.min(nextDueMs - waitMs, index.boundMs()) + waitMs;
-        found.addAll(due == null ? List.of() : due);
-        return due != null;
     }
 
     private void choose(final DueIndex.Due due, final StreamTree tree, final boolean mayBeLast) {
