@@ -61,7 +61,7 @@ class BacklogTest extends QueueFixture {
                 member.notices.stream()
                         .filter(line -> line.contains("750 messages wait for key 'a'"))
                         .count());
-        assertEquals(1, field("XINFO WAITING s g", "backlog-full"));
+        assertEquals(1, field("XINFO WAITING s g FULL", "backlog-full"));
         member.ask("XACK s g 1 2");
         assertEquals(range(3, 802), drain().stream().sorted().toList());
     }

@@ -107,9 +107,11 @@ class OrderedGroupTest extends QueueFixture {
         assertEquals(List.of(4), readAfter("XACK s g 3"));
         assertEquals(List.of(), readAfter("XACK s g 4"));
         assertEquals(
-                "*14 $7 pending :3 $10 maxpending :10000 $7 waiting :2 $4 keys *1 *10 $3 key $1 a $7 waiting :2 $2 id $3 1-0 $8 consumer $0 $10 deliveries :1"
-                        + " $9 in-flight :0 $11 undelivered :2 $12 backlog-full :0",
+                "*8 $7 pending :3 $10 maxpending :10000 $7 waiting :2 $4 keys *1 *10 $3 key $1 a $7 waiting :2 $2 id $3 1-0 $8 consumer $0 $10 deliveries :1",
                 member.ask("XINFO WAITING s g").replace("  ", " "));
+        assertTrue(member.ask("XINFO WAITING s g FULL")
+                .endsWith(" $9 in-flight :0 $11 undelivered :2 $12 backlog-full :0"));
+        member.assertError("ERR", "XINFO WAITING s g ALL");
         member.idle(4);
         assertEquals(List.of(1), read());
         assertEquals(List.of(2), readAfter("XACK s g 1"));
@@ -320,7 +322,7 @@ class OrderedGroupTest extends QueueFixture {
         assertEquals(0, lag());
 
         assertEquals(List.of(1), readAfter("XGROUP POLICY s g REDELIVER 99000 MAXPENDING 2"));
-        assertEquals(2, field("XINFO WAITING s g", "in-flight"));
+        assertEquals(2, field("XINFO WAITING s g FULL", "in-flight"));
     }
 
     @ParameterizedTest
@@ -379,7 +381,8 @@ class OrderedGroupTest extends QueueFixture {
                 member.notices.stream()
                         .filter(line -> line.contains("lack the ORDERBY field 'typo', so they share one key"))
                         .count());
-        assertTrue(member.ask("XINFO WAITING s g").contains("missing-field $4 typo"));
+        assertFalse(member.ask("XINFO WAITING s g").contains("missing-field"));
+        assertTrue(member.ask("XINFO WAITING s g FULL").contains("missing-field $4 typo"));
     }
 
     @ParameterizedTest

@@ -185,7 +185,7 @@ public enum Command {
             .subcommand("GROUPS", 1, 1)
             .subcommand("CONSUMERS", 2, 2)
             .subcommand("CONFIG", 1, 2)
-            .subcommand("WAITING", 1, 2)
+            .subcommand("WAITING", 1, 3)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),

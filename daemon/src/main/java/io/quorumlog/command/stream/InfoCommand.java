@@ -37,7 +37,7 @@ public final class InfoCommand implements Handler {
                 Returns a stream's settings from XCFGSET, or a group's policy.
             XINFO LAG key id
                 Counts the messages after an ID, which is the lag of a group that is reset to it.
-            XINFO WAITING key [group]
+            XINFO WAITING key [group [FULL]]
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
             """;
 
@@ -88,6 +88,9 @@ public final class InfoCommand implements Handler {
             return ConfigCommand.describe(request, streams, plan, result);
         }
         if (Keyword.WAITING.isAt(request, 1)) {
+            if (request.argumentCount() > WaitingInfo.OPTION && !Keyword.FULL.isAt(request, WaitingInfo.OPTION)) {
+                return result.error(Subcommands.wrongOptions(request));
+            }
             return waiting == null ? result.error(Lookups.noGroup(request)) : result.plan(waiting);
         }
         if (Keyword.LAG.isAt(request, 1)) {

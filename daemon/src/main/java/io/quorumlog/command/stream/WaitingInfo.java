@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** XINFO WAITING, for the selected stream. */
 final class WaitingInfo {
+    /** The position of FULL, which adds the fields that version 0.5 lacks. */
+    static final int OPTION = 4;
+
     private static final int GROUP = 3;
     private static final int MAX_KEYS = 10;
     private static final int MAX_CANCELED = 64;
@@ -26,7 +29,7 @@ final class WaitingInfo {
         if (request.argumentCount() == GROUP) {
             schedule(streams, plan.replies);
         } else if (Lookups.selectGroup(request, GROUP, streams)) {
-            group(streams, plan.replies);
+            group(streams, request.argumentCount() > OPTION, plan.replies);
         } else {
             return null;
         }
@@ -53,31 +56,32 @@ final class WaitingInfo {
         replies.field("errors", schedule.errors());
     }
 
-    private static void group(final Streams streams, final Replies replies) {
+    private static void group(final Streams streams, final boolean isFull, final Replies replies) {
         final Groups groups = streams.groups();
         final List<KeyQueues.Queue> queues =
                 groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
-        final boolean isLimited = groups.row().policy().isLimited();
-        replies.mapHeader(isLimited ? 7 : 4);
+        final boolean hasLimits = isFull && groups.row().policy().isLimited();
+        replies.mapHeader(hasLimits ? 7 : 4);
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());
         replies.field("waiting", groups.row().waiting);
         replies.bulk("keys");
         replies.arrayHeader(queues.size());
         for (final KeyQueues.Queue queue : queues) {
-            key(queue, streams, replies);
+            key(queue, streams, isFull, replies);
         }
-        if (isLimited) {
+        if (hasLimits) {
             replies.field("in-flight", groups.row().assigned());
             replies.field("undelivered", groups.row().undelivered());
             replies.field("backlog-full", WaitingSurvey.isAtLimit(streams) ? 1 : 0);
         }
     }
 
-    private static void key(final KeyQueues.Queue queue, final Streams streams, final Replies replies) {
+    private static void key(
+            final KeyQueues.Queue queue, final Streams streams, final boolean isFull, final Replies replies) {
         final byte[] key = new MessageKeys(streams).shown(queue);
         final byte[] missingField =
-                queue.hash() == KeyQueues.NO_KEY ? streams.groups().orderField() : null;
+                isFull && queue.hash() == KeyQueues.NO_KEY ? streams.groups().orderField() : null;
         replies.mapHeader(missingField == null ? 5 : 6);
         replies.bulk("key");
         if (key == null) {

@@ -83,7 +83,10 @@ final class WaitingCommand {
     }
 
     private void group(final byte[] stream, final byte[] name) {
-        final Waiting.Group group = Waiting.Group.of(client.command(words("XINFO", "WAITING", stream, name)));
+        final Reply full = client.command(words("XINFO", "WAITING", stream, name, "FULL"));
+        // Version 0.5 refuses FULL.
+        final Waiting.Group group = Waiting.Group.of(
+                full instanceof Reply.Failure ? client.command(words("XINFO", "WAITING", stream, name)) : full);
         if (group.isFull()) {
             print(
                     stream,

@@ -156,10 +156,20 @@ final class StreamSurvey {
                 StreamNames.MAX_COUNT,
                 state -> words("XINFO", "CONFIG", state.stream, state.group.name()),
                 (state, reply) -> state.policy = GroupReader.Policy.of(reply));
+        final List<GroupState> limited = groups.stream()
+                .filter(state -> state.policy.maxPending() > 0 && state.group.pending() > 0)
+                .toList();
         ask(
                 log,
-                groups.stream()
-                        .filter(state -> state.policy.maxPending() > 0 && state.group.pending() > 0)
+                limited,
+                READS_AT_ONCE,
+                state -> words("XINFO", "WAITING", state.stream, state.group.name(), "FULL"),
+                (state, reply) -> state.waiting = Waiting.Group.of(reply));
+        // Version 0.5 refuses FULL.
+        ask(
+                log,
+                limited.stream()
+                        .filter(state -> state.waiting.equals(Waiting.Group.NONE))
                         .toList(),
                 READS_AT_ONCE,
                 state -> words("XINFO", "WAITING", state.stream, state.group.name()),
