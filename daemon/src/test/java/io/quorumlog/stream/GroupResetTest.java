@@ -99,6 +99,17 @@ class GroupResetTest extends QueueFixture {
     }
 
     @Test
+    void severalRequeuedMessagesJoinBeforeOneThatIsInFlight() {
+        start("aaaaaa", PATIENT);
+        finish(4);
+        member.ask(READ, "XGROUP SETID s g 0", "XNACK s g FAIL IDS 2 2 3 RETRYCOUNT 0 FORCE");
+        assertEquals(List.of(), readAfter(READ));
+        member.ask("XGROUP DELCONSUMER s g c");
+
+        assertEquals(range(1, 6), drain());
+    }
+
+    @Test
     void claimTakesNoTimedOutMessageAheadOfTheReplay() {
         start("aaa", ORDERED);
         finish(1);

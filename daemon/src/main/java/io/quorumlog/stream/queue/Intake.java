@@ -80,9 +80,8 @@ final class Intake {
                 if (!admit(step)) {
                     break;
                 }
-                if (step.displaced() != null) {
-                    break; // The search for the head has moved the cursor.
-                }
+                // A search for the head of its queue may have moved the cursor.
+                pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
             }
         } catch (final ReadPending e) {
             if (steps.isEmpty()) {
