@@ -15,13 +15,17 @@ import io.quorumlog.node.notice.BlankStateLogger;
 import io.quorumlog.node.notice.ClientWarningLogger;
 import io.quorumlog.node.notice.EntrySizeLogger;
 import io.quorumlog.node.notice.MembershipLogger;
+import io.quorumlog.node.notice.ReplicaLogger;
 import io.quorumlog.node.notice.RoleLogger;
 import io.quorumlog.node.notice.RoundTripLogger;
 import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.replica.ReplicaSettings;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.table.TableLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -74,32 +78,40 @@ final class NodeAssembly {
                 log,
                 events.peerTransport(),
                 timeouts::nextLong,
-                new NodeEnvironment(
-                        events,
-                        flushThread,
-                        opened.disk(),
-                        tableMemory,
-                        config.initialCompaction(),
-                        config.isGathering(),
-                        config.forwardMode(),
-                        config.isReadOnly(),
-                        onDiskFull,
-                        onRemoved,
-                        new PeersFile(config.dataDir()),
-                        users,
-                        new MetricsWriter(metrics::text, events::wakeUp),
-                        new RoleLogger(),
-                        new MembershipLogger(config.nodeId(), config.cluster(), config.isJoining()),
-                        new BlankStateLogger(log, config.isJoining()),
-                        new AssumedTrim(config.nodeId(), opened, log),
-                        new EntrySizeLogger(config.maxEntryBytes()),
-                        new RoundTripLogger(config.electionTimeoutMs()),
-                        new AuditLogger(),
-                        new ClientWarningLogger()),
+                new ReplicaEnvironment(
+                        replicaSettings(tableMemory),
+                        new NodeHost(
+                                events,
+                                flushThread,
+                                opened.disk(),
+                                tableMemory,
+                                onDiskFull,
+                                onRemoved,
+                                new PeersFile(config.dataDir()),
+                                users,
+                                new MetricsWriter(metrics::text, events::wakeUp),
+                                new AssumedTrim(config.nodeId(), opened, log)),
+                        new ReplicaLogger(
+                                new RoleLogger(),
+                                new MembershipLogger(config.nodeId(), config.cluster(), config.isJoining()),
+                                new BlankStateLogger(log, config.isJoining()),
+                                new EntrySizeLogger(config.maxEntryBytes()),
+                                new RoundTripLogger(config.electionTimeoutMs()),
+                                new AuditLogger(),
+                                new ClientWarningLogger())),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());
         events.start(replica, new LoopFlusher(flushThread));
         return replica;
+    }
+
+    private ReplicaSettings replicaSettings(final TableMemory tableMemory) {
+        final TableLimits limits = TableLimits.DEFAULT
+                .withTableBytes(tableMemory.tableBytes())
+                .withGatherAfterMs(config.isGathering() ? TableLimits.DEFAULT.gatherAfterMs() : 0)
+                .withLargeRequests(tableMemory.allowsLargeRequests());
+        return new ReplicaSettings(
+                limits, config.initialCompaction(), config.forwardMode(), config.isReadOnly(), Integer.MAX_VALUE);
     }
 
     /** To be called before the log is opened, because a restore needs a directory that is still empty. */

@@ -27,7 +27,7 @@ final class EntrySender {
 
     private final LogReader reader;
     private final PeerTransport transport;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaEnvironment environment;
     private final int maxFrameBytes;
     private final int partBytes;
     /** The largest first entry of a frame. */
@@ -40,13 +40,13 @@ final class EntrySender {
     EntrySender(
             final LogReader reader,
             final PeerTransport transport,
-            final ReplicaEnvironment surroundings,
+            final ReplicaEnvironment environment,
             final PeerLimits limits) {
         this.reader = reader;
         this.transport = transport;
-        this.surroundings = surroundings;
+        this.environment = environment;
         maxFrameBytes = limits.maxFrameBytes();
-        partBytes = Math.min(surroundings.batchPartBytes(), maxFrameBytes - AppendEntries.LENGTH);
+        partBytes = Math.min(environment.settings().batchPartBytes(), maxFrameBytes - AppendEntries.LENGTH);
         maxFirstBytes = Math.max(PeerLimits.MAX_BATCH_BYTES, limits.maxRecordBytes());
     }
 
@@ -93,7 +93,7 @@ final class EntrySender {
         final long next = transfer.nextIndex;
         final int firstBytes = reader.recordLength(next);
         if (firstBytes > maxFirstBytes) {
-            surroundings.onEntryTooLarge(to, next, firstBytes - LogRecord.HEADER_LENGTH);
+            environment.listener().onEntryTooLarge(to, next, firstBytes - LogRecord.HEADER_LENGTH);
             return false;
         }
         final MutableDirectBuffer target = transport.claim(to, maxFrameBytes);

@@ -18,7 +18,7 @@ public final class MemberEvents {
 
     private final int memberId;
     private final ReplicaLog log;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaEnvironment environment;
     private final RecentEvents recent = new RecentEvents();
 
     private RoleKind role = RoleKind.FOLLOWER;
@@ -35,10 +35,10 @@ public final class MemberEvents {
     private boolean isPreVote;
     private boolean isWithheld;
 
-    MemberEvents(final int memberId, final ReplicaLog log, final ReplicaEnvironment surroundings) {
+    MemberEvents(final int memberId, final ReplicaLog log, final ReplicaEnvironment environment) {
         this.memberId = memberId;
         this.log = log;
-        this.surroundings = surroundings;
+        this.environment = environment;
         seenTerm = log.term();
         seenVote = log.votedFor();
         note("start term=" + log.term() + " last=" + log.lastIndex() + "@" + log.lastTerm() + " blank="
@@ -55,19 +55,19 @@ public final class MemberEvents {
     }
 
     private void note(final String text) {
-        recent.add(surroundings.epochMicros(), text);
+        recent.add(environment.host().epochMicros(), text);
     }
 
     void onTrim(final String report) {
         note(report);
-        surroundings.onTrim(report);
+        environment.listener().onTrim(report);
     }
 
     void onMembership(final Membership members) {
         if (members.isChanged()) {
             note(membersText(members));
         }
-        surroundings.onMembership(members);
+        environment.listener().onMembership(members);
     }
 
     /** Describes a membership change, for EVENTS and the node's log. */

@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
 final class PeerSettings {
     private final ReplicaConfig config;
     private final PeerDirectory directory;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaEnvironment environment;
     private final Map<Integer, Integer> levels = new TreeMap<>();
     private final Map<Integer, Retained> retention = new TreeMap<>();
     private boolean isNewCluster;
@@ -30,11 +30,11 @@ final class PeerSettings {
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
-            final ReplicaEnvironment surroundings) {
+            final ReplicaEnvironment environment) {
         this.directory = directory;
         this.config = config;
-        this.surroundings = surroundings;
-        saved = surroundings.knownPeers();
+        this.environment = environment;
+        saved = environment.host().knownPeers();
         levels.putAll(saved.levels());
         retention.putAll(saved.retention());
         isNewCluster = config.maxLevel() == Level.NEWEST
@@ -51,7 +51,8 @@ final class PeerSettings {
     }
 
     private boolean isPeer(final int id) {
-        return directory.isPeer(id) || (!directory.isRemoved(id) && surroundings.isConnected(id));
+        return directory.isPeer(id)
+                || (!directory.isRemoved(id) && environment.host().isConnected(id));
     }
 
     void onGreeting(final int member, final MemberSettings settings) {
@@ -61,7 +62,7 @@ final class PeerSettings {
         settings.retention().forEach((id, theirs) -> {
             if (id == member) {
                 retention.put(id, theirs);
-            } else if (isPeer(id) && !surroundings.isConnected(id)) {
+            } else if (isPeer(id) && !environment.host().isConnected(id)) {
                 // That member may have changed its settings while this one was down. Either report may be the newer
                 // one.
                 retention.merge(id, theirs, Retained::mostGenerous);
@@ -87,7 +88,7 @@ final class PeerSettings {
         final KnownPeers known = new KnownPeers(isNewCluster, levels, retention);
         if (!known.equals(saved)) {
             saved = known;
-            surroundings.save(known);
+            environment.host().save(known);
         }
     }
 
@@ -101,7 +102,7 @@ final class PeerSettings {
     }
 
     Compaction initialCompaction() {
-        return surroundings.initialCompaction();
+        return environment.settings().initialCompaction();
     }
 
     boolean isNewCluster() {

@@ -54,6 +54,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * One member: the Raft core, the clients' sessions, and what joins them to the log. Nothing per entry or message
  * allocates.
+ *
+ * <p>The steps of an iteration ({@link ReplicaPort}) have their order for three reasons:
+ * <ol>
+ *   <li>Inputs precede timers, so that a member that was paused sees the leader's heartbeat before it starts an election.
+ *   <li>Everything that appends precedes {@link #sendPending}, so that an iteration's entries share a frame and a flush.
+ *   <li>Clients are answered last, when the commit index can't rise any more.
+ * </ol>
+ *
+ * <p>Requests share an open batch. Raft must never see half of one, so each input to Raft first ends it.
  */
 public final class Replica implements ReplicaPort {
 
@@ -68,7 +77,7 @@ public final class Replica implements ReplicaPort {
     private final CoreTrace trace;
     private final MemberEvents events;
     private final Raft raft;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaEnvironment environment;
     private final ReplicaConsensus consensus;
     private final Admin admin;
     private final Sessions sessions;
@@ -118,19 +127,19 @@ public final class Replica implements ReplicaPort {
             final ReplicaLog log,
             final PeerTransport transport,
             final ElectionTimeouts timeouts,
-            final ReplicaEnvironment surroundings,
+            final ReplicaEnvironment environment,
             final TraceOutput traceOutput,
             final long nowNs) {
         this.config = config;
         this.log = log;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.nowNs = nowNs;
         final PeerLimits limits = new PeerLimits(config.maxEntryBytes());
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
-        events = new MemberEvents(config.memberId(), log, surroundings);
+        events = new MemberEvents(config.memberId(), log, environment);
         directory = config.newDirectory();
         membershipTracker = new MembershipTracker(config.memberId(), log, directory, transport);
-        peers = new PeerSettings(config, log, directory, surroundings);
+        peers = new PeerSettings(config, log, directory, environment);
         levels = new Levels(config, log, directory, peers, identity, nowNs);
 
         catchUp = new CatchUp(log, config.electionTimeoutNs());
@@ -145,9 +154,9 @@ public final class Replica implements ReplicaPort {
                 ? new CoreTrace(log)
                 : new ActionTrace(config.memberId(), config.membership(), log, traceOutput);
 
-        entrySender = new EntrySender(log.reader(), transport, surroundings, limits);
+        entrySender = new EntrySender(log.reader(), transport, environment, limits);
         final ReplicaEffects effects =
-                new ReplicaEffects(log, transport, surroundings, events, levels, entrySender, limits);
+                new ReplicaEffects(log, transport, environment, events, levels, entrySender, limits);
         raft = new Raft(
                 raftConfig,
                 trace.log(),
@@ -160,7 +169,7 @@ public final class Replica implements ReplicaPort {
                 nowNs);
 
         table = new ReplicatedTable(
-                log, surroundings.tableLimits(), new ImpliedRows(), surroundings::beforeTableGrowth);
+                log, environment.settings().tableLimits(), new ImpliedRows(), environment.host()::beforeTableGrowth);
 
         log.duringLargeBatch(this::sendProgress);
         table.rows().duringScans(this::sendProgress);
@@ -168,7 +177,7 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         space = new SpaceManager(
-                new ReplicaSpaceHost(config, surroundings, peers, levels, events, this::sessions),
+                new ReplicaSpaceHost(config, environment, peers, levels, events, this::sessions),
                 raft,
                 log,
                 table,
@@ -180,22 +189,23 @@ public final class Replica implements ReplicaPort {
                 config.memberId(),
                 raft,
                 directory,
-                surroundings::maxPeers,
+                environment.host()::maxPeers,
                 space::lacksSpace,
                 config.heartbeatNs(),
                 config.electionTimeoutNs(),
                 nowNs);
-        status = new ReplicaStatus(config, log, raft, directory, surroundings, levels, space, membershipChanges, nowNs);
+        status = new ReplicaStatus(
+                config, log, raft, directory, environment.host(), levels, space, membershipChanges, nowNs);
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         consensus = new ReplicaConsensus(
-                config, log, raft, trace, surroundings, space, proposer, freshReads, directory, levels);
+                config, log, raft, trace, environment.host(), space, proposer, freshReads, directory, levels);
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
                 raft,
                 consensus,
-                surroundings,
+                environment,
                 events.recent(),
                 levels,
                 space,
@@ -210,20 +220,21 @@ public final class Replica implements ReplicaPort {
                         SessionSettings.DEFAULT_MAX_PENDING_REPLIES,
                         HANDOVER_TIMEOUTS * config.electionTimeoutNs(),
                         table.limits().allowsLargeRequests() ? RequestLimits.LARGE : RequestLimits.SMALL));
-        sessions.setPolicy(surroundings.accessPolicy());
-        sessions.node().isReadOnly = surroundings.isReadOnly();
+        sessions.setPolicy(environment.host().accessPolicy());
+        sessions.node().isReadOnly = environment.settings().isReadOnly();
         status.sessions(sessions);
         forwarding = new Forwarding(
                 raft,
                 sessions,
                 transport,
                 limits,
-                surroundings.forwardMode(),
-                surroundings::hasHeapForSessions,
+                environment.settings().forwardMode(),
+                environment.host()::hasHeapForSessions,
                 config.newClusterIdLow() + nowNs);
         log.listen(LogListener.both(table, forwarding.logListener()));
-        final LagCollector lags = new LagCollector(raft, log, table.rows(), streams, surroundings::onGroupWarning);
-        streams.scheduleWarnings().logTo(surroundings::onGroupWarning);
+        final LagCollector lags =
+                new LagCollector(raft, log, table.rows(), streams, environment.listener()::onGroupWarning);
+        streams.scheduleWarnings().logTo(environment.listener()::onGroupWarning);
         final Scheduler scheduler = new Scheduler(raft, table.rows(), proposer, streams, dueClock, space::moveRefusal);
         measures = new ReplicaMetrics(config, raft, lags, scheduler);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
@@ -235,9 +246,9 @@ public final class Replica implements ReplicaPort {
         outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::update);
         final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler);
-        tasks = surroundings.isReadOnly()
+        tasks = environment.settings().isReadOnly()
                 ? all.readOnly()
-                : all.of(outages, deliveryTimes, levels, membershipChanges, surroundings::onGroupWarning);
+                : all.of(outages, deliveryTimes, levels, membershipChanges, environment.listener()::onGroupWarning);
         followMembership();
     }
 
@@ -263,17 +274,18 @@ public final class Replica implements ReplicaPort {
     public void time(final long now, final long wallClockMs) {
         proposer.endBatch();
         nowNs = now;
-
         log.reader().collectReads();
+        // The clocks come first, because everything else reads them.
         raft.time(now, wallClockMs);
         consensus.time(now);
         sessions.node().onIteration();
+        // The rest prepares what requests are checked against: free space, due times and rights.
         space.beforeRequests(now);
-        streams.time(wallClockMs, !surroundings.isReadOnly() && space.trustsClock(now, wallClockMs));
+        streams.time(wallClockMs, !environment.settings().isReadOnly() && space.trustsClock(now, wallClockMs));
         dueClock.time(now, wallClockMs);
-        surroundings.onIteration(now);
+        environment.listener().onIteration(now);
         outages.update();
-        sessions.setPolicy(surroundings.accessPolicy());
+        sessions.setPolicy(environment.host().accessPolicy());
     }
 
     @Override
@@ -397,7 +409,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onRemoved(final int reporter) {
-        surroundings.onRemoved(reporter);
+        environment.host().onRemoved(reporter);
     }
 
     @Override
@@ -429,13 +441,20 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void fireTimers() {
+        // The requests that no socket has started, while they can still join the open batch. Forwarding comes first,
+        // because it
+        // closes the sessions of an earlier term. Blocked readers come last, so that they see all of the iteration's
+        // messages.
         sessions.resumeOldestWrite();
         forwarding.onIteration();
         sessions.wakeBlockedReaders();
         proposer.endBatch();
+        // A timer may end the term or the leadership, and with it what was collected for them.
         raft.fireTimers();
         assembler.onTerm(raft.term());
         proposer.staged().discardIfStale();
+        // The tasks need the table, which must be loaded and not held by a transaction. Clients have had the log's room
+        // first.
         table.onIteration();
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             tasks.get(i).onIteration(nowNs);
@@ -448,10 +467,11 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         followMembership();
         forwarding.sendRequests();
+        // A reply to this member's own fresh read lets it ask again, and Raft then starts that round at once.
         freshReads.sendReplies();
         freshReads.sendRequest(nowNs);
         raft.sendPending();
-        freshReads.sendReplies();
+        freshReads.sendReplies(); // A cluster of one has confirmed that round already.
         events.noteVote();
         measures.onIteration(log.lastIndex(), nowNs);
         marks.schedule(nowNs);
@@ -465,6 +485,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void answerClients() {
+        // Forwarded replies come first, so that the requests behind them in a pipeline can continue in this iteration.
         forwarding.answerClients();
         sessions.onProgress();
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ReplicaAdmin(
         Raft raft,
         ReplicaConsensus consensus,
-        ReplicaEnvironment surroundings,
+        ReplicaEnvironment environment,
         RecentEvents events,
         Levels levels,
         SpaceManager space,
@@ -88,22 +88,22 @@ record ReplicaAdmin(
 
     @Override
     public PendingText metrics() {
-        return surroundings.metrics();
+        return environment.host().metrics();
     }
 
     @Override
     public void onAudit(final AuditKind kind, final String text, final @Nullable String user, final String address) {
-        surroundings.onAudit(kind, text, user, address);
+        environment.listener().onAudit(kind, text, user, address);
     }
 
     @Override
     public boolean mayAudit(final AuditKind kind) {
-        return surroundings.mayAudit(kind);
+        return environment.listener().mayAudit(kind);
     }
 
     @Override
     public void onClientWarning(final String text) {
-        surroundings.onClientWarning(text);
+        environment.listener().onClientWarning(text);
     }
 
     @Override

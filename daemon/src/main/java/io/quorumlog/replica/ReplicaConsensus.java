@@ -24,7 +24,7 @@ final class ReplicaConsensus implements Consensus {
     private final ReplicaLog log;
     private final Raft raft;
     private final CoreTrace trace;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaHost host;
     private final SpaceManager space;
     private final Proposer proposer;
     private final FreshReads freshReads;
@@ -37,7 +37,7 @@ final class ReplicaConsensus implements Consensus {
             final ReplicaLog log,
             final Raft raft,
             final CoreTrace trace,
-            final ReplicaEnvironment surroundings,
+            final ReplicaHost host,
             final SpaceManager space,
             final Proposer proposer,
             final FreshReads freshReads,
@@ -47,7 +47,7 @@ final class ReplicaConsensus implements Consensus {
         this.log = log;
         this.raft = raft;
         this.trace = trace;
-        this.surroundings = surroundings;
+        this.host = host;
         this.space = space;
         this.proposer = proposer;
         this.freshReads = freshReads;
@@ -165,7 +165,7 @@ final class ReplicaConsensus implements Consensus {
             final boolean counts = id != config.memberId()
                     && members.isVoter(id)
                     && isConnected(id)
-                    && !(mustBeFlushed && surroundings.isOnPageCache(id));
+                    && !(mustBeFlushed && host.isOnPageCache(id));
             count += counts && raft.matchIndex(id) >= index ? 1 : 0;
         }
         return count;
@@ -182,7 +182,7 @@ final class ReplicaConsensus implements Consensus {
     }
 
     private boolean isConnected(final int member) {
-        return member == config.memberId() || surroundings.isConnected(member);
+        return member == config.memberId() || host.isConnected(member);
     }
 
     @Override

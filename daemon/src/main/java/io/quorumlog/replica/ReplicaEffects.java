@@ -18,7 +18,7 @@ import org.agrona.MutableDirectBuffer;
 final class ReplicaEffects implements RaftEffects {
     private final ReplicaLog log;
     private final PeerTransport transport;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaEnvironment environment;
     private final MemberEvents events;
     private final Levels levels;
     private SpaceManager space;
@@ -33,7 +33,7 @@ final class ReplicaEffects implements RaftEffects {
     ReplicaEffects(
             final ReplicaLog log,
             final PeerTransport transport,
-            final ReplicaEnvironment surroundings,
+            final ReplicaEnvironment environment,
             final MemberEvents events,
             final Levels levels,
             final EntrySender entries,
@@ -41,7 +41,7 @@ final class ReplicaEffects implements RaftEffects {
         this.log = log;
         snapshotRead = new DiskWait(log.reader().reads());
         this.transport = transport;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.events = events;
         this.levels = levels;
 
@@ -112,28 +112,28 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public void onVoteWithheld(final int candidate, final long term, final String reason) {
         events.onVoteWithheld(candidate, term, reason);
-        surroundings.onVoteWithheld(candidate, term, reason);
+        environment.listener().onVoteWithheld(candidate, term, reason);
     }
 
     @Override
     public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
-        surroundings.onFarMember(member, roundTripNs, fittingTimeoutNs);
+        environment.listener().onFarMember(member, roundTripNs, fittingTimeoutNs);
     }
 
     @Override
     public void beforeBlankStateEnds(final int leaderId) {
-        surroundings.beforeBlankStateEnds(leaderId);
+        environment.host().beforeBlankStateEnds(leaderId);
     }
 
     @Override
     public void onBlankStateEnded(final long term, final int leaderId) {
         events.onBlankStateEnded(term, leaderId);
-        surroundings.onBlankStateEnded(term, leaderId);
+        environment.listener().onBlankStateEnded(term, leaderId);
     }
 
     @Override
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         events.onRole(role, term, leaderId, reason);
-        surroundings.onRole(role, term, leaderId, reason);
+        environment.listener().onRole(role, term, leaderId, reason);
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ReplicaSpaceHost(
         ReplicaConfig config,
-        ReplicaEnvironment surroundings,
+        ReplicaEnvironment environment,
         PeerSettings peers,
         Levels levels,
         MemberEvents events,
@@ -32,7 +32,7 @@ record ReplicaSpaceHost(
 
     @Override
     public DiskSpace diskSpace() {
-        return surroundings.diskSpace();
+        return environment.host().diskSpace();
     }
 
     @Override
@@ -42,7 +42,7 @@ record ReplicaSpaceHost(
 
     @Override
     public boolean isConnected(final int member) {
-        return surroundings.isConnected(member);
+        return environment.host().isConnected(member);
     }
 
     @Override
@@ -107,26 +107,26 @@ record ReplicaSpaceHost(
 
     @Override
     public void onWarning(final String text) {
-        surroundings.onRetentionWarning(text);
+        environment.listener().onRetentionWarning(text);
     }
 
     @Override
     public void onError(final String text) {
-        surroundings.onRetentionError(text);
+        environment.listener().onRetentionError(text);
     }
 
     @Override
     public void onDiskFull() {
-        surroundings.onDiskFull();
+        environment.host().onDiskFull();
     }
 
     @Override
     public void onTableLost() {
-        surroundings.onTableLost();
+        environment.listener().onTableLost();
     }
 
     @Override
     public void onMessagesMissing() {
-        surroundings.onMessagesMissing();
+        environment.listener().onMessagesMissing();
     }
 }

@@ -29,7 +29,7 @@ final class ReplicaStatus {
     private final ReplicaLog log;
     private final Raft raft;
     private final PeerDirectory directory;
-    private final ReplicaEnvironment surroundings;
+    private final ReplicaHost host;
     private final Levels levels;
     private final SpaceManager space;
     private final MembershipChanges changes;
@@ -45,7 +45,7 @@ final class ReplicaStatus {
             final ReplicaLog log,
             final Raft raft,
             final PeerDirectory directory,
-            final ReplicaEnvironment surroundings,
+            final ReplicaHost host,
             final Levels levels,
             final SpaceManager space,
             final MembershipChanges changes,
@@ -55,7 +55,7 @@ final class ReplicaStatus {
         this.log = log;
         this.raft = raft;
         this.directory = directory;
-        this.surroundings = surroundings;
+        this.host = host;
         this.levels = levels;
         this.space = space;
         startedNs = nowNs;
@@ -96,11 +96,11 @@ final class ReplicaStatus {
                 retained(nowNs),
                 table(streams),
                 space.status(),
-                surroundings.clientConnections(),
+                host.clientConnections(),
                 sessions.appendsTotal(),
                 sessions.readsTotal(),
                 raft.electionsTotal(),
-                surroundings.flushesTotal(),
+                host.flushesTotal(),
                 directory.members().index(),
                 members(node.connectedMembers(), nowNs));
     }
@@ -149,7 +149,7 @@ final class ReplicaStatus {
     private NodeStatus.Retained retained(final long nowNs) {
         final Retained own = config.retention();
 
-        final DiskSpace disk = surroundings.diskSpace();
+        final DiskSpace disk = host.diskSpace();
         return new NodeStatus.Retained(
                 own.bytes(),
                 own.ms(),
@@ -194,7 +194,7 @@ final class ReplicaStatus {
                     millisSince(raft.lastHeardNs(id), nowNs),
                     levels.speaks(id),
                     levels.supports(id),
-                    surroundings.isEncrypted(id),
+                    host.isEncrypted(id),
                     known == null ? 0 : known.replaces(),
                     known == null ? "" : changes.promotionObstacle(known)));
         }

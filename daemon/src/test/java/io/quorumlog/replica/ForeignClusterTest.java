@@ -131,7 +131,7 @@ class ForeignClusterTest {
                 new ReplicaLog(stream, recovered, identity),
                 new Nowhere(),
                 bound -> bound / 2,
-                new NoEnvironment(false),
+                new NoEnvironment(false).parts(),
                 null,
                 0);
     }

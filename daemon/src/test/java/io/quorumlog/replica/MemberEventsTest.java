@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What member 1 of 3 notes of an election, and in which order. */
 class MemberEventsTest {
     private final ReplicaLog log = newLog();
-    private final MemberEvents events = new MemberEvents(1, log, new NoEnvironment(true));
+    private final MemberEvents events = new MemberEvents(1, log, new NoEnvironment(true).parts());
 
     private static ReplicaLog newLog() {
         final NodeIdentity identity = new NodeIdentity(1, Membership.of(1, 2, 3));

@@ -2,7 +2,9 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.AuditKind;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
@@ -12,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says nothing of interest, and collects what retention reports.
@@ -29,7 +32,7 @@ public record NoEnvironment(
         AtomicReference<AccessPolicy> policy,
         Compaction initialCompaction,
         boolean isReadOnly)
-        implements ReplicaEnvironment {
+        implements ReplicaHost, ReplicaListener {
     public NoEnvironment(
             final boolean connected,
             final DiskSpace diskSpace,
@@ -103,7 +106,7 @@ public record NoEnvironment(
     }
 
     @Override
-    public void onAudit(final AuditKind kind, final String command, final String user, final String address) {
+    public void onAudit(final AuditKind kind, final String command, final @Nullable String user, final String address) {
         audits.add(command);
     }
 
@@ -153,4 +156,62 @@ public record NoEnvironment(
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         // Nobody looks.
     }
+
+    public ReplicaEnvironment parts() {
+        return new ReplicaEnvironment(
+                new ReplicaSettings(tableLimits, initialCompaction, ForwardMode.OFF, isReadOnly, Integer.MAX_VALUE),
+                this,
+                this);
+    }
+
+    @Override
+    public boolean isEncrypted(final int member) {
+        return false;
+    }
+
+    @Override
+    public boolean isOnPageCache(final int member) {
+        return false;
+    }
+
+    @Override
+    public int maxPeers() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean hasHeapForSessions(final int count) {
+        return true;
+    }
+
+    @Override
+    public void beforeTableGrowth(final long bytes) {}
+
+    @Override
+    public void beforeBlankStateEnds(final int leaderId) {}
+
+    @Override
+    public void onIteration(final long nowNs) {}
+
+    @Override
+    public void onMembership(final Membership members) {}
+
+    @Override
+    public boolean mayAudit(final AuditKind kind) {
+        return true;
+    }
+
+    @Override
+    public KnownPeers knownPeers() {
+        return KnownPeers.NONE;
+    }
+
+    @Override
+    public void save(final KnownPeers known) {}
+
+    @Override
+    public void onRemoved(final int reporter) {}
+
+    @Override
+    public void onClientWarning(final String text) {}
 }

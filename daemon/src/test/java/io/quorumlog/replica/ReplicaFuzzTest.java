@@ -127,7 +127,7 @@ final class ReplicaFuzzTest {
                 log,
                 new Sink(),
                 bound -> bound / 2,
-                new NoEnvironment(true),
+                new NoEnvironment(true).parts(),
                 null,
                 nowNs);
         for (int id = 2; id <= 3; id++) {

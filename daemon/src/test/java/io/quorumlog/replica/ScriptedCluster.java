@@ -340,7 +340,7 @@ public final class ScriptedCluster {
             environment =
                     new NoEnvironment(true, disk, new ArrayList<>(), limits, new ArrayList<>(), initialCompaction);
 
-            replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
+            replica = new Replica(config, log, this, bound -> bound * id / 10, environment.parts(), null, nowNs);
             clients.clear();
             client = connect();
         }

@@ -119,7 +119,7 @@ public final class SingleMember {
                 "fsync");
         final NoEnvironment environment =
                 new NoEnvironment(true, disk, notices, limits, audits, Compaction.OFF).withReadOnly(isReadOnly);
-        replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
+        replica = new Replica(config, log, new NoPeers(), bound -> 0, environment.parts(), null, nowNs);
         replica.sessions().node().setForwardMode(ForwardMode.ON);
         clients.clear();
         idle(1);

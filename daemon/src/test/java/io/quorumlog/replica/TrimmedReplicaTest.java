@@ -66,7 +66,7 @@ class TrimmedReplicaTest {
                 log,
                 new NoPeers(),
                 bound -> 0,
-                new NoEnvironment(true, disk, notices),
+                new NoEnvironment(true, disk, notices).parts(),
                 null,
                 nowNs);
         turns(20);

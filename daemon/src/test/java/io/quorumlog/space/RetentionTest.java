@@ -95,7 +95,7 @@ class RetentionTest {
 
     private void leadWithoutKnowingTheOthers(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
-        final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices);
+        final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices).parts();
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
         peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity, nowNs);
         directory = peers.directory;

@@ -27,12 +27,12 @@ import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.replica.ReplicaHost;
+import io.quorumlog.replica.ReplicaSettings;
 import io.quorumlog.sim.invariant.BrokenInvariant;
-import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.Proposer;
-import io.quorumlog.table.TableLimits;
 import io.quorumlog.transaction.RunningTransactions;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -51,7 +51,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * clients' requests may be read before the news that another leads. A crash may come between any two effects of a turn:
  * then an {@code Error} that nobody knows is thrown from the port, and the objects are never touched again.
  */
-final class SimNode implements ReplicaEnvironment {
+final class SimNode implements ReplicaHost {
 
     /** Of the newest files, a start reads so many. */
     private static final int FILES_READ = 2;
@@ -192,6 +192,16 @@ final class SimNode implements ReplicaEnvironment {
                 plan.pageCache ? "page-cache" : "fsync");
     }
 
+    private ReplicaSettings replicaSettings() {
+        final boolean mayBeOld = simulation.plan().upgrades || simulation.plan().firstLevel < Level.VERSION_0_4;
+        return new ReplicaSettings(
+                simulation.writerPlan().limits(),
+                simulation.plan().disks.compaction(),
+                simulation.has(Feature.FORWARDING) ? ForwardMode.ON : ForwardMode.OFF,
+                false,
+                mayBeOld ? Integer.MAX_VALUE : simulation.writerPlan().batchPartBytes());
+    }
+
     // Life and death.
 
     boolean isUp() {
@@ -278,7 +288,7 @@ final class SimNode implements ReplicaEnvironment {
                     log,
                     transport,
                     bound -> timeouts.between(0, bound - 1),
-                    this,
+                    new ReplicaEnvironment(replicaSettings(), this, new SimListener(simulation, this)),
                     simulation.actions(),
                     clock.nowNs());
         } catch (final CrashedHere e) {
@@ -1010,6 +1020,32 @@ final class SimNode implements ReplicaEnvironment {
     // The surroundings.
 
     @Override
+    public boolean isEncrypted(final int member) {
+        return false;
+    }
+
+    @Override
+    public boolean isOnPageCache(final int member) {
+        return simulation.plan().pageCache;
+    }
+
+    @Override
+    public int maxPeers() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean hasHeapForSessions(final int count) {
+        return true;
+    }
+
+    @Override
+    public void beforeTableGrowth(final long bytes) {}
+
+    @Override
+    public void beforeBlankStateEnds(final int leaderId) {}
+
+    @Override
     public boolean isConnected(final int member) {
         return believedConnected[member];
     }
@@ -1030,44 +1066,13 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
-    public TableLimits tableLimits() {
-        return simulation.writerPlan().limits();
-    }
-
-    @Override
-    public ForwardMode forwardMode() {
-        return simulation.has(Feature.FORWARDING) ? ForwardMode.ON : ForwardMode.OFF;
-    }
-
-    @Override
     public AccessPolicy accessPolicy() {
         return simulation.has(Feature.FORWARDING) ? SimGuest.policyOf(id()) : AccessPolicy.OPEN;
     }
 
     @Override
-    public Compaction initialCompaction() {
-        return simulation.plan().disks.compaction();
-    }
-
-    @Override
     public void onDiskFull() {
         stop();
-    }
-
-    @Override
-    public int batchPartBytes() {
-        final boolean mayBeOld = simulation.plan().upgrades || simulation.plan().firstLevel < Level.VERSION_0_4;
-        return mayBeOld ? Integer.MAX_VALUE : simulation.writerPlan().batchPartBytes();
-    }
-
-    @Override
-    public void onTableLost() {
-        watch.onTableLost();
-    }
-
-    @Override
-    public void onMessagesMissing() {
-        watch.onTableLost();
     }
 
     @Override
@@ -1095,31 +1100,7 @@ final class SimNode implements ReplicaEnvironment {
         return () -> new byte[0];
     }
 
-    @Override
-    public void onVoteWithheld(final int candidate, final long term, final String reason) {
-        simulation.reached(Outcome.VOTE_WITHHELD);
-        trace("withholds its vote in term " + term + ": " + reason, candidate, null);
-    }
-
-    @Override
-    public void onEntryTooLarge(final int member, final long index, final int payloadBytes) {
-        throw new AssertionError("entry " + index + " of " + payloadBytes + " bytes for member " + member);
-    }
-
-    @Override
-    public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
-        simulation.reached(Outcome.FAR_MEMBER_NAMED);
-        trace("finds too far away, by " + roundTripNs + " ns", member, null);
-    }
-
-    @Override
-    public void onBlankStateEnded(final long term, final int leaderId) {
-        watch.onBlanknessEnded();
-        trace("is blank no more in term " + term, leaderId, null);
-    }
-
-    @Override
-    public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
+    void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         trace("is " + role + " in term " + term + ": " + reason, leaderId, null);
         progressNs = leaderId != 0 || wasLeader ? simulation.queue().nowNs() : progressNs;
         wasLeader = role == RoleKind.LEADER;
@@ -1189,7 +1170,7 @@ final class SimNode implements ReplicaEnvironment {
         return log;
     }
 
-    private void trace(final String what, final int peer, final byte[] frame) {
+    void trace(final String what, final int peer, final byte[] frame) {
         simulation.trace(id, what, peer, 0, 0, frame);
     }
 }
