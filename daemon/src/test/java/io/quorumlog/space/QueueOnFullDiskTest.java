@@ -9,6 +9,8 @@ import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,7 @@ class QueueOnFullDiskTest {
     /** Returns how many were accepted. */
     private int fill(final IntFunction<String> request) {
         int count = 0;
-        while (!leader.ask(request.apply(count)).startsWith("-OOM")) {
+        while (!leader.ask(request.apply(count).split(";", -1)).contains("-OOM")) {
             assertTrue(++count < 5000);
         }
         return count;
@@ -75,6 +77,24 @@ class QueueOnFullDiskTest {
         assertEquals(0, left);
         cluster.run(3000);
         assertFalse(leader.ask("XADD later * at +1s" + PAYLOAD).startsWith("-"));
+    }
+
+    /** Their rows take more than a step of the cleaner copies. */
+    @Test
+    void scheduleOfSmallScatteredMessagesEmpties() {
+        leader.ask("XCFGSET later SCHEDULE at jobs");
+        final long dueMs = cluster.wallMs() + DUE_MS;
+        final String payload = " f " + "v".repeat(400);
+        fill(i -> IntStream.range(20 * i, 20 * i + 20)
+                .mapToObj(k -> "XADD later * at " + (dueMs + k * 389L % 1009) + payload)
+                .collect(Collectors.joining(";")));
+        cluster.run((int) (dueMs + 1500 - cluster.wallMs()));
+
+        for (int round = 0; !leader.ask("XLEN later").equals(":0"); round++) {
+            assertTrue(round < 600, () -> leader.ask("XLEN later") + " are left");
+            work();
+            cluster.run(200);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlog.stream.cleaner;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogOffsets;
 import io.quorumlog.log.ReplicaLog;
@@ -11,11 +12,13 @@ import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamIndex;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.RowMap;
 import io.quorumlog.table.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ public final class LogSamples {
 
     private final ReplicaLog log;
     private final Streams streams;
+    private final RowMap rows;
     private final WorkBudget work;
     private final StreamTree tree;
     private final MessageCursor message = new MessageCursor();
@@ -75,6 +79,7 @@ public final class LogSamples {
             final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final Streams streams) {
         this.log = log;
         this.streams = streams;
+        rows = table.rows();
         work = new WorkBudget(table.rows(), table.limits().streamSeeks());
         tree = new StreamTree(new StreamReader(log, proposer, work, 0));
     }
@@ -279,7 +284,7 @@ public final class LogSamples {
             final long leastGarbage,
             final long stepBytes,
             final boolean keepsPlain) {
-        final double overhead = Math.min(1, 2.0 * streams.tableBytes() / Math.max(1, stepBytes));
+        final double overhead = Math.min(1, 2.0 * rewrittenBytes() / Math.max(1, stepBytes));
         long garbage = -streams.tableBytes();
         long live = streams.tableBytes();
         long bestGain = 0;
@@ -296,6 +301,13 @@ public final class LogSamples {
             }
         }
         return best;
+    }
+
+    /** An upper bound on the rows that moves change. Those of groups and schedules are written only once, by a checkpoint. */
+    private long rewrittenBytes() {
+        return Math.min(
+                rows.bytes(),
+                (long) (rows.count(StreamRow.TYPE) + rows.count(StreamIndex.TYPE)) * TableEntry.MAX_ROW_BYTES);
     }
 
     /** The index after about this many live bytes, and at least one live sample; {@link Long#MAX_VALUE} if there are fewer. */
