@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.agrona.MutableDirectBuffer;
@@ -35,6 +36,8 @@ import org.agrona.MutableDirectBuffer;
  * <p>Once the connection is up, nothing is allocated per message.
  */
 final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
+    private static final long PROMPT_REFUSAL_NS = TimeUnit.SECONDS.toNanos(1);
+
     private enum Stage {
         CONNECTING,
         /** The {@link TlsHandshaker} holds the socket. */
@@ -71,6 +74,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private int theirMaxFrameBytes = Integer.MAX_VALUE;
     private Chunk input;
     private final long dialedNs;
+    private long connectedNs;
     private long deadlineNs;
     private long lastReceivedNs;
     private long lastSentNs;
@@ -305,6 +309,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void onConnected() {
         link.onConnected(nowNs - dialedNs);
+        connectedNs = nowNs;
         probe = ProbeResult.UNANSWERED;
         links.replica().onProbe(link.id(), probe);
         if (link.dialsTls()) {
@@ -332,8 +337,9 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
         nowNs = now;
         if (result.transport() == null) {
-            // A peer that is still starting has bound its port but does not answer. That is no reason for plaintext.
-            if (!result.isTimeout()) {
+            // A peer that is starting or overloaded has bound its port but does not answer. That is no reason for
+            // plaintext.
+            if (!result.isTimeout() && isPrompt()) {
                 probe = ProbeResult.NO_CLUSTER;
                 link.onTlsFailed();
             }
@@ -572,10 +578,12 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     public void onFailure(final Exception reason) {
         // A proxy without a server also closes the connection. But a node that does so after TLS may have removed this
         // one.
-        if (probe == ProbeResult.UNANSWERED && (!isEncrypted() || reason instanceof SSLHandshakeException)) {
+        if (probe == ProbeResult.UNANSWERED
+                && isPrompt()
+                && (!isEncrypted() || reason instanceof SSLHandshakeException)) {
             probe = ProbeResult.NO_CLUSTER;
         }
-        if (isDialed && stage != Stage.UP && reason instanceof SSLException) {
+        if (isDialed && stage != Stage.UP && reason instanceof SSLException && isPrompt()) {
             // With TLS 1.3, the server rejects a certificate only after the client considers the handshake complete.
             link.onTlsFailed();
         }
@@ -590,6 +598,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             link.sizes().onRefused(links.nowNs(), tooLarge.frameBytes(), theirMaxEntryBytes);
         }
         close(reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage());
+    }
+
+    /** A refusal, or a proxy without a server, ends a handshake at once. A later end may be the timeout of a member with data. */
+    private boolean isPrompt() {
+        return links.nowNs() - connectedNs < PROMPT_REFUSAL_NS;
     }
 
     /** Closes the connection and logs the reason. Notifies the replica if the connection was up. */
