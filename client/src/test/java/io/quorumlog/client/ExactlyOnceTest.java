@@ -79,9 +79,16 @@ class ExactlyOnceTest extends WriterFixture {
         assertEquals(List.of("x"), a.log());
     }
 
-    @Test
-    void registrationIsRepeatedAfterALeaderChange() {
-        once("WRITER", (words, session) -> session.reply("-UNCERTAIN leadership was lost\r\n"));
+    /** Appending without a writer instead would lose the guarantee unnoticed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-UNCERTAIN leadership was lost\r\n", "-UNCERTAIN replication stalled\r\n"})
+    void registrationIsRepeatedAfterAnUnknownOutcomeOrAClosedConnection(String reply) {
+        once("WRITER", (words, session) -> {
+            session.reply(reply);
+            if (reply.isEmpty()) {
+                session.close();
+            }
+        });
 
         client().append(bytes("x"));
 

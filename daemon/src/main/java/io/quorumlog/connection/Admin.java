@@ -74,6 +74,9 @@ public interface Admin {
     /** Logs a client's mistake that it may not notice. The lines are rate-limited. */
     default void onClientWarning(final String text) {}
 
+    /** Logs that the watchdog has ended requests. The lines are rate-limited. */
+    default void onRequestsEnded(final String report) {}
+
     /** A command has deleted something whose disk space may soon come back. */
     default void onSpaceReleased() {}
 

@@ -2,6 +2,7 @@ package io.quorumlog.connection;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
@@ -62,7 +63,11 @@ public final class Admission {
                 return Outcome.TAKEN;
             }
         }
-        return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : redirect(context);
+        if (consensus.isLeader()) {
+            return context.fail(Errors.UNCONFIRMED_LEADER);
+        }
+        final boolean isStale = request.isStreamRead && request.freshRead != Consensus.NOT_LEADER;
+        return redirect(isStale ? context.staleReadError() : context.node().notLeader(), context);
     }
 
     /** Admits a request that needs the leader and a feature level. That of a transaction depends on its commands. */
@@ -81,7 +86,7 @@ public final class Admission {
             return Outcome.AFTER_FREE_SLOT;
         }
         if (context.proposer().staged().isOpen()) {
-            return Outcome.POLL;
+            return Outcome.POLL_TRANSACTION;
         }
         if (!consensus.isLeader()) {
             if (command.is(CommandFlag.BLOCKS_IN_ELECTION)
@@ -90,12 +95,14 @@ public final class Admission {
                 return null;
             }
             if (consensus.leaderId() == 0 && consensus.nowNs() < request.retriesEndNs) {
-                return Outcome.POLL; // The request may have caused a transfer, whose winner will be known soon.
+                return Outcome.POLL_CLUSTER; // The request may have caused a transfer, whose winner will be known soon.
             }
             if (command == Command.TRANSFER || consensus.nowNs() < request.retriesEndNs) {
                 return context.fail(context.node().notLeader()); // Unlike a redirect, this keeps a library connected.
             }
-            return level >= Level.STREAMS ? redirectAfterElection(context) : redirect(context);
+            return level >= Level.STREAMS
+                    ? redirectAfterElection(context)
+                    : redirect(context.node().notLeader(), context);
         }
         // A membership change waits for the commit of its level by itself.
         final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? consensus.nextLevel() : consensus.level()) < level;
@@ -110,25 +117,45 @@ public final class Admission {
         if (level == Level.WRITERS
                 && command != Command.MULTI
                 && !context.writers().isReady()) {
-            return Outcome.POLL;
+            return Outcome.POLL_TABLE;
         }
-        if ((level >= Level.STREAMS && !context.streams().isReady()) || awaitsRoom(command, context)) {
-            return Outcome.POLL;
+        final Outcome wait = level >= Level.STREAMS && !context.streams().isReady()
+                ? awaitTable(context)
+                : awaitRoom(command, context);
+        if (wait != null) {
+            return wait;
         }
         final String diskError = diskError(command, context);
         if (diskError != null) {
             return context.fail(diskError);
         }
+        if (context.appendPlace().mustWait() && isWrite(command)) {
+            return Outcome.AFTER_APPENDS_RESUME;
+        }
         return command.is(CommandFlag.SEARCHES) && !context.streams().work().mayStart() ? Outcome.YIELD : null;
     }
 
-    /** Whether the command needs space in the table or on a disk that may soon be freed. */
-    public static boolean awaitsRoom(final Command command, final CommandContext context) {
-        return context.consensus()
-                        .awaitsDisk(command.diskUse(), context.request().arrivedNs())
-                || (command.is(CommandFlag.GROWS_GROUP)
-                        && context.streams().awaitsPruning()
-                        && diskError(command, context) == null);
+    /** Control entries have room of their own in the log, so that no load can hold up the one that trims it. */
+    private static boolean isWrite(final Command command) {
+        return command == Command.EXEC
+                || command == Command.MULTI
+                || (command.diskUse() != DiskUse.NONE && !command.is(CommandFlag.CONTROL));
+    }
+
+    /** For a request that finds that the streams are not ready. */
+    public static Outcome awaitTable(final CommandContext context) {
+        return context.streams().isLoaded() ? Outcome.POLL_TRANSACTION : Outcome.POLL_TABLE;
+    }
+
+    /** Returns null unless the command needs space on a disk or in the table that may soon be freed. */
+    public static @Nullable Outcome awaitRoom(final Command command, final CommandContext context) {
+        if (context.consensus().awaitsDisk(command.diskUse(), context.request().arrivedNs())) {
+            return Outcome.POLL_SPACE;
+        }
+        final boolean awaitsPruning = command.is(CommandFlag.GROWS_GROUP)
+                && context.streams().awaitsPruning()
+                && diskError(command, context) == null;
+        return awaitsPruning ? Outcome.POLL_TABLE : null;
     }
 
     /** A request that may repeat an earlier one must still get that one's result, so its handler asks the disk itself. */
@@ -146,10 +173,10 @@ public final class Admission {
     }
 
     /** Answers NOTLEADER or NOLEADER, in request order. */
-    private static Outcome redirect(final CommandContext context) {
+    private static Outcome redirect(final String error, final CommandContext context) {
         final Outcome turn = context.replyTurn();
         if (turn == Outcome.TAKEN) {
-            context.replies().error(context.node().notLeader());
+            context.replies().error(error);
             context.profile().onRedirected();
         }
         return turn;
@@ -166,6 +193,6 @@ public final class Admission {
             // The rest of a pipeline must not wait as long again for each request.
             request.waitsAgainNs = consensus.nowNs() + consensus.uncertainAfterNs();
         }
-        return redirect(context);
+        return redirect(context.node().notLeader(), context);
     }
 }

@@ -61,7 +61,6 @@ public final class BlockedReaders {
     private final LongHashSet changed = new LongHashSet();
     private final Set<Reader> parked = new LinkedHashSet<>();
     private final Set<Reader> due = new LinkedHashSet<>();
-    private final Set<Reader> heldBack = new LinkedHashSet<>();
 
     /** The oldest comes first. If all took turns, their reads could push each other's out of the cache before anyone used them. */
     private final Map<Reader, DiskWait> awaitingDisk = new LinkedHashMap<>();
@@ -129,11 +128,6 @@ public final class BlockedReaders {
             }
         }
 
-        /** If it only polled, the waiting writers could use up the room each time. */
-        public void wakeWhenAppendsResume() {
-            heldBack.add(this);
-        }
-
         /** Parks it until its disk reads are done, and outside the queues, where it would hold up its group. */
         public void parkFor(final DiskWait disk, final boolean keepsTurn) {
             if (!keepsTurn) {
@@ -171,7 +165,7 @@ public final class BlockedReaders {
             parked.remove(this);
             leaveQueues();
             due.remove(this);
-            heldBack.remove(this);
+
             awaitingDisk.remove(this);
             if (parked.isEmpty()) {
                 ports.streams().listen(null);
@@ -292,12 +286,6 @@ public final class BlockedReaders {
             areAllDue = false;
             noteLeader();
             due.addAll(parked);
-        }
-        if (!heldBack.isEmpty() && ports.consensus().acceptsAppends()) {
-            // Only the oldest goes first, so that readers do not starve the writers in turn.
-            final Reader oldest = first(heldBack);
-            heldBack.remove(oldest);
-            due.add(oldest);
         }
         if (!changed.isEmpty()) {
             changed.forEachLong(this::collectReaders);

@@ -6,6 +6,7 @@ import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Parts;
@@ -36,6 +37,7 @@ public final class CommandContext implements ReplyPlan.Target {
     private final ConnectionCall call;
     private @Nullable Map<Class<?>, Object> states; // most connections need none
     private final RequestState request;
+    private final AppendQueue.Place appendPlace;
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
     private QueuedCommands transaction = QueuedCommands.NONE;
@@ -65,6 +67,7 @@ public final class CommandContext implements ReplyPlan.Target {
         this.pending = new PendingReplies(maxPendingReplies, node);
         profile = new ClientProfile(ports.consensus(), replies);
         call = new ConnectionCall(this, node);
+        appendPlace = node.appendQueue().newPlace();
         request = new RequestState(this, ports.consensus(), new Parts(call));
     }
 
@@ -158,6 +161,10 @@ public final class CommandContext implements ReplyPlan.Target {
         return request;
     }
 
+    public AppendQueue.Place appendPlace() {
+        return appendPlace;
+    }
+
     // Forwarding.
 
     /** False for a client of another member, and for one that has used the plain log and so finds the leader itself. */
@@ -228,6 +235,21 @@ public final class CommandContext implements ReplyPlan.Target {
             }
         }
         return turn;
+    }
+
+    /**
+     * The error for a read of streams that has waited in vain for this node to be up to date. A client whose node forwards does
+     * not expect to be sent to the leader.
+     */
+    public String staleReadError() {
+        if (consensus().isLeader()) {
+            return Errors.UNCONFIRMED_LEADER;
+        }
+        final int leaderId = consensus().leaderId();
+        return forwards() && !profile.expectsRedirect() && leaderId != 0
+                ? "NOLEADER this node could not catch up with the leader, member " + leaderId
+                        + "; try again, or use another node"
+                : node.notLeader();
     }
 
     /** Logs an administrative command with its user and address. */
@@ -352,6 +374,7 @@ public final class CommandContext implements ReplyPlan.Target {
     /** Releases what the connection holds. */
     public void close() {
         node.connections().remove(connectionId);
+        appendPlace.leave();
         pending.release();
         stopForwarding();
         if (active != null) {

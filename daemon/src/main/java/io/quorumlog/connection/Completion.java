@@ -10,7 +10,7 @@ public interface Completion extends Result.Pending {
 
     /** The error if it is unknown whether the request's entry is committed. */
     default String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
-        return Errors.UNCERTAIN;
+        return fate.uncertain() + Errors.UNKNOWN_OUTCOME;
     }
 
     /** The request has failed. Returns whether the client is to be told, as opposed to disconnected. */

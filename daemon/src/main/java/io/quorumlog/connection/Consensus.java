@@ -40,9 +40,14 @@ public interface Consensus {
      */
     boolean knowsWhatIsCommitted();
 
-    /** Why the followers of this leader can't store its uncommitted entries now; null if no reason is known. */
-    @Nullable
+    /** Whether this member's entries have got closer to their commit since the previous call. Only the watchdog may ask. */
+    boolean hasReplicationAdvanced();
+
+    /** Why this leader may be unable to append or commit, and what to do about it. It only words errors and warnings. */
     String commitObstacle();
+
+    /** Whether this member's disk is full of plain entries, so that either retention frees space or the node stops. */
+    boolean awaitsRetention();
 
     /** Makes this leader answer {@link #NOT_NOW} until its commit index rises. It must have uncommitted entries. */
     void pauseAppendsUntilCommit();

@@ -9,7 +9,7 @@ public final class LongReplies {
     /** Accounts for the heap that {@link ReadMemory} allows each reply. */
     private static final int SLOTS_PER_REPLY = 128;
 
-    private record Queued(ActiveCommand reply, int bytes) {}
+    private record Queued(ResumableReply reply, int bytes) {}
 
     private final ArrayDeque<Queued> queue = new ArrayDeque<>(1);
     private final ReplySlots slots;
@@ -19,7 +19,7 @@ public final class LongReplies {
         this.slots = slots;
     }
 
-    void add(final ActiveCommand reply, final int heapBytes) {
+    void add(final ResumableReply reply, final int heapBytes) {
         queue.add(new Queued(reply, heapBytes));
         bytes += heapBytes;
         slots.take(SLOTS_PER_REPLY);
@@ -34,13 +34,13 @@ public final class LongReplies {
     }
 
     /** The oldest, which must exist. */
-    public ActiveCommand first() {
+    public ResumableReply first() {
         return queue.getFirst().reply();
     }
 
     /** Continues the oldest, if its request is decided. Returns whether the next reply may follow. */
     boolean write() {
-        final ActiveCommand reply = first();
+        final ResumableReply reply = first();
         reply.resume();
         if (reply.isOver()) {
             bytes -= queue.remove().bytes();

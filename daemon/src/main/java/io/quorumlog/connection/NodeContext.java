@@ -40,6 +40,7 @@ public final class NodeContext {
     private final ReadMemory readMemory;
 
     private final BlockedReaders blockedReaders;
+    private final AppendQueue appendQueue;
     private final RequestLimits limits;
     private final Map<Long, CommandContext> connections = new LinkedHashMap<>();
     private @Nullable String lastLeaderAddress;
@@ -57,6 +58,7 @@ public final class NodeContext {
         iterationNs = ports.consensus().nowNs();
         this.transferTimeoutNs = transferTimeoutNs;
         blockedReaders = new BlockedReaders(ports);
+        appendQueue = new AppendQueue(ports);
     }
 
     public RequestCache newRequestCache() {
@@ -152,6 +154,10 @@ public final class NodeContext {
 
     public BlockedReaders blockedReaders() {
         return blockedReaders;
+    }
+
+    public AppendQueue appendQueue() {
+        return appendQueue;
     }
 
     public ReadMemory readMemory() {

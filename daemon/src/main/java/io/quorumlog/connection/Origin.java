@@ -19,7 +19,7 @@ public interface Origin {
     /** See {@link ActiveCommand#unblock}. */
     boolean unblock(boolean withError);
 
-    /** See {@link ActiveCommand#pinnedIndex}. */
+    /** See {@link ResumableReply#pinnedIndex}. */
     long pinnedIndex();
 
     /** The newest request has changed this leader's open batch, and may change further ones. */

@@ -1,8 +1,10 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.request.Await;
+import io.quorumlog.request.Errors;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
+import io.quorumlog.request.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,14 @@ public final class PendingReplies {
         /** The entry committed at its index is trimmed, so its term is unknown. */
         TRIMMED,
         /** Leadership was lost too long ago to keep waiting. */
-        UNCERTAIN
+        UNCERTAIN,
+        /** This node still leads, but replication has made no progress for too long. */
+        STALLED;
+
+        /** Starts the error of a request whose outcome is unknown. */
+        public String uncertain() {
+            return this == STALLED ? "UNCERTAIN replication stalled" : "UNCERTAIN leadership was lost";
+        }
     }
 
     private final int maxCapacity;
@@ -171,13 +180,40 @@ public final class PendingReplies {
         }
     }
 
+    /** What the oldest request waits for. There must be one. */
+    public Wait waitsFor(final CommandContext context) {
+        if (longReplies != null && longReplies.first().isMidReply()) {
+            return longReplies.first().waitsFor();
+        }
+        if (head == tail || context.output().isOverfull()) {
+            return Wait.CLIENT;
+        }
+        final Await await = awaitAt(head);
+        if (!isInLeadersTerm()) {
+            return Wait.LEADER;
+        }
+        final boolean awaitsCommit = !consensus.knowsWhatIsCommitted()
+                || (await == Await.READ_BARRIER && log.commitIndex() < secondDetail());
+        return await.waitsFor() == Wait.CONFIRMATION && awaitsCommit ? Wait.COMMIT : await.waitsFor();
+    }
+
     /** Answers, in order, all requests that are decided. It stops while the client does not read, which bounds the output. */
     public void answer(final CommandContext context) {
+        answer(Fate.OPEN, context);
+    }
+
+    /** The same, but a request that this leader has not decided gets an error. */
+    public void answerStalled(final CommandContext context) {
+        answer(Fate.STALLED, context);
+    }
+
+    private void answer(final Fate ifUndecided, final CommandContext context) {
         deadlineNs = Long.MAX_VALUE;
         while (writeLongReply() && head < tail && !context.output().isOverfull()) {
             final Completion completion = completions[slot(head)];
             final Origin origin = originOfOldest(context);
-            final Fate fate = fate(origin != null, context);
+            final Fate known = fate(origin != null, context);
+            final Fate fate = known == Fate.OPEN && awaitAt(head) != Await.LEADER ? ifUndecided : known;
             if (fate == Fate.OPEN) {
                 return;
             }
@@ -188,8 +224,7 @@ public final class PendingReplies {
             if (fate == Fate.COMMITTED) {
                 completion.succeed(this, context);
             } else if (completion.onFailure(this, context)) {
-                context.replies()
-                        .error(fate == Fate.REPLACED ? context.node().notLeader() : completion.uncertain(this, fate));
+                context.replies().error(error(completion, fate, context));
             }
             head++;
             if (origin != null) {
@@ -201,8 +236,20 @@ public final class PendingReplies {
         }
     }
 
+    private String error(final Completion completion, final Fate fate, final CommandContext context) {
+        if (fate == Fate.REPLACED) {
+            return context.node().notLeader();
+        }
+        if (fate != Fate.STALLED) {
+            return completion.uncertain(this, fate);
+        }
+        return awaitAt(head) == Await.CONFIRMATION
+                ? Errors.UNCONFIRMED_LEADER
+                : completion.uncertain(this, fate) + "; " + consensus.commitObstacle();
+    }
+
     /** Gives the newest request a reply that its completion only starts or ends. */
-    public void attach(final ActiveCommand reply, final int heapBytes) {
+    public void attach(final ResumableReply reply, final int heapBytes) {
         longReplies = longReplies == null ? new LongReplies(slots) : longReplies;
         longReplies.add(reply, heapBytes);
     }

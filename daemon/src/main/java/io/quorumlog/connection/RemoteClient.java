@@ -2,6 +2,7 @@ package io.quorumlog.connection;
 
 import io.quorumlog.request.RequestPart;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.Wait;
 
 /** Takes the replies for a client of another member, on the leader. */
 public interface RemoteClient {
@@ -16,4 +17,7 @@ public interface RemoteClient {
 
     /** The memory that the client's own node has for a long reply. */
     long replyRoom();
+
+    /** The watchdog has ended the current request, and closed its session. */
+    void onStalled(Wait wait, String cause);
 }

@@ -75,9 +75,19 @@ public final class RequestState {
         firstSeenNs = ns;
     }
 
+    /** Whether the requests that are read now share a wait that has run out. */
+    public boolean isSharingWait() {
+        return consensus.nowNs() < sharedWaitEndNs;
+    }
+
+    /** The connection's input has arrived up to this offset, although the session may not take it yet. */
+    public void onInput(final long inputEnd) {
+        sharedUpTo = isSharingWait() ? inputEnd : sharedUpTo;
+    }
+
     /** A pipeline's reads share the fresh read that was requested after they had all arrived. */
-    public void onOffered(final long requestEnd, final long inputEnd, final long nowNs) {
-        sharedUpTo = nowNs < sharedWaitEndNs ? inputEnd : sharedUpTo;
+    public void onOffered(final long requestEnd, final long inputEnd) {
+        onInput(inputEnd);
         sharesWait = requestEnd <= sharedUpTo;
         hasSuccessor = requestEnd < inputEnd;
         arrived = inputEnd;
@@ -189,10 +199,11 @@ public final class RequestState {
             case AFTER_FREE_SLOT -> !context.pending().isFull();
             case AFTER_OUTPUT_DRAINS -> !context.output().isOverfull();
             case AFTER_APPENDS_RESUME ->
-                consensus.acceptsAppends() || !consensus.isLeader() || consensus.nowNs() >= deadlineNs(outcome);
+                context.appendPlace().hasTurn() || !consensus.isLeader() || consensus.nowNs() >= deadlineNs(outcome);
             case AFTER_FIRST_COMMIT -> consensus.knowsWhatIsCommitted() || !consensus.isLeader();
             case AFTER_ELECTION -> consensus.reachableLeaderId() != 0 || consensus.nowNs() >= leaderDeadlineNs();
-            case YIELD, POLL, AFTER_DISK_READ -> consensus.nowNs() >= deadlineNs(outcome);
+            case YIELD, AFTER_DISK_READ, POLL_COMMIT, POLL_TABLE, POLL_SPACE, POLL_TRANSACTION, POLL_CLUSTER ->
+                consensus.nowNs() >= deadlineNs(outcome);
             case AFTER_FRESH_READ -> isFresh() || consensus.nowNs() >= deadlineNs(outcome);
         };
     }
@@ -205,9 +216,10 @@ public final class RequestState {
             case AFTER_ELECTION -> leaderDeadlineNs();
             case YIELD -> lastAttemptNs + 1;
             case AFTER_DISK_READ -> lastAttemptNs + (context.diskWait().isWaiting() ? SLOW_READ_NS : 1);
-            case POLL -> lastAttemptNs + Outcome.POLL_NS;
+            case POLL_COMMIT, POLL_TABLE, POLL_SPACE, POLL_TRANSACTION, POLL_CLUSTER -> lastAttemptNs + Outcome.POLL_NS;
             case AFTER_FRESH_READ -> freshDeadlineNs();
-            default -> Long.MAX_VALUE;
+            case TAKEN, AFTER_EARLIER_REPLIES, AFTER_FREE_SLOT, AFTER_OUTPUT_DRAINS, AFTER_FIRST_COMMIT ->
+                Long.MAX_VALUE;
         };
     }
 }

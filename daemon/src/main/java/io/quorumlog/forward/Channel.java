@@ -13,6 +13,8 @@ final class Channel {
     final int member;
     /** The ID that the origin waits for in its log. */
     final long barrier;
+
+    final long openedNs;
     /** The index of the entry with that ID; 0 until it is appended. */
     long index;
     /** An index in the newest batch with a reply for the origin. */
@@ -33,11 +35,13 @@ final class Channel {
     Channel(
             final int member,
             final long barrier,
+            final long openedNs,
             final RemoteClients owner,
             final LogView log,
             final PeerChannels transport) {
         this.member = member;
         this.barrier = barrier;
+        this.openedNs = openedNs;
         this.owner = owner;
         this.log = log;
         this.transport = transport;
@@ -87,6 +91,10 @@ final class Channel {
 
     void onReady(final RemoteSession session) {
         owner.onReady(session);
+    }
+
+    void run(final RemoteSession session) {
+        owner.run(session);
     }
 
     /** The open batch has a reply for the origin. */

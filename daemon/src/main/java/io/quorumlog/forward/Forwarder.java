@@ -34,6 +34,13 @@ import org.jspecify.annotations.Nullable;
  * newest barrier has had no effect and never will, so it is sent again.
  */
 final class Forwarder implements LogListener, Router {
+    static final String NO_MAJORITY = "this node has not reached a leader with a majority for "
+            + NodeContext.FAILOVER_TIMEOUTS + " election timeouts";
+    private static final String BEHIND =
+            "this node has not kept up with the leader, because its disk is full or slow, or it is catching up";
+    private static final String REFUSED =
+            "the leader can't commit, because of its own disk or that of a follower, or a follower is catching up";
+
     private static final long NONE = 0;
     private static final int TICKS_PER_TIMEOUT = 2;
     private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT * NodeContext.FAILOVER_TIMEOUTS;
@@ -107,7 +114,9 @@ final class Forwarder implements LogListener, Router {
         if (context.origin() == null && !node.forwards()) {
             final boolean maySoonForward = node.forwardMode() != ForwardMode.OFF
                     && (log.lastIndex() == 0 || consensus.nextLevel() >= Level.VERSION_0_4);
-            return maySoonForward && consensus.nowNs() < context.request().leaderDeadlineNs() ? Outcome.POLL : null;
+            return maySoonForward && consensus.nowNs() < context.request().leaderDeadlineNs()
+                    ? Outcome.POLL_CLUSTER
+                    : null;
         }
         if (command == Command.WATCH) {
             return null;
@@ -228,7 +237,7 @@ final class Forwarder implements LogListener, Router {
             closeChannel();
             forEachConnection(connection -> {
                 if (connection.session != null) {
-                    connection.giveUp();
+                    connection.giveUp(BEHIND);
                 }
             });
         }
@@ -260,7 +269,7 @@ final class Forwarder implements LogListener, Router {
         closeChannel();
         forEachConnection(connection -> {
             if (connection.forwarded > 0) {
-                connection.giveUp();
+                connection.giveUp(REFUSED);
             }
         });
     }
@@ -383,7 +392,7 @@ final class Forwarder implements LogListener, Router {
             final OriginConnection connection = toSend.remove();
             connection.isQueuedToSend = false;
             if (connection.session == null && connection.parts.pinnedIndex() <= log.baseIndex()) {
-                connection.giveUp();
+                connection.giveUp(BEHIND);
             } else if (connection.forwarded > 0
                     && !connection.endIfCanceled()
                     && sessionOf(connection).send(out)) {
@@ -422,6 +431,11 @@ final class Forwarder implements LogListener, Router {
         return probeIndex != NONE && (isOwnLeader || consensus.durableIndex() >= probeIndex) && hasAllMessages();
     }
 
+    /** Whether the leader has confirmed its majority for the probe, so that only this member's log is missing. */
+    private boolean isBehind() {
+        return probe > 0 && consensus.answeredFreshRead() >= probe && consensus.reachableLeaderId() != 0;
+    }
+
     /** Each connection waits from its own first request or last reply, or from the last probe that succeeded. */
     private void expireConnections() {
         earliestExpiryTick = ticks + MAX_SILENT_TICKS;
@@ -429,7 +443,7 @@ final class Forwarder implements LogListener, Router {
             connection.expiryTick = Math.max(connection.expiryTick, lastSuccessTick + MAX_SILENT_TICKS);
             if (connection.forwarded > 0 && ticks >= connection.expiryTick) {
                 connection.expiryTick = ticks + MAX_SILENT_TICKS;
-                connection.giveUp();
+                connection.giveUp(isBehind() ? BEHIND : NO_MAJORITY);
             } else if (connection.forwarded > 0) {
                 earliestExpiryTick = Math.min(earliestExpiryTick, connection.expiryTick);
             }

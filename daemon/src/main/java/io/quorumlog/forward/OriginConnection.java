@@ -7,7 +7,6 @@ import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LongReplies;
-import io.quorumlog.connection.NodeContext;
 import io.quorumlog.connection.Origin;
 import io.quorumlog.connection.PendingReplies;
 import io.quorumlog.request.Errors;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * node, as the leader of one term, or all through the channel, so none can overtake another.
  */
 final class OriginConnection implements Origin {
-    private static final String NO_LEADER = "NOLEADER this node has not reached a leader with a majority for "
-            + NodeContext.FAILOVER_TIMEOUTS + " election timeouts; the command did not run, so try again";
+    private static final String NO_LEADER =
+            "NOLEADER " + Forwarder.NO_MAJORITY + "; the command did not run, so try again";
     private static final String STOPPING =
             "UNCERTAIN this node is shutting down before the command was decided: it may or may not take effect";
 
@@ -107,7 +106,7 @@ final class OriginConnection implements Origin {
         forward(1);
         // The rest of a pipeline must not wait as long again.
         if (forwarded == 1 && consensus.nowNs() >= context.request().sharedDeadlineNs()) {
-            failAll(NO_LEADER);
+            failAll(NO_LEADER, Errors.UNCERTAIN);
         } else if (context.request().sharedDeadlineNs() != Long.MAX_VALUE) {
             forwarder.shortenWait(this);
         }
@@ -133,7 +132,7 @@ final class OriginConnection implements Origin {
         if (command == Command.EXEC) {
             final Transactions.Outgoing transaction = forwarder.transactions.outgoing(context);
             if (transaction.hasWatches() && context.streams().isLoading()) {
-                return Outcome.POLL;
+                return Outcome.POLL_TABLE;
             }
             hasCurrent = requests.add(transaction, context.log().commitIndex());
         } else {
@@ -148,7 +147,7 @@ final class OriginConnection implements Origin {
                 context.request().sharedDeadlineNs(),
                 context.request().failoverDeadlineNs(context.request().arrivedNs()));
         if (!pending.isEmpty() || consensus.nowNs() < deadlineNs || !forwarder.isOutOfReach()) {
-            return Outcome.POLL;
+            return Outcome.POLL_SPACE;
         }
         if (command == Command.EXEC) {
             context.transaction().end();
@@ -263,9 +262,15 @@ final class OriginConnection implements Origin {
         context.closing().quit();
     }
 
-    /** Answers all forwarded requests with an error, because their outcome can't be learned in time. */
-    void giveUp() {
-        if (failAll(NO_LEADER)) {
+    /**
+     * Answers all forwarded requests with an error, because their outcome can't be learned in time.
+     *
+     * @param cause a clause such as "the leader can't commit"
+     */
+    void giveUp(final String cause) {
+        if (failAll(
+                "NOLEADER " + cause + "; the command did not run, so try again",
+                "UNCERTAIN " + cause + "; the command may or may not have taken effect")) {
             onGivenUp();
         }
     }
@@ -279,7 +284,7 @@ final class OriginConnection implements Origin {
         if (forwarded == 0 && taken > 0 && pending.size() > 0) {
             pending.forwardAll(this);
         }
-        failAll(STOPPING);
+        failAll(STOPPING, STOPPING);
         final ActiveCommand active = context.active();
         if (active != null) {
             active.onClose();
@@ -289,8 +294,8 @@ final class OriginConnection implements Origin {
         }
     }
 
-    /** Returns whether there was a request. Those that were never sent get this error. */
-    boolean failAll(final String error) {
+    /** Returns whether there was a request. Those that were never sent get the first error, and the others the second. */
+    boolean failAll(final String error, final String uncertain) {
         int sent = session == null ? 0 : session.sentRequests();
         forwarder.endSession(this);
         // During a long reply, nothing is sent and nothing can be written.
@@ -303,13 +308,13 @@ final class OriginConnection implements Origin {
             final boolean isSilent = context.profile().isLibrary()
                     && taken == 1
                     && pending.size() == 1
-                    && error.equals(NO_LEADER)
+                    && error.startsWith("NOLEADER")
                     && (KeptRequests.flagsAt(requests.bytes, 0) & KeptRequests.GROUP_READ) != 0;
             beginReply();
             if (isSilent) {
                 context.closing().quit();
             } else {
-                context.replies().error(mayHaveRun && !error.equals(STOPPING) ? Errors.UNCERTAIN : error);
+                context.replies().error(mayHaveRun ? uncertain : error);
             }
         }
         return true;

@@ -148,7 +148,9 @@ final class OriginSession {
             }
             case Segment.REFUSED -> {
                 released = 0;
-                connection.failAll(Errors.REDIS_OOM + "the leader has no heap for more connections; increase its -Xmx");
+                connection.failAll(
+                        Errors.REDIS_OOM + "the leader has no heap for more connections; increase its -Xmx",
+                        Errors.UNCERTAIN);
             }
             default -> addPiece(in);
         }

@@ -8,6 +8,7 @@ import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.Ports;
 import io.quorumlog.connection.RemoteClient;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.session.ReplyWatchdog;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.table.Proposer;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ final class RemoteClients {
 
     private final Sessions sessions;
     private final Ports ports;
+    private final ReplyWatchdog watchdog;
     private final Consensus consensus;
     private final PeerChannels transport;
     private final IntToLongFunction storedIndex;
@@ -52,6 +54,7 @@ final class RemoteClients {
         this.storedIndex = storedIndex;
         this.hasHeapFor = hasHeapFor;
         ports = sessions.node().ports();
+        watchdog = sessions.watchdog();
         consensus = ports.consensus();
         memory = new QueueMemory(sessions.node().limits());
     }
@@ -65,7 +68,8 @@ final class RemoteClients {
         if (message.type() == ForwardMessage.OPEN) {
             if (channel == null || channel.barrier != message.channel()) {
                 closeChannel(from);
-                channels.add(new Channel(from, message.channel(), this, ports.log(), transport));
+                channels.add(new Channel(from, message.channel(), consensus.nowNs(), this, ports.log(), transport));
+                watchdog.start();
             }
         } else if (channel == null || channel.index != message.channel()) {
             transport.send(from, ForwardMessage.RESET, message.channel(), 0);
@@ -132,20 +136,28 @@ final class RemoteClients {
     void run() {
         closeIfDeposed();
         for (int i = 0; i < channels.size(); i++) {
-            if (sessions.isCommitStalled() || (channels.get(i).index == 0 && sessions.isTableLoadStuck())) {
+            final Channel channel = channels.get(i);
+            if (watchdog.areCommitsStalled() || (channel.index == 0 && watchdog.areWritesStalled(channel.openedNs))) {
+                watchdog.onChannelReset();
                 reset(channels.get(i--)); // The origin would wait without end, because its probes still succeed.
-            } else if (channels.get(i).index == 0) {
-                logBarrier(channels.get(i));
+            } else if (channel.index == 0) {
+                logBarrier(channel);
             }
         }
         for (int bytes = 0; !ready.isEmpty() && bytes < BYTES_PER_ITERATION; bytes += BYTES_PER_RUN) {
             final RemoteSession session = ready.remove();
             session.isQueued = false;
-            try {
-                bytes += session.run();
-            } catch (ProtocolException e) {
-                reset(session.channel());
-            }
+            bytes += run(session);
+        }
+    }
+
+    /** Returns the bytes that the session has consumed. */
+    int run(final RemoteSession session) {
+        try {
+            return session.run();
+        } catch (ProtocolException e) {
+            reset(session.channel());
+            return 0;
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.RequestPart;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
+import io.quorumlog.request.Wait;
 import io.quorumlog.session.ClientSession;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.table.Proposer;
@@ -101,13 +102,17 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
         context.replies().speakResp3(isResp3);
     }
 
-    /** The current request was ended because the disk hangs. The client is connected elsewhere, so it gets an error. */
+    /** The client is connected elsewhere, so it gets an error and a new session. */
     @Override
-    public void disconnect() {
+    public void onStalled(final Wait wait, final String cause) {
         open();
         consume(unconsumed);
         isResumed = false;
-        context.replies().error(DISK_HANGS);
+        context.replies()
+                .error(
+                        wait == Wait.DISK
+                                ? DISK_HANGS
+                                : "UNCERTAIN the command may or may not have taken effect: on the leader, " + cause);
     }
 
     void receive(final Segment in) {
@@ -382,5 +387,10 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     @Override
     public void onSessionReady() {
         channel.onReady(this);
+    }
+
+    @Override
+    public void resumeNow() {
+        channel.run(this);
     }
 }

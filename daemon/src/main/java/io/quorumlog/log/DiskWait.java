@@ -58,10 +58,12 @@ public final class DiskWait {
         return nextRead < endRead || reads.isRunning(sharedRead) || reads.finished() < leastFinished;
     }
 
-    /** Whether the step waits for a read with at most this number. */
-    public boolean awaitsReadUpTo(final long read) {
-        return isWaiting()
-                && ((nextRead < endRead && nextRead <= read) || (sharedRead <= read && reads.isRunning(sharedRead)));
+    /** The number of the oldest read that it waits for. If it only waits for room to start one, this changes with each finished read. */
+    public long awaitedRead() {
+        if (!isWaiting()) {
+            return 0;
+        }
+        return reads.isRunning(sharedRead) ? sharedRead : nextRead < endRead ? nextRead : -leastFinished;
     }
 
     /** Whether the last step is unfinished, and can run again now. */

@@ -36,6 +36,7 @@ public final class ReplicaLog implements RaftLog {
     private final RollPolicy rolls;
     private final LogOffsets offsets;
     private long maxFileBytes = Long.MAX_VALUE;
+    private int refusedBatchBytes;
     private final EntryCursor readable = new EntryCursor(1);
     private LogListener listener = new LogListener() {};
     private final LogTrimming trimming;
@@ -253,8 +254,20 @@ public final class ReplicaLog implements RaftLog {
     }
 
     @Override
-    public boolean hasSpaceToReplicate(final int batchBytes) {
-        return !stream.isReserveLow(batchBytes);
+    public boolean hasSpaceFor(final LogRecord entry, final int batchBytes) {
+        final boolean hasSpace = stream.reserveAllows(entry.kind(), batchBytes);
+        refusedBatchBytes = hasSpace ? 0 : batchBytes;
+        return hasSpace;
+    }
+
+    /** Whether a leader's copies and small changes may use the disk's reserve. They stop where a follower's client data does. */
+    public boolean mayUseReserve() {
+        return stream.reserveAllows(RecordKind.CLIENT, 0);
+    }
+
+    /** Whether this follower's disk is too full for client data, in a batch like the last one that it has refused. */
+    public boolean refusesClientData() {
+        return !stream.reserveAllows(RecordKind.CLIENT, refusedBatchBytes);
     }
 
     public LogTrimming trimming() {

@@ -101,6 +101,11 @@ public final class MetricsText {
                 "Clients that are paused because memory is low or they have too many requests in flight.",
                 loop.clientsHeldBack());
         single("clients_blocked", GAUGE, "Clients that wait in a read with BLOCK.", replica.blockedClients());
+        single(
+                "clients_stalled_total",
+                COUNTER,
+                "Connections whose requests were ended, because what they waited for made no progress.",
+                replica.stalledConnectionsTotal());
         members(status);
         metric(
                 "commit_duration_seconds",

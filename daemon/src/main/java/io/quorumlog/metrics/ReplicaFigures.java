@@ -15,6 +15,7 @@ import io.quorumlog.status.ScheduleFigures;
  * @param errors replies with an error, by the place of their code in {@code ErrorCounts.CODES}
  * @param messagesTotal acknowledged messages of streams
  * @param blockedClients clients that wait in a read with BLOCK
+ * @param stalledConnectionsTotal connections whose requests the watchdog has ended
  * @param groups null unless this member leads and has measured them
  * @param commits how long this member's entries took to be committed while it led
  * @param acknowledgements the same until they were durable on each member, in the order of {@link NodeStatus#members}
@@ -28,6 +29,7 @@ public record ReplicaFigures(
         long[] errors,
         long messagesTotal,
         long blockedClients,
+        long stalledConnectionsTotal,
         GroupLags groups,
         ScheduleFigures schedules,
         Histogram.Copy commits,

@@ -98,6 +98,7 @@ final class NodeAssembly {
                                 new EntrySizeLogger(config.maxEntryBytes()),
                                 new RoundTripLogger(config.electionTimeoutMs()),
                                 new AuditLogger(),
+                                new ClientWarningLogger(),
                                 new ClientWarningLogger())),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());

@@ -6,7 +6,6 @@ import io.quorumlog.codec.peer.EntryBatch;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.codec.record.RecordKind;
 
 /**
  * Follows a leader, or waits for one. Its answers are derived from state when they may leave, never queued: what it
@@ -30,11 +29,6 @@ final class Follower extends Role {
     private long repliedMatch;
     private boolean replyOwed;
     private boolean refusalOwed;
-
-    /** The last entry that {@link #mayUseReserve} has left to the other members. */
-    private long declinedIndex;
-
-    private int refusedBatchBytes;
 
     private long refusedPrevIndex;
     private long refusedPrevTerm;
@@ -176,11 +170,9 @@ final class Follower extends Role {
                 if (isInBatch ? batchBytes == 0 : !entry.isIntact(crc)) {
                     throw new ProtocolException("entry " + entry + " has a wrong checksum");
                 }
-                if (!log.hasSpaceToReplicate(batchBytes) && !mayUseReserve(entry, prevIndex, message)) {
-                    refusedBatchBytes = batchBytes;
+                if (!log.hasSpaceFor(entry, batchBytes)) {
                     return index;
                 }
-                refusedBatchBytes = 0;
                 Invariant.checkAgreement(
                         index + 1 > raft.commitIndex(),
                         "a committed entry would be overwritten (index, commit)",
@@ -281,27 +273,5 @@ final class Follower extends Role {
         } else {
             raft.resetElectionTimer();
         }
-    }
-
-    /**
-     * Whether an entry may take the last of a full disk, which installing a snapshot needs too. Changes of the table could use it
-     * up, so they get it only if they are offered again, and the other members have not committed them meanwhile.
-     */
-    private boolean mayUseReserve(final LogRecord entry, final long prevIndex, final AppendEntries message) {
-        if (isClientData(entry) || !RecordKind.isUnlisted(entry.kind())) {
-            return !isClientData(entry);
-        }
-        final boolean isAwaited =
-                declinedIndex > Math.max(prevIndex, message.leaderCommit()) && declinedIndex <= entry.index();
-        declinedIndex = isAwaited ? declinedIndex : entry.index();
-        return isAwaited;
-    }
-
-    int refusedBatchBytes() {
-        return refusedBatchBytes;
-    }
-
-    private static boolean isClientData(final LogRecord entry) {
-        return entry.kind() == RecordKind.CLIENT || RecordKind.holdsMessages(entry.kind());
     }
 }

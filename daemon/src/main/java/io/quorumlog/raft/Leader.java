@@ -94,6 +94,10 @@ final class Leader extends Role {
         return !progress.isMajorityUpToDate() && progress.hearsMajority(blankFollowers);
     }
 
+    long round() {
+        return readIndex.round();
+    }
+
     void pauseProposalsUntilCommit() {
         areProposalsPaused = true;
     }

@@ -19,6 +19,7 @@ final class Progress {
     private long lastHeardNs;
     private long lastCountedNs;
     private long round;
+    private long roundAnsweredNs = Raft.NEVER;
     private long commitTold;
     private long messagesSent;
     private long lastSentNs; // a message with entries
@@ -85,6 +86,11 @@ final class Progress {
         return round;
     }
 
+    /** When {@link #round()} last rose. */
+    long roundAnsweredNs() {
+        return roundAnsweredNs;
+    }
+
     /** The commit index that the follower was told last. */
     long commitTold() {
         return commitTold;
@@ -132,6 +138,7 @@ final class Progress {
         blank = isBlank;
         if (!isBlank) {
             lastCountedNs = nowNs;
+            roundAnsweredNs = answeredRound > round ? nowNs : roundAnsweredNs;
             round = Math.max(round, answeredRound);
         }
     }

@@ -90,6 +90,18 @@ final class ProgressTracker {
                 || (majoritySuffices && confirmations >= Quorum.majority(voters));
     }
 
+    /** Returns true if each follower of a majority has the entry after an index, or has all before it and has yet to answer a round. */
+    boolean isInFlight(final long index, final long round, final boolean countsKeepAlives) {
+        final long sinceNs = raft.nowNs() - raft.config().electionTimeoutNs();
+        for (int slot = 0; slot < members.size(); slot++) {
+            final Progress follower = followers[slot];
+            final long heardNs = countsKeepAlives ? follower.lastHeardNs() : follower.roundAnsweredNs();
+            final boolean isAwaited = follower.isConnected() && follower.round() < round && heardNs >= sinceNs;
+            perMember[slot] = slot == self ? Long.MAX_VALUE : follower.countedIndex() + (isAwaited ? 1 : 0);
+        }
+        return quorum.reachedByMajority(perMember) > index;
+    }
+
     boolean haveAllConnectedAnswered(final long round) {
         for (int slot = 0; slot < members.size(); slot++) {
             if (isConnectedFollower(slot) && followers[slot].round() < round) {

@@ -355,16 +355,12 @@ public final class Raft {
         role.sendPending();
     }
 
-    /** The size of the atomic batch for which this follower last had no space; 0 once it has stored an entry. */
-    public int refusedBatchBytes() {
-        return role instanceof Follower follower ? follower.refusedBatchBytes() : 0;
-    }
-
     // The log.
 
     void appendAsLeader(
             final byte kind, final boolean hasMore, final DirectBuffer payload, final int offset, final int length) {
         log.appendEntry(kind, hasMore, term, wallClockMs, payload, offset, length);
+        refusingSinceNs = NEVER; // Waiting writes may take all new room before sendPending sees it.
         writes.appended(log.lastRecordSeq(), log.lastIndex());
         if (kind != RecordKind.CLIENT) {
             followLogMembership();
@@ -666,6 +662,28 @@ public final class Raft {
     /** Whether this member leads and hears a majority, but can't commit before a follower has caught up. */
     public boolean awaitsCatchUp() {
         return role instanceof Leader leader && leader.awaitsCatchUp();
+    }
+
+    /** On a leader, the highest index that is committed or durable on a majority; otherwise the commit index. */
+    public long replicatedIndex() {
+        return role instanceof Leader leader
+                ? Math.max(commitIndex, leader.progress().durableOnMajority())
+                : commitIndex;
+    }
+
+    /** The newest round of heartbeats that this leader has started; 0 on other members. */
+    public long round() {
+        return role instanceof Leader leader ? leader.round() : 0;
+    }
+
+    /**
+     * Whether the entry after {@link #replicatedIndex} waits only for followers that have yet to answer this round.
+     *
+     * @param countsKeepAlives whether a follower may be receiving a large frame; otherwise it must be answering earlier rounds
+     */
+    public boolean isInFlight(final long round, final boolean countsKeepAlives) {
+        return role instanceof Leader leader
+                && leader.progress().isInFlight(replicatedIndex(), round, countsKeepAlives);
     }
 
     /** The size of the entries that this leader has appended in its term; 0 on other members. */

@@ -45,17 +45,17 @@ public interface RaftLog {
      */
     boolean acceptsEntries();
 
-    /** Whether a leader's client entry may use disk space. On a full disk, the remaining space is for the entries that trim the log. */
+    /** Whether the disk has space for a leader's client entry. A control entry needs only {@link #acceptsEntries}. */
     default boolean hasSpaceForClientEntry() {
         return true;
     }
 
     /**
-     * The same on a follower, which may use a part of the reserve, because it needs the client entries before such an entry.
+     * Whether the disk has space for a leader's entry on this follower.
      *
-     * @param batchBytes the size of an atomic batch; 0 for a single entry
+     * @param batchBytes the size of the atomic batch that the entry starts; 0 for a single entry
      */
-    default boolean hasSpaceToReplicate(final int batchBytes) {
+    default boolean hasSpaceFor(final LogRecord entry, final int batchBytes) {
         return true;
     }
 

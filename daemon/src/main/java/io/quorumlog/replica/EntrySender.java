@@ -11,6 +11,7 @@ import io.quorumlog.log.LogReader;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.membership.PerMember;
+import io.quorumlog.raft.Membership;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,6 +24,11 @@ final class EntrySender {
         long term;
         long firstIndex;
         long nextIndex;
+
+        // The batch in parts that has got furthest in this term: its first index, and the one after its last part that
+        // was sent.
+        long partsFrom;
+        long endOfParts;
     }
 
     private final LogReader reader;
@@ -51,7 +57,23 @@ final class EntrySender {
     }
 
     void onConnection(final int member) {
-        transfers.remove(member);
+        final Transfer transfer = transfers.of(member);
+        transfer.firstIndex = 0;
+        transfer.disk.cancel();
+    }
+
+    void onMembership(final Membership members) {
+        transfers.removeIf((id, transfer) -> !members.contains(id));
+    }
+
+    /** Changes whenever a member is sent a further part of the batch after an index, but not when parts are repeated. */
+    long partsSentAfter(final long index) {
+        long sum = 0;
+        for (int i = 0; i < transfers.size(); i++) {
+            final Transfer transfer = transfers.at(i);
+            sum += transfer.partsFrom == index + 1 ? transfer.endOfParts : 0;
+        }
+        return sum;
     }
 
     /** Returns the last index sent. A batch counts only with its last part, so Raft never sees one that is split. */
@@ -62,6 +84,7 @@ final class EntrySender {
             final long lastIndex,
             final int maxBytes) {
         final Transfer transfer = transfers.of(to);
+        transfer.endOfParts = transfer.term == message.term() ? transfer.endOfParts : 0;
         if (transfer.term != message.term() || transfer.firstIndex != firstIndex) {
             transfer.term = message.term();
             transfer.firstIndex = firstIndex;
@@ -109,6 +132,10 @@ final class EntrySender {
         frame.wrapForEntries(target, offset).entryBytes(reader.copiedBytes());
         if (continues || reader.isCopyPartial()) {
             target.putByte(offset + PeerMessage.KIND_OFFSET, MessageKind.BATCH_PART);
+            if (transfer.nextIndex > transfer.endOfParts) {
+                transfer.partsFrom = transfer.firstIndex;
+                transfer.endOfParts = transfer.nextIndex;
+            }
         }
         transport.commit(AppendEntries.LENGTH + reader.copiedBytes());
         return true;

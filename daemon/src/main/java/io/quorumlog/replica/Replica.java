@@ -200,7 +200,17 @@ public final class Replica implements ReplicaPort {
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         consensus = new ReplicaConsensus(
-                config, log, raft, trace, environment.host(), space, proposer, freshReads, directory, levels);
+                config,
+                log,
+                raft,
+                trace,
+                environment.host(),
+                space,
+                proposer,
+                freshReads,
+                directory,
+                levels,
+                new ReplicationProgress(raft, log, entrySender));
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
                 raft,
@@ -260,6 +270,7 @@ public final class Replica implements ReplicaPort {
             peers.onMembership();
             levels.onMembership();
             space.onMembership();
+            entrySender.onMembership(directory.members());
             measures.onMembership(directory.members());
             if (!directory.members().equals(reportedMembers)) {
                 reportedMembers = directory.members();
@@ -445,8 +456,8 @@ public final class Replica implements ReplicaPort {
         // because it
         // closes the sessions of an earlier term. Blocked readers come last, so that they see all of the iteration's
         // messages.
-        sessions.resumeOldestWrite();
         forwarding.onIteration();
+        sessions.serveAppendQueue();
         sessions.wakeBlockedReaders();
         proposer.endBatch();
         // A timer may end the term or the leadership, and with it what was collected for them.

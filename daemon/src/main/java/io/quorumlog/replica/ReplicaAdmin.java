@@ -107,6 +107,11 @@ record ReplicaAdmin(
     }
 
     @Override
+    public void onRequestsEnded(final String report) {
+        environment.listener().onRequestsEnded(report);
+    }
+
+    @Override
     public void onSpaceReleased() {
         space.onRelease(consensus.nowNs());
     }

@@ -30,6 +30,7 @@ final class ReplicaConsensus implements Consensus {
     private final FreshReads freshReads;
     private final PeerDirectory directory;
     private final Levels levels;
+    private final ReplicationProgress replication;
     private long nowNs;
 
     ReplicaConsensus(
@@ -42,7 +43,9 @@ final class ReplicaConsensus implements Consensus {
             final Proposer proposer,
             final FreshReads freshReads,
             final PeerDirectory directory,
-            final Levels levels) {
+            final Levels levels,
+            final ReplicationProgress replication) {
+        this.replication = replication;
         this.config = config;
         this.log = log;
         this.raft = raft;
@@ -97,7 +100,12 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public @Nullable String commitObstacle() {
+    public boolean hasReplicationAdvanced() {
+        return replication.sample(nowNs);
+    }
+
+    @Override
+    public String commitObstacle() {
         if (space.firstRefusedIndex() <= log.lastIndex()) {
             return "a follower's disk is full: free some space on that disk";
         }
@@ -105,9 +113,17 @@ final class ReplicaConsensus implements Consensus {
             return "a follower does not allow feature level " + log.nextLevel()
                     + ", to which the cluster is rising: upgrade it, or raise its max-level";
         }
-        return raft.awaitsCatchUp()
-                ? "a follower must catch up first: wait for it, or bring the missing members back"
-                : null;
+        if (raft.awaitsCatchUp()) {
+            return "a follower must catch up first: wait for it, or bring the missing members back";
+        }
+        return log.hasSpaceForClientEntry()
+                ? "check the disks, the connections and the logs of all members"
+                : "the leader's disk is full: free some space on that disk";
+    }
+
+    @Override
+    public boolean awaitsRetention() {
+        return space.awaitsRetention();
     }
 
     @Override

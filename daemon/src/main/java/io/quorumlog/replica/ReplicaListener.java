@@ -62,6 +62,9 @@ public interface ReplicaListener {
     /** A client has made a mistake that it may not notice. */
     void onClientWarning(String text);
 
+    /** The watchdog has ended requests, because what they waited for made no progress. */
+    void onRequestsEnded(String report);
+
     /** Must precede each {@link #onAudit}. Returns false if the rate limit leaves that line out. */
     boolean mayAudit(AuditKind kind);
 

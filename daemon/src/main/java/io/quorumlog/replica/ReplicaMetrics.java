@@ -65,6 +65,7 @@ final class ReplicaMetrics {
                 sessions.errorsTotal(),
                 sessions.messagesTotal(),
                 sessions.blockedCount(),
+                sessions.watchdog().endedTotal(),
                 lags.result(),
                 scheduler.result(),
                 times.commits(),

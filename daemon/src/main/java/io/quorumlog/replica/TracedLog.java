@@ -48,6 +48,16 @@ final class TracedLog implements RaftLog {
     }
 
     @Override
+    public boolean hasSpaceForClientEntry() {
+        return log.hasSpaceForClientEntry();
+    }
+
+    @Override
+    public boolean hasSpaceFor(final LogRecord entry, final int batchBytes) {
+        return log.hasSpaceFor(entry, batchBytes);
+    }
+
+    @Override
     public Membership membership() {
         return log.membership();
     }

@@ -3,17 +3,27 @@ package io.quorumlog.request;
 /** What a leader's reply waits for. */
 public enum Await {
     /** Only the replies before it. */
-    NOTHING,
+    NOTHING(Wait.NOTHING),
     /** The commit of the request's change, which is the log's last entry. */
-    OWN_ENTRY,
+    OWN_ENTRY(Wait.COMMIT),
     /** The same for a change in several batches. If the last one is replaced, the earlier ones may still be committed. */
-    LAST_OF_SEVERAL_ENTRIES,
+    LAST_OF_SEVERAL_ENTRIES(Wait.COMMIT),
     /** The commit of an entry that an earlier request has appended, perhaps in an earlier term. */
-    EARLIER_ENTRY,
+    EARLIER_ENTRY(Wait.COMMIT),
     /** A majority's confirmation that no newer leader exists. */
-    CONFIRMATION,
+    CONFIRMATION(Wait.CONFIRMATION),
     /** That confirmation, and the commit of all entries that the reply may rest on. */
-    READ_BARRIER,
+    READ_BARRIER(Wait.CONFIRMATION),
     /** The reply to a forwarded request. */
-    LEADER
+    LEADER(Wait.LEADER);
+
+    private final Wait wait;
+
+    Await(final Wait wait) {
+        this.wait = wait;
+    }
+
+    public Wait waitsFor() {
+        return wait;
+    }
 }

@@ -22,12 +22,15 @@ public final class Errors {
                             + " SETBIT GETBIT PFADD GEOADD FCALL PUBLISH SPUBLISH PUBSUB RENAME")
                     .split(" "));
 
-    public static final String UNCERTAIN =
-            "UNCERTAIN leadership was lost before the change was committed: it may or may not have taken effect";
-    public static final String UNCERTAIN_REPEAT =
-            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect; repeat the request";
-    public static final String UNCERTAIN_RETRY =
-            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect; it is safe to retry";
+    // The ends of UNCERTAIN errors, which follow their cause.
+    public static final String UNKNOWN_OUTCOME =
+            " before the change was committed: it may or may not have taken effect";
+    public static final String MUST_REPEAT =
+            " before this was committed: it may or may not take effect; repeat the request";
+    public static final String MAY_RETRY =
+            " before this was committed: it may or may not take effect; it is safe to retry";
+
+    public static final String UNCERTAIN = "UNCERTAIN leadership was lost" + UNKNOWN_OUTCOME;
     public static final String UNCONFIRMED_LEADER = "NOLEADER this node could not confirm that it leads; try again";
 
     public static final String READ_ONLY =

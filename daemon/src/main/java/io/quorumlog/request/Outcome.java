@@ -3,27 +3,48 @@ package io.quorumlog.request;
 /** What the pipeline did with a request. Unless it is {@link #TAKEN}, the request stays unconsumed and runs again later. */
 public enum Outcome {
     /** It is answered, or will be answered without another attempt. */
-    TAKEN,
-    /** Retry when all earlier requests are answered. */
-    AFTER_EARLIER_REPLIES,
-    /** Retry when fewer requests are in flight. */
-    AFTER_FREE_SLOT,
-    /** Retry when the client has read more of its replies. */
-    AFTER_OUTPUT_DRAINS,
-    /** Retry when this leader accepts entries again or stops leading, and after each election timeout. */
-    AFTER_APPENDS_RESUME,
-    /** Retry when this leader has committed in its term, which a control entry needs, or stops leading. */
-    AFTER_FIRST_COMMIT,
-    /** Retry when a leader is known, or the request has waited too long for one. */
-    AFTER_ELECTION,
+    TAKEN(Wait.NOTHING),
     /** Continue in the next iteration, because this one has done enough work. */
-    YIELD,
+    YIELD(Wait.NOTHING),
+
+    // A session retries these when they are woken.
+
+    /** Retry when all earlier requests are answered. */
+    AFTER_EARLIER_REPLIES(Wait.COMMIT),
+    /** Retry when fewer requests are in flight. */
+    AFTER_FREE_SLOT(Wait.COMMIT),
+    /** Retry when the client has read more of its replies. */
+    AFTER_OUTPUT_DRAINS(Wait.CLIENT),
+    /** Retry when it is the request's turn in the append queue or this node stops leading, and after each election timeout. */
+    AFTER_APPENDS_RESUME(Wait.LOG),
+    /** Retry when this leader has committed in its term, which a control entry needs, or stops leading. */
+    AFTER_FIRST_COMMIT(Wait.COMMIT),
+    /** Retry when a leader is known, or the request has waited too long for one. */
+    AFTER_ELECTION(Wait.LEADER),
     /** Retry when the reader threads have loaded what it needs. */
-    AFTER_DISK_READ,
-    /** Retry after {@link #POLL_NS}, for something that wakes no session. */
-    POLL,
+    AFTER_DISK_READ(Wait.DISK),
     /** Retry when this node is known to be up to date, or has waited too long for that. */
-    AFTER_FRESH_READ;
+    AFTER_FRESH_READ(Wait.LEADER),
+
+    // Nothing wakes a session for these, so it retries them after POLL_NS.
+
+    /** A transaction has written as many entries ahead of its batch as may be uncommitted. */
+    POLL_COMMIT(Wait.COMMIT),
+    POLL_TABLE(Wait.TABLE),
+    POLL_SPACE(Wait.SPACE),
+    POLL_TRANSACTION(Wait.TRANSACTION),
+    /** The leader, the members or the feature level are about to change. The caller must stop at a deadline of its own. */
+    POLL_CLUSTER(Wait.LEADER);
 
     public static final long POLL_NS = 1_000_000;
+
+    private final Wait wait;
+
+    Outcome(final Wait wait) {
+        this.wait = wait;
+    }
+
+    public Wait waitsFor() {
+        return wait;
+    }
 }

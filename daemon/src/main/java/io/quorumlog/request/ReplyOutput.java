@@ -49,6 +49,11 @@ public interface ReplyOutput {
      */
     void onSessionReady();
 
+    /** Like {@link #onSessionReady}, but the unconsumed requests are offered before it returns. */
+    default void resumeNow() {
+        onSessionReady();
+    }
+
     /** The session has been closed, and queued replies need not be sent. */
     default void disconnect() {
         onSessionReady();

@@ -12,11 +12,15 @@ import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.connection.RemoteClient;
+import io.quorumlog.connection.ResumableReply;
 import io.quorumlog.connection.reply.BlockingRead;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.RequestLimits;
+import io.quorumlog.request.Wait;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -46,6 +50,7 @@ public final class ClientSession {
     private final int maxEntryBytes;
     private final RequestParser parser;
     private final LongText text;
+    private final Runnable resumeNow;
 
     /** Of the last request. Unless it was taken, that request is the first unconsumed one. */
     private Outcome outcome = Outcome.TAKEN;
@@ -63,6 +68,10 @@ public final class ClientSession {
     private boolean leavesWhenRedirected;
     private String lateError; // the reply to a consumed request, due when all earlier ones are answered
 
+    /** The requests that were consumed, whether they are answered or not. */
+    private long takenTotal;
+
+    final ReplyWatchdog.Stall stall = new ReplyWatchdog.Stall();
     boolean isInSweep; // owned by TailSweep
     int waitingSlot = Sessions.NOT_WAITING; // owned by Sessions
 
@@ -74,6 +83,7 @@ public final class ClientSession {
         this.maxEntryBytes = maxEntryBytes;
         this.parser = new RequestParser(maxEntryBytes);
         this.text = new LongText(output, context.replies());
+        resumeNow = output::resumeNow;
         context.onWake(this::onNodeProgress);
         onPermission();
     }
@@ -96,6 +106,7 @@ public final class ClientSession {
      */
     public int onInput(final DirectBuffer buffer, final int offset, final int limit) {
         int position = offset;
+        context.request().onInput(consumedTotal + limit - offset);
         if (takesRequests()) {
             outcome = Outcome.TAKEN;
             needsMore = false;
@@ -112,18 +123,17 @@ public final class ClientSession {
                     context.request()
                             .onOffered(
                                     consumedTotal + position - offset + parser.consumed(),
-                                    consumedTotal + limit - offset,
-                                    context.consensus().nowNs());
+                                    consumedTotal + limit - offset);
                     taken = interruptActive() && dispatch(parser.request());
                     if (!taken) {
                         parser.retain();
                     }
                     position += taken ? parser.consumed() : 0;
-                    context.request().onAttempt(taken);
+                    onAttempt(taken);
                 }
                 case TEXT -> {
                     taken = interruptActive() && isTaken(context.replyTurn());
-                    context.request().onAttempt(taken);
+                    onAttempt(taken);
                     if (taken) {
                         position += parser.consumed();
                         sessions.dispatcher().beginLongText(parser.request(), context, text);
@@ -133,7 +143,7 @@ public final class ClientSession {
                 }
                 case OVERSIZE -> {
                     // Its bytes are gone, so the request can't be offered again. Its reply waits instead.
-                    context.request().onAttempt(true); // It may have waited, while its user still had more permissions.
+                    onAttempt(true); // It may have waited, while its user still had more permissions.
                     position += parser.consumed();
                     sessions.dispatcher().onRefused(parser.request().command(), context);
                     failLate(
@@ -158,6 +168,15 @@ public final class ClientSession {
         publishChanges();
         sessions.onChange(this);
         return position - offset;
+    }
+
+    private void onAttempt(final boolean isTaken) {
+        takenTotal += isTaken ? 1 : 0;
+        context.request().onAttempt(isTaken);
+        // A command that has become active keeps its own place.
+        if (context.active() == null) {
+            context.appendPlace().onAttempt(outcome, resumeNow);
+        }
     }
 
     private boolean takesRequests() {
@@ -259,7 +278,10 @@ public final class ClientSession {
         if (isEchoing) {
             return !isClosed && output.room() > 0;
         }
-        return takesRequests() && !pending.isFull() && !output.isOverfull() || onlyAwaitsEnd();
+        // The rest of a pipeline shares an expired wait only if it is read in time.
+        return takesRequests() && !pending.isFull() && !output.isOverfull()
+                || onlyAwaitsEnd()
+                || (context.request().isSharingWait() && !isClosed);
     }
 
     /** Whether only the end of the input matters, because it ends a blocked command. */
@@ -344,7 +366,7 @@ public final class ClientSession {
         if (!isSubscriber || isFinished() || isEchoing) {
             return;
         }
-        final ActiveCommand active =
+        final ResumableReply active =
                 pending.longReplies() != null ? pending.longReplies().first() : context.active();
         if ((active == null || !active.isMidReply()) && !output.isOverfull()) {
             Subscriptions.of(context).publishChanges();
@@ -370,18 +392,46 @@ public final class ClientSession {
                 && (!isBetweenCommands() || outcome != Outcome.TAKEN || !pending.isEmpty() || lateError != null);
     }
 
-    /** Whether a request waits for its outcome, or since that time for its turn. A read that only waits for data or sends it does not count. */
-    boolean awaitsConsensus(final long sinceNs) {
-        final ActiveCommand active = context.active();
-        final boolean isOverdue = active != null
-                ? active.heldBackSinceNs() <= sinceNs
-                : outcome != Outcome.TAKEN && context.request().arrivedNs() <= sinceNs;
-        return !isClosed && (!pending.isEmpty() || isOverdue);
+    /** What the oldest request waits for. */
+    Wait waitsFor() {
+        if (!isWaiting()) {
+            return Wait.NOTHING;
+        }
+        if (!pending.isEmpty()) {
+            return pending.waitsFor(context);
+        }
+        if (isEchoing || lateError != null) {
+            return context.active() == null ? Wait.CLIENT : context.active().waitsFor();
+        }
+        final Wait wait = context.active() != null ? context.active().waitsFor() : outcome.waitsFor();
+        return wait == Wait.LOG && context.consensus().awaitsRetention() ? Wait.SPACE : wait;
     }
 
-    /** When the request arrived that waits for the log to accept entries; {@link Long#MAX_VALUE} if none does. */
-    long heldBackSinceNs() {
-        return outcome == Outcome.AFTER_APPENDS_RESUME ? context.request().arrivedNs() : Long.MAX_VALUE;
+    /** The number of requests that are answered. It changes when another request becomes the oldest. */
+    long answered() {
+        return takenTotal - pending.size() - (context.active() == null ? 0 : 1);
+    }
+
+    /** See {@link DiskWait#awaitedRead}. The reply that is being written is older than any request. */
+    long awaitedRead() {
+        final long ofReply = context.replyDiskWait().awaitedRead();
+        return ofReply != 0 ? ofReply : context.diskWait().awaitedRead();
+    }
+
+    /** Gives the requests that have run an error, and closes the connection, so that its client tries another node. */
+    void endStalled(final String cause) {
+        if (isClosed) {
+            return;
+        }
+        final Wait wait = waitsFor();
+        pending.answerStalled(context);
+        close();
+        final RemoteClient remote = context.remote();
+        if (remote == null) {
+            output.onSessionReady();
+        } else {
+            remote.onStalled(wait, cause);
+        }
     }
 
     /** Whether it waits only for something that will wake it. */
@@ -400,11 +450,6 @@ public final class ClientSession {
                 && (outcome == Outcome.TAKEN || outcome == Outcome.AFTER_EARLIER_REPLIES);
     }
 
-    /** Whether its request is retried until something changes that wakes no session. */
-    boolean polls() {
-        return outcome == Outcome.POLL || hasParkedCommand();
-    }
-
     boolean hasParkedCommand() {
         return context.active() != null && context.active().isParked();
     }
@@ -415,10 +460,10 @@ public final class ClientSession {
     }
 
     boolean awaitsOtherThread() {
-        return context.active() != null && context.active().awaitsOtherThread();
+        return context.active() != null && context.active().waitsFor() == Wait.THREAD;
     }
 
-    /** See {@link ActiveCommand#pinnedIndex}. */
+    /** See {@link ResumableReply#pinnedIndex}. */
     long pinnedIndex() {
         final long ofReplies = Math.min(
                 pending.longReplies() == null

@@ -35,8 +35,7 @@ public final class Sessions {
     private final CommandDispatcher dispatcher;
     private final TailSweep tails = new TailSweep();
 
-    private final HungReadGuard hungReads;
-    private final StalledCommitGuard stalledCommits;
+    private final ReplyWatchdog watchdog;
     private final Subscribers subscribers;
     private final RedisClientSessions libraries;
     /** In an order that does not depend on addresses in memory. */
@@ -57,7 +56,7 @@ public final class Sessions {
     private long seenConfirmedRead;
     private long seenFreshRead;
     private long seenAnsweredRead;
-    private boolean seenAcceptsAppends;
+
     private boolean seenTransferring;
     private long seenEvent;
     private long seenDiskRead;
@@ -68,8 +67,7 @@ public final class Sessions {
         this.settings = settings;
         this.node = new NodeContext(ports, settings.transferTimeoutNs(), settings.limits());
         this.dispatcher = new CommandDispatcher(node);
-        this.hungReads = new HungReadGuard(node);
-        this.stalledCommits = new StalledCommitGuard(ports);
+        this.watchdog = new ReplyWatchdog(ports, open);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(ports);
     }
@@ -142,18 +140,11 @@ public final class Sessions {
     public void onProgress() {
         visitWaiting();
         tails.onIteration(ports.consensus().nowNs());
-        hungReads.onIteration(open);
-        stalledCommits.onIteration(open);
+        watchdog.onIteration();
     }
 
-    /** Whether the table's load has waited for the disk for longer than a request may. */
-    public boolean isTableLoadStuck() {
-        return hungReads.isTableLoadStuck();
-    }
-
-    /** Whether this leader has waited for its followers for longer than a request may. */
-    public boolean isCommitStalled() {
-        return stalledCommits.isStalled();
+    public ReplyWatchdog watchdog() {
+        return watchdog;
     }
 
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
@@ -193,21 +184,9 @@ public final class Sessions {
         libraries.onProgress();
     }
 
-    /**
-     * Lets the write that has waited longest go first when the log accepts entries again. Otherwise the same connections could use up
-     * the room each time. To be called once a turn, before forwarded requests run.
-     */
-    public void resumeOldestWrite() {
-        if (seenAcceptsAppends || waitingCount == 0 || !ports.consensus().acceptsAppends()) {
-            return;
-        }
-        ClientSession oldest = waiting[0];
-        for (int i = 1; i < waitingCount; i++) {
-            oldest = waiting[i].heldBackSinceNs() < oldest.heldBackSinceNs() ? waiting[i] : oldest;
-        }
-        if (oldest.heldBackSinceNs() != Long.MAX_VALUE) {
-            oldest.onNodeProgress();
-        }
+    /** Runs the writes that wait for the log, oldest first. To be called once per iteration, before the new entries are sent. */
+    public void serveAppendQueue() {
+        node.appendQueue().serve();
     }
 
     /** The lowest index of an entry that a client is being sent, or was promised; {@link Long#MAX_VALUE} if none is. */
@@ -234,10 +213,11 @@ public final class Sessions {
 
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
+        if (node.appendQueue().isDue()) {
+            return ports.consensus().nowNs();
+        }
         return Math.min(
-                Math.min(
-                        Math.min(deadlineNs, hungReads.deadlineNs()),
-                        Math.min(stalledCommits.deadlineNs(), libraries.deadlineNs())),
+                Math.min(deadlineNs, Math.min(watchdog.deadlineNs(), libraries.deadlineNs())),
                 Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
     }
 
@@ -299,7 +279,11 @@ public final class Sessions {
 
     /** To be called when a session may have begun or ceased to wait, or has another deadline. */
     void onChange(final ClientSession session) {
-        if (!session.isWaiting() || session.isParked()) {
+        final boolean isWaiting = session.isWaiting();
+        if (isWaiting) {
+            watchdog.onWaiting(session);
+        }
+        if (!isWaiting || session.isParked()) {
             remove(session);
             return;
         }
@@ -342,7 +326,7 @@ public final class Sessions {
         final long commitIndex = ports.log().commitIndex();
         final long confirmedRead = ports.consensus().confirmedRead();
         final long freshRead = ports.consensus().freshRead();
-        final boolean acceptsAppends = ports.consensus().acceptsAppends();
+
         final boolean transferring = ports.admin().isTransferring();
         final long event = ports.admin().events().last();
         final boolean changed = role != seenRole
@@ -352,7 +336,6 @@ public final class Sessions {
                 || confirmedRead != seenConfirmedRead
                 || freshRead != seenFreshRead
                 || ports.consensus().answeredFreshRead() != seenAnsweredRead
-                || acceptsAppends != seenAcceptsAppends
                 || transferring != seenTransferring
                 || event != seenEvent
                 || node.reads().finished() != seenDiskRead;
@@ -370,7 +353,7 @@ public final class Sessions {
         seenConfirmedRead = confirmedRead;
         seenFreshRead = freshRead;
         seenAnsweredRead = ports.consensus().answeredFreshRead();
-        seenAcceptsAppends = acceptsAppends;
+
         seenTransferring = transferring;
         seenEvent = event;
         return changed;

@@ -10,10 +10,24 @@ final class Capacity {
 
     private static final long MAX_FILE_BYTES = 64 * MIB;
 
+    /** How far a leader can rely on a voter's report. */
+    enum State {
+        /** It has reported on its present connection, a moment ago. */
+        CURRENT,
+        /** It is silent or away, and may have freed its disk since. Its report may delay a write, but must not delete anything. */
+        LAST_SEEN,
+        UNKNOWN
+    }
+
     final int member;
+
+    State state = State.UNKNOWN;
     boolean isLowOnMemory;
     /** In which the following were reported; 0 if they never were, or if the member was disconnected since. */
     long term;
+
+    /** Until when its last report is current, unless its connection ends. */
+    long currentUntilNs = Long.MIN_VALUE;
 
     long reportedFreeBytes;
     long matchIndex;

@@ -145,7 +145,7 @@ final class CleaningPolicy {
         }
         if (!isStepOpen && raft.acceptsControlEntries()) {
             startStep(nowNs);
-        } else if (cleaner.isRunning() && !log.hasSpaceToReplicate(0)) {
+        } else if (cleaner.isRunning() && !log.mayUseReserve()) {
             handOver(nowNs);
         }
     }
@@ -218,7 +218,7 @@ final class CleaningPolicy {
      * another one fails while it is full, not even a trim can be committed.
      */
     private boolean mustGiveWay(final long held, final long nowNs) {
-        final long room = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE);
+        final long room = capacity.leastCurrentRoom();
         return held != BackupHold.NONE
                 && room < capacity.fileBytes()
                 && (stepEnd > backupHold.firstIndex()

@@ -7,6 +7,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.cleaner.LogSamples;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,10 +59,10 @@ final class DiskAdmission {
         nextWarningNs = nowNs;
     }
 
-    void onCheck(final long nowNs, final int refusedBatchBytes) {
+    void onCheck(final long nowNs) {
         allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
         majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
-        if (capacity.hasStreams() && !log.hasSpaceToReplicate(refusedBatchBytes) && nowNs >= nextFullWarningNs) {
+        if (capacity.hasStreams() && log.refusesClientData() && nowNs >= nextFullWarningNs) {
             nextFullWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept(
                     "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");
@@ -73,7 +74,8 @@ final class DiskAdmission {
         if (low != null && nowNs >= nextWarningNs && isSpaceHeld()) {
             nextWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept("the disk of member " + low.member + " is running low, and " + samples.garbageBytes()
-                    + " bytes of the log are reclaimable: " + advice());
+                    + " bytes of the log are reclaimable: "
+                    + Objects.requireNonNullElseGet(capacity.repairAdvice(), this::advice));
         }
     }
 
@@ -113,13 +115,18 @@ final class DiskAdmission {
             return null;
         }
         final Capacity full = capacity.limiting(use);
-        final String advice = advice();
+        final String repair = capacity.repairAdvice();
         return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
                 + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
-                + (isSpaceHeld() && !needsForcedCleaning()
-                        ? advice
-                        : "free some space, or remove old messages with XTRIM or DEL"
-                                + (advice.isEmpty() ? "" : ", and then " + advice));
+                + (repair != null ? repair : deletionAdvice());
+    }
+
+    private String deletionAdvice() {
+        final String advice = advice();
+        return isSpaceHeld() && !needsForcedCleaning()
+                ? advice
+                : "free some space, or remove old messages with XTRIM or DEL"
+                        + (advice.isEmpty() ? "" : ", and then " + advice);
     }
 
     /** Unlike {@link #refusal}, it reads nothing, because background tasks ask many times per second. */

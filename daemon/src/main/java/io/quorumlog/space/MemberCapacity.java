@@ -8,14 +8,15 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.raft.Raft;
-import io.quorumlog.raft.RoleKind;
 import io.quorumlog.request.RequestLimits;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the members have room for. A write needs room on the leader and on a majority of the voters. */
@@ -24,13 +25,16 @@ final class MemberCapacity {
     private static final long MAX_SPARE_BYTES = 4L << 30;
     private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Each answer to a heartbeat is a report, so a member that has sent none for this long is not keeping its leader informed. */
+    private static final int CURRENT_TIMEOUTS = 2;
+
     private final ReplicaLog log;
     private final SpaceHost host;
     private final DiskSpace disk;
     private final PeerDirectory directory;
     private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
     private final Capacity own;
-    /** This member, and if it leads, the voters whose report is current. */
+    /** This member, and if it leads, the voters whose state is not unknown. */
     private final List<Capacity> known = new ArrayList<>();
     /** How many of those may lack room. */
     private int spare;
@@ -49,6 +53,7 @@ final class MemberCapacity {
         directory = host.directory();
         disk = host.diskSpace();
         own = new Capacity(host.memberId());
+        own.state = Capacity.State.CURRENT;
         own.isLowOnMemory = !limits.allowsLargeRequests();
         own.tableBytes = limits.tableBytes();
     }
@@ -63,6 +68,7 @@ final class MemberCapacity {
     void onReply(final int member, final AppendReply reply) {
         final Capacity report = reports.of(member);
         report.isLowOnMemory = reply.isLowOnMemory();
+        report.currentUntilNs = nowNs + CURRENT_TIMEOUTS * host.electionTimeoutNs();
         report.term = reply.hasCapacity() ? reply.term() : 0;
         if (reply.hasCapacity()) {
             report.matchIndex = Math.max(reply.matchIndex(), reply.conflictIndex());
@@ -95,12 +101,16 @@ final class MemberCapacity {
         return true;
     }
 
+    void onConnection(final int member) {
+        reports.of(member).currentUntilNs = Long.MIN_VALUE;
+    }
+
     void onMembership() {
         reports.removeIf((id, report) -> !directory.members().contains(id));
     }
 
-    /** To be called before an iteration's requests. */
-    void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes, final long now) {
+    /** To be called before an iteration's requests. {@code ledTerm} is 0 unless this member leads. */
+    void update(final long ledTerm, final Streams streams, final long agreedRetainFreeBytes, final long now) {
         nowNs = now;
         own.diskBytes = disk.totalBytes();
         own.freeBytes = disk.isUsingReserve() ? 0 : disk.freeBytes();
@@ -118,8 +128,8 @@ final class MemberCapacity {
         if (log.checkpointStart() > 0) {
             own.largestFileBytes = log.offsets().largestFile();
         }
-        if (log.checkpointStart() > 0 && raft.role() == RoleKind.LEADER) {
-            addFollowers(raft.term());
+        if (log.checkpointStart() > 0 && ledTerm > 0) {
+            addFollowers(ledTerm);
         }
         isTight = leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < 0;
         final Capacity limiting = limiting(null);
@@ -163,11 +173,15 @@ final class MemberCapacity {
     }
 
     private void addReport(final Capacity report, final long term) {
-        if (report.term == term) {
-            report.freeBytes = report.reportedFreeBytes
-                    - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
-            known.add(report);
+        if (report.term != term) {
+            report.state = Capacity.State.UNKNOWN;
+            return;
         }
+        final boolean isCurrent = host.isConnected(report.member) && nowNs <= report.currentUntilNs;
+        report.state = isCurrent ? Capacity.State.CURRENT : Capacity.State.LAST_SEEN;
+        report.freeBytes =
+                report.reportedFreeBytes - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
+        known.add(report);
     }
 
     /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
@@ -221,6 +235,42 @@ final class MemberCapacity {
             }
         }
         return least;
+    }
+
+    /** The least room for new messages on any voter whose report is current. Only this may justify a deletion. */
+    long leastCurrentRoom() {
+        long least = UNLIMITED;
+        for (int i = 0; i < known.size(); i++) {
+            if (known.get(i).state == Capacity.State.CURRENT) {
+                least = Math.min(least, room(known.get(i), DiskUse.MESSAGES));
+            }
+        }
+        return least;
+    }
+
+    /**
+     * What an operator must do first if the followers can't even store a deletion; null if they can. A full follower has a part of its
+     * reserve for that, but not if it lacks entries, and nobody knows how much is left. So no advice may depend on it alone.
+     */
+    @Nullable
+    String repairAdvice() {
+        final Membership members = directory.members();
+        final int[] absent = members.voterIds()
+                .filter(id -> id != own.member && !host.isConnected(id))
+                .toArray();
+        final int[] full = known.stream()
+                .filter(each -> each != own && host.isConnected(each.member) && each.reportedFreeBytes == 0)
+                .filter(each -> absent.length > 0 || each.matchIndex < log.lastIndex())
+                .mapToInt(each -> each.member)
+                .toArray();
+        if (2 * (members.voters() - absent.length - full.length) > members.voters()) {
+            return null;
+        }
+        return Stream.concat(
+                                Arrays.stream(full).mapToObj(id -> "free some space on member " + id),
+                                Arrays.stream(absent).mapToObj(id -> "bring member " + id + " back"))
+                        .collect(Collectors.joining(", or "))
+                + "; a deletion can't be committed before that";
     }
 
     /** The first entry that a follower with a full disk and at least this much log lacks; otherwise {@link Long#MAX_VALUE}. */

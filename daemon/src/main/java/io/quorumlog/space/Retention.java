@@ -203,7 +203,7 @@ final class Retention {
             fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
         } else if (nowNs >= fullDiskDeadlineNs) {
             fullDiskDeadlineNs = Long.MAX_VALUE;
-            if (raft.role() != RoleKind.LEADER && !log.hasSpaceToReplicate(raft.refusedBatchBytes())) {
+            if (raft.role() != RoleKind.LEADER && log.refusesClientData()) {
                 host.onWarning("this member has no space for the entries that precede the next trim. Free"
                         + " some space; or, if all other members are running and up to date, wipe this member");
             }

@@ -100,7 +100,11 @@ public final class SpaceManager implements BackgroundTask {
 
     /** To be called before an iteration's requests. */
     public void beforeRequests(final long nowNs) {
-        capacity.update(raft, streams, retention.limits().freeBytes(), nowNs);
+        capacity.update(
+                raft.role() == RoleKind.LEADER ? raft.term() : 0,
+                streams,
+                retention.limits().freeBytes(),
+                nowNs);
         if (raft.role() == RoleKind.LEADER && raft.term() != ledTerm) {
             ledTerm = raft.term();
             admission.onElected(nowNs);
@@ -117,7 +121,7 @@ public final class SpaceManager implements BackgroundTask {
             trimmedFiles.onIteration(raft, capacity, nowNs);
             warnings.onIteration(nowNs);
             planning.onIteration(nowNs);
-            admission.onCheck(nowNs, raft.refusedBatchBytes());
+            admission.onCheck(nowNs);
             if (pressure.isAnyNearlyFull() || (capacity.hasStreams() && needsSpaceSoon())) {
                 checkpointer.hurry();
             }
@@ -168,6 +172,7 @@ public final class SpaceManager implements BackgroundTask {
 
     public void onConnection(final int member, final boolean up) {
         pressure.onConnection(member, up);
+        capacity.onConnection(member);
     }
 
     public void onMembership() {
@@ -195,6 +200,11 @@ public final class SpaceManager implements BackgroundTask {
     /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
     public boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
         return capacity.isTight() && admission.mustWait(use, arrivedNs, nowNs);
+    }
+
+    /** Whether this member's disk is full of plain entries, so that either retention frees space or the node stops. */
+    public boolean awaitsRetention() {
+        return !capacity.hasStreams() && !log.hasSpaceForClientEntry();
     }
 
     /** Whether the disks have room for such a write. Unlike {@link #refusal}, it builds no error text, which is costly. */

@@ -196,8 +196,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     @Override
-    public boolean isReserveLow(final int batchBytes) {
-        return space.reserve().isLow(batchBytes);
+    public boolean reserveAllows(final byte kind, final int batchBytes) {
+        return space.reserve().allows(kind, batchBytes);
     }
 
     @Override

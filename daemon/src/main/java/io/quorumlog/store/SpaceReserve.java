@@ -1,20 +1,18 @@
 package io.quorumlog.store;
 
+import io.quorumlog.log.ReserveFloors;
 import io.quorumlog.store.os.FileSpace;
 import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 
 /**
  * A file that holds back disk space, so that a node on a full disk can still start and trim its log. A leader accepts
- * no appends while any of the reserve is in use. A follower may use part of it to catch up to the {@code TRIM} entry.
- * The rest is never used for client entries, however often the node restarts. Thread-safe.
+ * no appends while any of the reserve is in use. A follower may use part of it ({@link ReserveFloors}), however often
+ * the node restarts. Thread-safe.
  */
 public final class SpaceReserve {
     static final String NAME = "RESERVE";
 
-    private static final int UNITS = 5;
-    /** Enough to extend the current file and to prepare the next one. */
-    private static final int UNITS_FOR_A_START = 2;
     /** A unit is at most the disk's size divided by this number. */
     private static final int DISK_SHARE = 32;
     /** Space for the small files that startup writes, such as the native library and BIRTH. */
@@ -24,6 +22,7 @@ public final class SpaceReserve {
     private final FileSpace files;
     private volatile ReserveMode mode;
     private final long unitBytes;
+    private final ReserveFloors floors;
     private volatile long bytes;
 
     public SpaceReserve(final Path directory, final ReserveMode mode, final long maxRecordBytes) {
@@ -35,6 +34,7 @@ public final class SpaceReserve {
                 ? 0
                 : FileSpace.roundUp(
                         Math.min(StoreLayout.stepBytes(maxRecordBytes, 0, diskBytes), diskBytes / DISK_SHARE));
+        floors = new ReserveFloors(unitBytes);
         bytes = directory.resolve(NAME).toFile().length();
     }
 
@@ -47,16 +47,16 @@ public final class SpaceReserve {
 
     /** Whether a part of the reserve is in use. */
     boolean isInUse() {
-        return bytes < UNITS * unitBytes;
+        return floors.isInUse(bytes);
     }
 
     public long missingBytes() {
-        return Math.max(0, UNITS * unitBytes - bytes);
+        return Math.max(0, floors.totalBytes() - bytes);
     }
 
-    /** Whether so little is left that client entries must not be written. A batch can take several units at once. */
-    boolean isLow(final int batchBytes) {
-        return isInUse() && bytes < (UNITS_FOR_A_START + batchBytes / unitBytes) * unitBytes;
+    /** See {@link ReserveFloors#allows}. */
+    boolean allows(final byte kind, final int batchBytes) {
+        return floors.allows(kind, batchBytes, bytes);
     }
 
     /**
@@ -91,7 +91,7 @@ public final class SpaceReserve {
     }
 
     private void grow() {
-        final long target = Math.min(UNITS * unitBytes, bytes + unitBytes);
+        final long target = Math.min(floors.totalBytes(), bytes + unitBytes);
         files.allocate(NAME, bytes, target);
         bytes = target;
     }

@@ -83,6 +83,7 @@ public final class GroupPruner implements BackgroundTask {
         rowsLeft = ROWS_PER_ITERATION;
         do {
             step(nowNs);
+            streams.prunerSteps++;
         } while (--rowsLeft > 0 && streams.work().mayRead() && isBusy());
         streams.writer().endBatch();
         lowestBytes = Math.min(lowestBytes, streams.tableBytes());

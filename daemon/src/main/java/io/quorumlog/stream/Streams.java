@@ -56,6 +56,8 @@ public final class Streams {
     private boolean mayExpire;
     /** The size of the table after the last pass of the {@link GroupPruner}. */
     long prunedBytes;
+
+    long prunerSteps;
     /** The limit that pruning goes by. Unlike {@link #maxTableBytes}, it does not fall when a member goes down. */
     long lastingTableBytes;
 
@@ -117,6 +119,11 @@ public final class Streams {
 
     public boolean isLoaded() {
         return table.isReady();
+    }
+
+    /** Changes whenever the table's load advances, or once it is loaded, its pruning. */
+    public long tableProgress() {
+        return isLoaded() ? -prunerSteps : table.loadedIndex();
     }
 
     /** Changes whenever a stream may have changed. */

@@ -142,7 +142,7 @@ public final class Proposer {
 
     /** Like {@link #reserveDeletion}, for a small change that must leave deletions their part of the disk's reserve. */
     public boolean reserveSmallChange(final int effectBytes) {
-        return log.hasSpaceToReplicate(0) && reserveDeletion(effectBytes);
+        return log.mayUseReserve() && reserveDeletion(effectBytes);
     }
 
     /** Appends the checkpoint of an empty table. */

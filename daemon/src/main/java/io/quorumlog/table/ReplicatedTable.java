@@ -229,6 +229,11 @@ public final class ReplicatedTable implements LogListener {
         return isLoading() && !disk.isWaiting();
     }
 
+    /** The index up to which the rows are those of the log. It advances until the table is ready. */
+    public long loadedIndex() {
+        return isLoading() ? cursor.index() - 1 : log.lastIndex();
+    }
+
     /** Whether {@link #onIteration} has work to do. */
     public boolean isLoading() {
         return stage != Stage.CURRENT;

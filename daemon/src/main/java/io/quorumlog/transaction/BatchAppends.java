@@ -60,7 +60,7 @@ final class BatchAppends {
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
         if (writer != 0 && !context.writers().isReady()) {
-            return result.outcome(Outcome.POLL);
+            return result.outcome(Outcome.POLL_TABLE);
         }
         if (writer != 0 && !WriterChecks.select(writer, firstSeq, context, result)) {
             return result;
@@ -72,7 +72,7 @@ final class BatchAppends {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
         final String noRoom = context.consensus().diskError(DiskUse.DELIVERIES, 0);
-        return noRoom == null ? null : writer != 0 ? result.outcome(Outcome.POLL) : result.error(noRoom);
+        return noRoom == null ? null : writer != 0 ? result.outcome(Outcome.POLL_SPACE) : result.error(noRoom);
     }
 
     /** The log does not hold the replies to the other commands. */

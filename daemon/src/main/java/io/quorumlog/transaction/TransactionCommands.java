@@ -69,7 +69,7 @@ final class TransactionCommands {
                 ? BatchAppends.queue(command, request, context)
                 : Transaction.of(context)
                         .addCommand(request, context.consensus().nowNs());
-        return isQueued ? send(Value.QUEUED, context) : Outcome.POLL;
+        return isQueued ? send(Value.QUEUED, context) : Outcome.POLL_SPACE;
     }
 
     static Outcome exec(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
@@ -130,7 +130,7 @@ final class TransactionCommands {
         final boolean mustWait = !context.streams().work().mayRead()
                 || (transaction.smallLimit() != null
                         && context.consensus().nowNs() < transaction.budget.nextSlowStartNs);
-        return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
+        return mustWait ? Outcome.POLL_TRANSACTION : new TransactionRun(context, handlers).start();
     }
 
     /** Returns null if the transaction's appends can be made now. */

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Short replies take only a slot. Others count as a read's memory.
  */
 final class TransactionReply implements Completion {
-    private static final String UNCERTAIN = "UNCERTAIN leadership was lost before the transaction was committed:"
-            + " it has taken effect either completely or not at all";
 
     /** Enough for an ID. Each pipelined command has taken a slot for its QUEUED, so the slots bound these bytes. */
     private static final int SHORT_BYTES_PER_COMMAND = 32;
@@ -85,7 +83,8 @@ final class TransactionReply implements Completion {
 
     @Override
     public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
-        return UNCERTAIN;
+        return fate.uncertain()
+                + " before the transaction was committed: it has taken effect either completely or not at all";
     }
 
     @Override

@@ -109,7 +109,7 @@ final class TransactionRun {
                 deletedIds += request.command().is(CommandFlag.DELETES_LISTED_IDS) ? request.argumentCount() - 2 : 0;
                 limits.onCommand(request);
                 if (limits.isSlow() && startNs < transaction.budget.nextSlowStartNs) {
-                    return Outcome.POLL;
+                    return Outcome.POLL_TRANSACTION;
                 }
             }
         }
@@ -159,8 +159,9 @@ final class TransactionRun {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }
         // Waiting later would discard the batch at every poll.
-        if (Admission.awaitsRoom(request.command(), context)) {
-            return Outcome.POLL;
+        final Outcome wait = Admission.awaitRoom(request.command(), context);
+        if (wait != null) {
+            return wait;
         }
         final String noRoom = Admission.diskError(request.command(), context);
         return noRoom == null ? null : abort(DISCARDED + noRoom);
@@ -219,7 +220,7 @@ final class TransactionRun {
         }
         return context.consensus().acceptsAppends() && log.lastIndex() - log.commitIndex() < 4 * NODES_PER_SLICE
                 ? null
-                : Outcome.POLL;
+                : Outcome.POLL_COMMIT;
     }
 
     private boolean isDryRun() {

@@ -96,6 +96,22 @@ final class SickNodeTest {
         assertEquals("", client.replies());
     }
 
+    /** Like a socket, the connection gets the second part only once its session wants input. */
+    @ParameterizedTest
+    @ValueSource(strings = {"XLEN s", "XADD s * f v", "XREAD STREAMS s 0"})
+    void pipelineThatArrivesInTwoPartsFailsAsAWhole(final String request) {
+        cluster.members.forEach(cluster::cutOff);
+        cluster.closeBrokenConnections();
+        final long startMs = cluster.wallMs();
+        final ReplicaClient client = sendAt(follower, "XLEN s", request, "XLEN s");
+        cluster.run(100);
+        cluster.await("the session to read", client.session::wantsInput);
+
+        client.ask(request, "XLEN s", "XLEN s");
+
+        assertTrue(cluster.wallMs() - startMs <= 12 * ELECTION_TIMEOUT_MS, () -> cluster.wallMs() - startMs + " ms");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void requestsEndIfAHungDiskIsNeededForTheMajority(final boolean isThirdDown) {

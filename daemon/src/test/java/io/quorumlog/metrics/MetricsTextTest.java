@@ -256,6 +256,7 @@ class MetricsTextTest {
                 errors,
                 15,
                 16,
+                17,
                 groups,
                 groups == null ? null : new ScheduleFigures(3, 400, 1, 2500, "later"),
                 times(4),

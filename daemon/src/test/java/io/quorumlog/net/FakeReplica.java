@@ -12,9 +12,10 @@ import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.session.FakeLog;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -24,7 +25,7 @@ import org.agrona.DirectBuffer;
  * noted. The loop's thread, but for {@link #events}.
  */
 final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
-    final Map<Integer, ProbeResult> probes = new ConcurrentHashMap<>();
+    final List<ProbeResult> probes = new CopyOnWriteArrayList<>();
     static final long TERM = 7;
 
     /** {@code blank 2} (only if it is), {@code up 2}, {@code down 2}, and each message. */
@@ -209,7 +210,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
 
     @Override
     public ReplicaFigures figures() {
-        return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], 0, 0, null, null, null, null);
+        return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null);
     }
 
     @Override
@@ -219,7 +220,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
 
     @Override
     public void onProbe(final int member, final ProbeResult result) {
-        probes.put(member, result);
+        probes.add(result);
     }
 
     @Override

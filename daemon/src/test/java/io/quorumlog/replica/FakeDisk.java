@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReserveFloors;
 import io.quorumlog.log.format.RecordStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -12,7 +13,9 @@ public final class FakeDisk implements DiskSpace {
     /** A value for {@code retain-free-bytes}. */
     public static final long WANTED_FREE_BYTES = 10L << 30;
 
-    public static final long RESERVE_BYTES = 32 * 1024;
+    public static final long RESERVE_BYTES = 40 * 1024;
+
+    private static final ReserveFloors FLOORS = new ReserveFloors(RESERVE_BYTES / 5);
 
     public long free = TOTAL_BYTES / 2;
     public boolean isUsingReserve;
@@ -37,7 +40,9 @@ public final class FakeDisk implements DiskSpace {
             try {
                 return switch (method.getName()) {
                     case "isUsingReserve" -> isUsingReserve();
-                    case "isReserveLow" -> isUsingReserve() && remaining() - (int) arguments[0] < -RESERVE_BYTES / 2;
+                    case "reserveAllows" ->
+                        FLOORS.allows(
+                                (byte) arguments[0], (int) arguments[1], RESERVE_BYTES + Math.min(0, remaining()));
                     default -> method.invoke(stream, arguments);
                 };
             } catch (final InvocationTargetException e) {

@@ -214,4 +214,9 @@ public record NoEnvironment(
 
     @Override
     public void onClientWarning(final String text) {}
+
+    @Override
+    public void onRequestsEnded(final String report) {
+        notices.add("WARN " + report);
+    }
 }

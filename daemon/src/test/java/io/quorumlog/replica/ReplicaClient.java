@@ -164,4 +164,9 @@ public final class ReplicaClient implements ReplyOutput {
     public void onSessionReady() {
         onReady.run();
     }
+
+    @Override
+    public void resumeNow() {
+        offer();
+    }
 }

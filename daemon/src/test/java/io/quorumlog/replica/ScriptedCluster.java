@@ -56,10 +56,11 @@ public final class ScriptedCluster {
     private final Membership membership;
     private final int fileBytes;
     private final IntFunction<TableLimits> limits;
-    private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));
-    private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[512 * 1024]);
+    private final FrameReader reader = new FrameReader(new PeerLimits(1 << 20));
+    private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[2 << 20]);
     private long wallMs = 1_700_000_000_000L;
     private int delayMs;
+    private int bytesPerMs;
 
     public ScriptedCluster(final int size) {
         this(size, UnaryOperator.identity());
@@ -136,6 +137,11 @@ public final class ScriptedCluster {
     /** Sets how long each frame takes from now on. */
     public void delayFrames(final int ms) {
         delayMs = ms;
+    }
+
+    /** Limits the speed at which each member receives entries. Other frames queue behind them, as on a connection. */
+    public void throttle(final int newBytesPerMs) {
+        bytesPerMs = newBytesPerMs;
     }
 
     /** Silently drops the frames in one direction. */
@@ -305,6 +311,10 @@ public final class ScriptedCluster {
         private final Membership configured;
         private final List<ReplicaClient> clients = new ArrayList<>();
         private int claimedFor;
+
+        /** When the last frame for this member will have arrived. */
+        private long busyUntilMs;
+
         private long nowNs;
 
         private Member(final int id, final Membership configured) {
@@ -387,6 +397,7 @@ public final class ScriptedCluster {
                     afterFrame.run();
                 }
             }
+            reportFrameInFlight();
             clients.forEach(ReplicaClient::offer);
             replica.fireTimers();
             replica.sendPending();
@@ -398,10 +409,22 @@ public final class ScriptedCluster {
             replica.answerClients();
         }
 
+        /** A real node sees the first bytes of a frame, and sends keep-alives until the rest has arrived. */
+        private void reportFrameInFlight() {
+            final Frame frame = inbox.peek();
+            if (bytesPerMs > 0 && frame != null && reachable.contains(frame.from())) {
+                replica.onEntriesInFlight(frame.from().id, frame.from().replica.term());
+                frame.from().replica.onPeerAlive(id);
+            }
+        }
+
         @Override
         public MutableDirectBuffer claim(final int member, final int maxLength) {
             claimedFor = member;
-            return claimed;
+            final boolean isBufferFull = bytesPerMs > 0
+                    && maxLength > PeerLimits.MAX_BATCH_BYTES
+                    && members.get(member - 1).busyUntilMs > wallMs;
+            return isBufferFull ? null : claimed;
         }
 
         @Override
@@ -412,9 +435,10 @@ public final class ScriptedCluster {
         @Override
         public void commit(final int length) {
             if (length > 0 && claimedFor <= members.size()) {
-                members.get(claimedFor - 1)
-                        .inbox
-                        .add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length), wallMs + delayMs));
+                final Member to = members.get(claimedFor - 1);
+                to.busyUntilMs =
+                        bytesPerMs == 0 ? wallMs : Math.max(to.busyUntilMs, wallMs) + length / (10 * bytesPerMs) * 10;
+                to.inbox.add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length), to.busyUntilMs + delayMs));
             }
         }
     }

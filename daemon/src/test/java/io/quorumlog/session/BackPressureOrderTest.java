@@ -39,7 +39,7 @@ final class BackPressureOrderTest {
                 return member.log.lastIndex() < fullAtIndex;
             }
         });
-        member.ask("XADD s * f v");
+        member.ask("XADD s * f v", "XADD s * f v", "XGROUP CREATE s g 0");
         member.idle(1);
         fullAtIndex = member.log.lastIndex();
         for (int i = 0; i < CLIENTS; i++) {
@@ -77,6 +77,54 @@ final class BackPressureOrderTest {
         }
 
         assertEquals(List.of(0, 1, 2, 3, 0, 1, 2, 3), served);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"APPEND x", "XADD s * f v", "XREADGROUP GROUP g c COUNT 1 STREAMS s >"})
+    void writeThatArrivesJustAsRoomReturnsDoesNotOvertake(final String oldest) {
+        send(0, oldest);
+
+        fullAtIndex = member.log.lastIndex() + 1;
+        clients.get(1).send("XADD s * f v");
+        clients.get(1).offer();
+
+        assertEquals(0, serveOne());
+        assertEquals(1, serveOne());
+    }
+
+    @Test
+    void readersAndWritersShareOneQueue() {
+        send(3, "APPEND x");
+        send(1, "XREADGROUP GROUP g c COUNT 1 BLOCK 0 STREAMS s >");
+        send(2, "APPEND x");
+        send(0, "XREADGROUP GROUP g d COUNT 1 STREAMS s >");
+
+        assertEquals(List.of(3, 1, 2, 0), List.of(serveOne(), serveOne(), serveOne(), serveOne()));
+    }
+
+    @Test
+    void closedConnectionLeavesTheQueue() {
+        send(0, "APPEND x");
+        send(1, "APPEND x");
+
+        clients.get(0).session.close();
+
+        assertEquals(1, serveOne());
+    }
+
+    /** Each commit is progress for the last in the queue, which waits for 24 election timeouts. */
+    @Test
+    void queueThatMovesSlowlyEndsNoRequestAndKeepsItsOrder() {
+        for (int client = CLIENTS - 1; client >= 0; client--) {
+            send(client, "APPEND x");
+        }
+
+        for (int client = CLIENTS - 1; client >= 0; client--) {
+            for (int ms = 0; ms < 1800; ms++) {
+                iterate();
+            }
+            assertEquals(client, serveOne());
+        }
     }
 
     private void send(final int client, final String write) {

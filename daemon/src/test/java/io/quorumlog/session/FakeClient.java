@@ -93,6 +93,7 @@ final class FakeClient {
 
     /** The end of a turn of the loop. */
     FakeClient turn() {
+        sessions.serveAppendQueue();
         sessions.onProgress();
         return this;
     }

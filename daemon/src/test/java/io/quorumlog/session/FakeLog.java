@@ -229,8 +229,18 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public boolean hasReplicationAdvanced() {
+        return true;
+    }
+
+    @Override
     public String commitObstacle() {
-        return null;
+        return "";
+    }
+
+    @Override
+    public boolean awaitsRetention() {
+        return false;
     }
 
     @Override

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalledCommitTest {
     private static final int TIMEOUT_MS = ScriptedCluster.ELECTION_TIMEOUT_MS;
 
-    private final ScriptedCluster cluster = new ScriptedCluster(3).forwarding();
+    private final ScriptedCluster cluster = new ScriptedCluster(3, 2 << 20, id -> TableLimits.DEFAULT).forwarding();
     private final Member leader = cluster.awaitAllFollow();
     private final Member lagging = cluster.except(leader).get(0);
     private final Member other = cluster.except(leader).get(1);
@@ -90,7 +92,7 @@ class StalledCommitTest {
         run(five, head, 12);
 
         final String reply = origin.client.replies();
-        assertTrue(reply.startsWith("-UNCERTAIN"), "reply: " + reply);
+        assertTrue(reply.startsWith("-UNCERTAIN the leader can't commit"), "reply: " + reply);
         origin.client.send("XADD s * f new");
         run(five, head, 2);
         assertTrue(origin.client.replies().startsWith("-NOLEADER"));
@@ -99,14 +101,73 @@ class StalledCommitTest {
         assertEquals("$15 9999999999999-0 :3", origin.ask("XADD s 9999999999999 f last", "XLEN s"));
     }
 
+    /** The watchdog does not know this cause: the leader can't send an entry that exceeds its new limit. */
     @Test
-    void writeWaitsForSlowLinksWhileTheFollowersHaveAllCommittedEntries() {
-        for (int ms = 100; ms <= 7 * TIMEOUT_MS; ms += 100) {
-            cluster.delayFrames(ms);
-            cluster.run(2 * TIMEOUT_MS);
-        }
+    void writesEndIfAnUncommittedEntryExceedsALoweredLimit() {
+        restart(1 << 20, leader, lagging, other);
+        cluster.awaitAllFollow();
+        assertTrue(leader.replica.isLeader());
+        cluster.kill(lagging);
+        cluster.kill(other);
+        leader.client.send("XADD s * f " + "v".repeat(900_000));
+        cluster.run(2);
+        restart(65_536, leader, lagging);
+        cluster.leader(List.of(leader));
 
-        assertTrue(leader.ask("APPEND a").matches(":\\d+"));
+        leader.client.send("XADD s * f small");
+        run(cluster, leader, 12);
+
+        assertTrue(
+                leader.client.replies().startsWith("-UNCERTAIN replication stalled before the change was committed"));
+        assertTrue(leader.client.session.isFinished());
+        assertEquals(1, leader.replica.figures().stalledConnectionsTotal());
+        assertTrue(leader.environment
+                .notices()
+                .toString()
+                .contains("ended, because nothing has been committed for 10 election timeouts"));
+    }
+
+    private void restart(final int maxEntryBytes, final Member... members) {
+        for (final Member member : members) {
+            cluster.cutOff(member);
+            member.maxEntryBytes = maxEntryBytes;
+            member.restart();
+        }
+        cluster.connect(List.of(members));
+    }
+
+    @Test
+    void eachRequestThatHasRunGetsItsErrorWithTheCause() {
+        lagging.losesEntries = true;
+        leader.ask("XADD s * f old");
+        cluster.kill(other);
+        final long next = leader.log.lastIndex() + 1;
+
+        leader.client.send("APPEND a", "APPEND b", "PING");
+        run(cluster, leader, 12);
+
+        final List<String> replies = leader.client.replyLines();
+        assertEquals(2, replies.size(), replies::toString);
+        assertTrue(
+                replies.get(1)
+                        .matches("-UNCERTAIN replication stalled before entry " + (next + 1)
+                                + " .*; a follower must catch up.*"),
+                replies::toString);
+        assertTrue(leader.client.session.isFinished());
+    }
+
+    /** Such a follower has all committed entries, and looks as if a large entry were still on its way. */
+    @ParameterizedTest
+    @ValueSource(strings = {"APPEND a", "LAST"})
+    void requestEndsIfTheOnlyFollowerSendsNothingButKeepAlives(final String request) {
+        cluster.kill(other);
+        lagging.losesEntries = true;
+        lagging.isStalled = true;
+
+        leader.client.send(request);
+        run(cluster, leader, 14);
+
+        assertTrue(leader.client.replies().startsWith(request.equals("LAST") ? "-NOLEADER" : "-UNCERTAIN"));
     }
 
     /** The followers that get no entries send keep-alives, as while large messages cross a slow link. */

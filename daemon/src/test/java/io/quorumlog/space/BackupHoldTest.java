@@ -192,6 +192,30 @@ final class BackupHoldTest {
         assertTrue(leader.log.nextFirstIndex() <= backup, leader.environment.notices()::toString);
     }
 
+    /** Its connection still stands, and the entries that it lacks count against the space that it reported last. */
+    @Test
+    void reportOfASilentMemberDoesNotEndTheHold() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> TableLimits.DEFAULT);
+        final Member leader = cluster.awaitAllFollow();
+        final Member silent = cluster.except(leader).get(0);
+        silent.disk.free = 100 << 20;
+        leader.ask("XADD s * f v");
+        cluster.run(100);
+        cluster.cutOff(silent);
+        cluster.run(3 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+        final long backup = leader.log.lastIndex();
+        leader.ask("BACKUP DONE " + backup, "COMPACTION auto");
+        for (int i = 0; i < 10; i++) {
+            leader.ask(GARBAGE);
+        }
+
+        cluster.run(5000);
+
+        assertTrue(leader.log.nextFirstIndex() <= backup, leader.environment.notices()::toString);
+        cluster.heal();
+        cluster.await("compaction", () -> leader.log.firstIndex() > backup);
+    }
+
     @Test
     void backupNeedsLevel7AndAnIndexOfTheLog() {
         new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.VERSION_0_4).assertError("ERR", "BACKUP DONE 1");

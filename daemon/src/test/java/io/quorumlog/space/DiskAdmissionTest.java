@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.replica.FakeDisk;
+import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
@@ -352,7 +353,7 @@ class DiskAdmissionTest {
     }
 
     @Test
-    void fullFollowerKeepsItsReserveUnlessTheMajorityWaitsForIt() {
+    void fullFollowerStoresADeletionButKeepsTheRestOfItsReserve() {
         start("off", 2048, 2048, 2048);
         write(1, BACKLOG);
         final Member full = cluster.members.get(2);
@@ -360,14 +361,67 @@ class DiskAdmissionTest {
         cluster.cutOff(cluster.members.get(1));
         write(1, "DEL backlog");
         cluster.heal();
-        cluster.awaitAllFollow();
-        final long stored = full.log.lastIndex();
 
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 100; i++) {
             write(1, "XGROUP CREATE jobs g" + i + " 0 MKSTREAM");
         }
 
-        assertEquals(stored, full.log.lastIndex());
+        assertTrue(full.log.lastIndex() < leader.log.lastIndex());
+        assertTrue(full.disk.size - full.disk.otherBytes - full.log.bytes() > -FakeDisk.RESERVE_BYTES * 7 / 10);
+    }
+
+    @Test
+    void registrationOnALowReserveIsEndedButAWritersAppendKeepsWaiting() {
+        start("off", 512, 512, 512);
+        write(1, BACKLOG);
+        final String append = leader.register();
+        cluster.members.forEach(each -> each.disk.fill());
+        exhaust(leader);
+        final ReplicaClient registration = leader.connect();
+        registration.send("WRITER");
+        leader.client.send(append + "1 x");
+
+        cluster.run(40 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+
+        assertTrue(registration.session.isFinished());
+        find("(the leader's disk is full)", leader.environment.notices());
+        assertEquals("", leader.client.replies());
+        cluster.members.forEach(each -> each.disk.otherBytes = 0);
+        find("^(:\\d+)$", leader.ask());
+    }
+
+    /** Without streams, retention frees the space or the node stops, so the wait has a limit of its own. */
+    @Test
+    void plainAppendWaitsForRetention() {
+        start("off", 512, 512, 512);
+        leader.disk.fill();
+        leader.client.send("APPEND x");
+
+        cluster.run(20 * ScriptedCluster.ELECTION_TIMEOUT_MS);
+
+        leader.disk.otherBytes = 0;
+        find("^(:\\d+)$", leader.ask());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void errorNamesTheMembersToRepairIfNoDeletionCanBeCommitted(final boolean isOtherDown) {
+        start("off", 2048, 2048, 2048);
+        write(1, BACKLOG);
+        exhaust(cluster.members.get(1));
+        write(1, BACKLOG);
+        if (isOtherDown) {
+            cluster.kill(cluster.members.get(2));
+            leader.environment.disconnected().add(3);
+        } else {
+            cluster.members.get(2).disk.otherBytes = cluster.members.get(2).disk.freeBytes() - FakeDisk.RESERVE_BYTES;
+        }
+        cluster.run(RECLAIM_MS);
+
+        final String error = untilRefused(i -> BACKLOG);
+
+        assertEquals(isOtherDown, error.contains("free some space on member 2, or bring member 3 back"), error);
+        assertEquals(!isOtherDown, error.contains("XTRIM"), error);
     }
 
     @ParameterizedTest
@@ -472,5 +526,23 @@ class DiskAdmissionTest {
             starts.add(leader.log.checkpointStart());
         }
         return starts.size();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "XLEN backlog, -NOLEADER this node could not catch up",
+        "XREAD STREAMS backlog 0, -NOLEADER this node could not catch up",
+        "XADD backlog * f v, -UNCERTAIN this node has not kept up",
+        "LAST FRESH, -NOTLEADER 1"
+    })
+    void fullFollowerGivesTheDocumentedErrorWithItsTrueCause(final String request, final String error) {
+        start("off", 2048, 2048, 2048);
+        cluster.forwarding();
+        final Member full = cluster.members.get(2);
+        assertTrue(full.ask(BACKLOG).startsWith("$"));
+        exhaust(full);
+        write(1, BACKLOG);
+
+        find("^(" + error + ")", full.ask(request));
     }
 }

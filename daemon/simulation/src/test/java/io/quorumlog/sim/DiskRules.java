@@ -46,6 +46,7 @@ final class DiskRules {
     /** A member has begun to use its reserve. */
     void onOutOfSpace(final boolean isMessage) {
         simulation.reached(Outcome.RESERVE_USED);
+        simulation.stalls().onFault();
         // A learner's disk may be too small for the log that it joins.
         final List<Integer> voters =
                 simulation.invariants().memberships().committed().voters();

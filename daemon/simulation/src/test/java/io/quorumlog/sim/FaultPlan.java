@@ -159,6 +159,9 @@ final class FaultPlan {
 
     final long shortDiskMeanNs;
 
+    /** No member has a fault before the liveness phase, so the watchdog must end no request. */
+    final boolean isCalm;
+
     // The liveness phase.
     final Remainder remainder;
     /** Whether the leader is among those that stay broken. */
@@ -287,6 +290,7 @@ final class FaultPlan {
         retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : 0;
         mixedRetention = isFixed && trims && random.percent(30);
         ownSettingsOnly = mixedRetention && random.percent(70);
+        isCalm = !isScripted && random.percent(4);
     }
 
     /** The longest election timeout that a member may have. */
@@ -307,6 +311,7 @@ final class FaultPlan {
         text.add("flush=" + leastFlushNs / MICROSECOND + ".." + mostFlushNs / MICROSECOND + "us");
         text.add("clients=" + clients + "x" + pipeline + (crowds ? "+crowds" : ""));
         text.add("payload=" + payloadBytes);
+        addIf(text, "calm", isCalm ? 1 : 0);
         addIf(text, "pageCache", pageCache ? 1 : 0);
         addIf(text, "reconnects", reconnectMeanNs);
         addIf(text, "transfers", transferPercent);

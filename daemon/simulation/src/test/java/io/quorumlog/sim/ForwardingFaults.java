@@ -30,6 +30,7 @@ final class ForwardingFaults {
     void run(final SimRandom random) {
         simulation.invariants().streams().exempt(name -> true);
         call(client, "XGROUP CREATE late own 0 MKSTREAM");
+        simulation.stalls().onFault();
         switch (random.below(6)) {
             case 0 -> deliverAfter(() -> simulation.network().breakConnection(leader.id(), origin.id()));
             case 1 ->

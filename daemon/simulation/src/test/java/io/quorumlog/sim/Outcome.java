@@ -155,6 +155,7 @@ enum Outcome {
     ANSWERED_AT_DEADLINE,
     /** A request was answered by a node whose disk hangs. */
     ANSWERED_WITH_HUNG_DISK,
+    REQUEST_ENDED_BY_WATCHDOG,
 
     SCHEDULED_MESSAGE_MOVED,
     MESSAGE_WAITED_FOR_ITS_KEY,

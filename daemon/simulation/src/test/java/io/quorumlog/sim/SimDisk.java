@@ -457,8 +457,8 @@ final class SimDisk extends ForwardingRecordStream {
     }
 
     @Override
-    public boolean isReserveLow(final int batchBytes) {
-        return room.isReserveLow(batchBytes);
+    public boolean reserveAllows(final byte kind, final int batchBytes) {
+        return room.reserveAllows(kind, batchBytes);
     }
 
     @Override

@@ -76,4 +76,11 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
 
     @Override
     public void onClientWarning(final String text) {}
+
+    @Override
+    public void onRequestsEnded(final String report) {
+        node.trace(report, 0, null);
+        simulation.reached(Outcome.REQUEST_ENDED_BY_WATCHDOG);
+        simulation.stalls().onRequestsEnded(node, report);
+    }
 }

@@ -150,7 +150,7 @@ final class SimReads extends ForwardingRecordStream {
     }
 
     @Override
-    public boolean isReserveLow(final int batchBytes) {
-        return disk.isReserveLow(batchBytes);
+    public boolean reserveAllows(final byte kind, final int batchBytes) {
+        return disk.reserveAllows(kind, batchBytes);
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReserveFloors;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.RoleKind;
@@ -17,10 +18,6 @@ final class SimRoom implements DiskSpace {
     /** Enough for a hard state or two. */
     private static final int LITTLE_ROOM_BYTES = 150;
 
-    /** Like the product's reserve file, that of a finite disk has five units. Client data may use three. */
-    private static final int RESERVE_UNITS = 5;
-
-    private static final int LOW_RESERVE_UNITS = 2;
     private static final int UNITS_PER_DISK = 64;
 
     private final Simulation simulation;
@@ -29,6 +26,7 @@ final class SimRoom implements DiskSpace {
     private final int roomForEntries;
     private final boolean isFinite;
     private final long totalBytes;
+    private final ReserveFloors floors;
     /** Counted only on a finite disk. */
     private long storedBytes;
 
@@ -57,6 +55,7 @@ final class SimRoom implements DiskSpace {
         final DiskPlan disks = simulation.plan().disks;
         isFinite = disks.isFinite();
         totalBytes = isFinite ? disks.sizes().get(member - 1) : 10 * WANTED_FREE_BYTES;
+        floors = new ReserveFloors(totalBytes / UNITS_PER_DISK);
     }
 
     /** The log has grown or shrunk. */
@@ -78,23 +77,19 @@ final class SimRoom implements DiskSpace {
         }
     }
 
-    private long bytesAbove(final int reserveUnits) {
-        return totalBytes - storedBytes - reserveUnits * (totalBytes / UNITS_PER_DISK);
+    /** What is not stored yet, with the reserve. */
+    private long unusedBytes() {
+        return totalBytes - storedBytes;
     }
 
-    boolean isReserveLow(final int batchBytes) {
+    boolean reserveAllows(final byte kind, final int batchBytes) {
         offeredBytes = Math.max(offeredBytes, batchBytes);
-        return isLowAfter(batchBytes);
+        return floors.allows(kind, batchBytes, unusedBytes());
     }
 
     /** Whether the member refuses what its leader offers. */
     boolean isReserveLow() {
-        return isLowAfter(offeredBytes);
-    }
-
-    private boolean isLowAfter(final int batchBytes) {
-        return isUsingReserve()
-                && bytesAbove(LOW_RESERVE_UNITS + (int) (batchBytes / (totalBytes / UNITS_PER_DISK))) < 0;
+        return !floors.allows(RecordKind.CLIENT, offeredBytes, unusedBytes());
     }
 
     boolean wasHalfFull() {
@@ -147,7 +142,7 @@ final class SimRoom implements DiskSpace {
     @Override
     public long freeBytes() {
         if (isFinite) {
-            return Math.max(0, bytesAbove(RESERVE_UNITS));
+            return Math.max(0, unusedBytes() - floors.totalBytes());
         }
         return full ? 0 : isShort.getAsBoolean() ? WANTED_FREE_BYTES - 1 : usualFreeBytes();
     }
@@ -164,7 +159,7 @@ final class SimRoom implements DiskSpace {
 
     @Override
     public boolean isUsingReserve() {
-        return bytesAbove(RESERVE_UNITS) < 0;
+        return floors.isInUse(unusedBytes());
     }
 
     /** A flush hangs: what is reserved may be used up meanwhile. */
@@ -182,7 +177,7 @@ final class SimRoom implements DiskSpace {
 
     /** Whether the next entry finds room, and what closes a file before it. */
     boolean isReserved() {
-        promised = !unreserved && bytesAbove(0) >= roomForEntries && (!full || leftBytes >= roomForEntries);
+        promised = !unreserved && unusedBytes() >= roomForEntries && (!full || leftBytes >= roomForEntries);
         return promised;
     }
 

@@ -76,6 +76,7 @@ final class Simulation {
     private final MembershipLiveness membershipLiveness;
     private final List<SimProducer> producers = new ArrayList<>();
     private final DiskRules diskRules;
+    private final StallRule stalls = new StallRule();
 
     private final SimRandom laterClients;
     private int lastClientId;
@@ -181,6 +182,7 @@ final class Simulation {
             }
             if (has(Feature.OPERATOR_MISTAKES)) {
                 healed = true;
+                stalls.onFault();
                 plan.ways.shorten(BLANK_SHARE);
                 new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split()))
                         .run(laterClients);
@@ -219,6 +221,7 @@ final class Simulation {
             freeSpace();
             comeToBeWhole();
             plan.ways.shorten(SOUND_SHARE);
+            stalls.onFault();
             faults.breakMinority();
             comeToServe();
             final SimNode leader = leader();
@@ -312,6 +315,7 @@ final class Simulation {
 
     /** The operator upgrades the remaining members, and raises the level. */
     private void finishUpgrade() {
+        stalls.onFault();
         if (!plan.disks.isFinite()) { // Otherwise a blank member may lack space until the log is compacted.
             comeToBeWhole();
         }
@@ -428,6 +432,9 @@ final class Simulation {
             lookAgain(sinceNs, unrest == null ? last.waitsFor() : unrest);
             unrest = unrest();
         }
+        if (members().stream().noneMatch(id -> node(id).disk().room().isUsingReserve())) {
+            stalls.onRecovered();
+        }
     }
 
     /** With three or more members, a deposed leader may return, and a member may lose its disk and load a trimmed log. */
@@ -445,6 +452,7 @@ final class Simulation {
         if (wipes) {
             final SimNode follower = node(members()
                     .get((members().indexOf(leader().id()) + 1) % members().size()));
+            stalls.onFault();
             follower.wipe();
             follower.start();
             comeToBeWhole();
@@ -458,6 +466,7 @@ final class Simulation {
      */
     private void comeToBeSucceeded() {
         final long diedNs = queue.nowNs();
+        stalls.onFault();
         faults.takeAway(leader().id());
         final long boundNs = diedNs
                 + SUCCESSION_TIMEOUTS * plan.longestTimeoutNs()
@@ -621,8 +630,11 @@ final class Simulation {
 
     /** Whether a fault that is about to happen does: then it is counted. */
     boolean happens(final Fault fault) {
-        if (omissions.leavesOut(fault, occurrences++)) {
+        if (omissions.leavesOut(fault, occurrences++) || (plan.isCalm && StallRule.mayStall(fault))) {
             return false;
+        }
+        if (StallRule.mayStall(fault)) {
+            stalls.onFault();
         }
         tally.count(fault);
         trace(0, fault.text(), 0, 0, 0, (Integer) (occurrences - 1));
@@ -700,6 +712,10 @@ final class Simulation {
 
     DiskRules diskRules() {
         return diskRules;
+    }
+
+    StallRule stalls() {
+        return stalls;
     }
 
     SimNetwork network() {

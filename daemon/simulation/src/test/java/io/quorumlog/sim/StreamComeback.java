@@ -30,6 +30,7 @@ final class StreamComeback {
         simulation.pass(JANITOR_PAUSE_NS);
 
         final long term = former.term();
+        simulation.stalls().onFault();
         simulation.network().isolate(former.id(), UNTIL_HEALED_NS);
         simulation.members().forEach(other -> simulation.network().breakConnection(former.id(), other));
         client.change("DEL " + String.join(" ", SimStreamClient.NAMES));

@@ -94,7 +94,7 @@ public final class ControlCommands implements ConnectionHandler {
 
         @Override
         public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
-            return Errors.UNCERTAIN_RETRY;
+            return fate.uncertain() + Errors.MAY_RETRY;
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.Wait;
 import io.quorumlog.status.RecentEvents;
 import java.util.List;
 
@@ -66,6 +67,11 @@ public final class EventsCommand implements ActiveCommand {
             replies.integer(event.micros());
             replies.bulk(event.text());
         }
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return Wait.CLIENT;
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class MembershipCommand implements ConnectionHandler {
         }
         if (outcome instanceof ChangeResult.Delayed delayed) {
             return context.request().mayRetry()
-                    ? result.outcome(Outcome.POLL)
+                    ? result.outcome(Outcome.POLL_CLUSTER)
                     : result.error("ERR " + delayed.reason()).atOnce();
         }
         return result.of(ControlCommands.Reply.ENTRY_INDEX, 0, 0)

@@ -5,6 +5,7 @@ import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.Wait;
 import io.quorumlog.status.PendingText;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +46,12 @@ public final class MetricsCommand implements ActiveCommand {
     }
 
     @Override
-    public boolean isOver() {
-        return isOver;
+    public Wait waitsFor() {
+        return text == null ? Wait.CLIENT : Wait.THREAD;
     }
 
     @Override
-    public boolean awaitsOtherThread() {
-        return text != null;
+    public boolean isOver() {
+        return isOver;
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.Wait;
 import java.util.concurrent.TimeUnit;
 
 /** Waits until enough followers have reported to store the connection's writes, for WAIT and WAITAOF. */
@@ -83,6 +84,11 @@ public final class ReplicationWait implements ReplyStage.Waiting, ActiveCommand 
             replies.integer(consensus.flushedIndex() >= index ? 1 : 0);
         }
         replies.integer(consensus.followersWith(index, isForFlush));
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return Wait.CLIENT;
     }
 
     @Override

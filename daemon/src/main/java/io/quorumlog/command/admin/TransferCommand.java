@@ -8,6 +8,7 @@ import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.Wait;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
 public final class TransferCommand implements ActiveCommand {
@@ -61,6 +62,11 @@ public final class TransferCommand implements ActiveCommand {
             return;
         }
         isOver = true;
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return Wait.LEADER;
     }
 
     @Override

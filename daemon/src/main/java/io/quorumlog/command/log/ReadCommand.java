@@ -16,6 +16,7 @@ import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
+import io.quorumlog.request.Wait;
 
 /**
  * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as
@@ -109,6 +110,11 @@ public final class ReadCommand implements ActiveCommand {
     private static ReadCommand of(final CommandContext context) {
         context.node().traffic().countRead();
         return context.state(ReadCommand.class, ReadCommand::new);
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return disk.isWaiting() ? Wait.DISK : Wait.CLIENT;
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class RecordsCommand implements ConnectionHandler {
             return result.reply(replies -> replies.trimmed(first));
         }
         if (from == 0 && context.streams().isLoading()) {
-            return result.outcome(Outcome.POLL);
+            return result.outcome(Outcome.POLL_TABLE);
         }
         if (from == 0 && (length == 0 || !context.streams().isLoaded())) {
             return result.error("ERR this member has yet to receive a complete log; ask another one");

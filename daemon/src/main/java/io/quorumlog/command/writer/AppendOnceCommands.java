@@ -54,7 +54,7 @@ public final class AppendOnceCommands implements ConnectionHandler {
         }
         // After a refusal, a higher number in the pipeline could pass over this one.
         if (context.consensus().diskError(DiskUse.DELIVERIES, 0) != null) {
-            return result.outcome(Outcome.POLL);
+            return result.outcome(Outcome.POLL_SPACE);
         }
         final int payload = request.argumentCount() - 1;
         final boolean isAppended = context.writers()

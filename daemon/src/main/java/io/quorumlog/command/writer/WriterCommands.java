@@ -154,7 +154,7 @@ public final class WriterCommands implements ConnectionHandler {
         final Writers writers = context.writers();
         if (!writers.isReady()) {
             return context.consensus().nowNs() < context.request().leaderDeadlineNs()
-                    ? result.outcome(Outcome.POLL)
+                    ? result.outcome(Outcome.POLL_TABLE)
                     : result.error("NOLEADER this node has not loaded the writers yet; try again shortly");
         }
         final int most = Math.max(ReplyOutput.LEAST_ROOM_BYTES, context.output().room()) / LISTED_BYTES;

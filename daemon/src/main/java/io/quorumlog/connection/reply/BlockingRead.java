@@ -7,6 +7,7 @@ import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.StreamRule;
+import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.BlockedReaders;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Prefetch;
@@ -15,6 +16,7 @@ import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
+import io.quorumlog.request.Wait;
 import io.quorumlog.stream.index.RequestCache;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +51,10 @@ public final class BlockingRead extends FreshReply {
     private boolean isLeaving;
 
     private long electionStartNs = NEVER;
-    private long heldBackSinceNs = NEVER;
+    /** What it waits for while it is parked. */
+    private Wait parkedFor = Wait.CLIENT;
+
+    private final Runnable retry = this::retry;
 
     BlockingRead(final LongRequest attempts, final CommandContext context) {
         super(context);
@@ -93,16 +98,18 @@ public final class BlockingRead extends FreshReply {
         if (denial != null) {
             context.audit(AuditKind.REFUSAL, denial);
             result.error(denial);
-        } else if (context.streams().isReady()) {
-            poll(result);
+        } else if (!context.streams().isReady()) {
+            result.outcome(Admission.awaitTable(context));
+        } else if (isGroup && context.appendPlace().mustWait()) {
+            result.outcome(Outcome.AFTER_APPENDS_RESUME);
         } else {
-            result.outcome(Outcome.POLL);
+            poll(result);
         }
         context.proposer().expectReply(0);
         isEmpty = result.value() == EMPTY;
         final boolean isRetry = result.outcome() != Outcome.TAKEN;
-        heldBackSinceNs =
-                result.outcome() == Outcome.AFTER_APPENDS_RESUME ? Math.min(heldBackSinceNs, consensus.nowNs()) : NEVER;
+        context.appendPlace().onAttempt(result.outcome(), retry);
+        parkedFor = isRetry ? result.outcome().waitsFor() : Wait.CLIENT;
         pin(attempts.partial());
         take(attempts.bytes());
         hasChangedParts |= isRetry && result.changes() > 0 && !isKept;
@@ -118,10 +125,7 @@ public final class BlockingRead extends FreshReply {
         } else if (isRetry && context.diskWait().isWaiting() && consensus.isLeader()) {
             reader().parkFor(context.diskWait(), result.changes() == 0);
         } else if (isRetry) {
-            park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
-            if (heldBackSinceNs != NEVER && isParked()) {
-                reader().wakeWhenAppendsResume();
-            }
+            park(consensus.nowNs() + retryAfterNs(result.outcome()));
         } else if (waits) {
             hasBlocked = true;
             hasChangedParts = false;
@@ -133,6 +137,18 @@ public final class BlockingRead extends FreshReply {
         } else {
             answer(result);
         }
+    }
+
+    private long retryAfterNs(final Outcome outcome) {
+        if (outcome == Outcome.AFTER_APPENDS_RESUME) {
+            return consensus.electionTimeoutNs(); // The append queue wakes it sooner, unless the disk is full.
+        }
+        return outcome == Outcome.YIELD ? 1 : Outcome.POLL_NS;
+    }
+
+    private void retry() {
+        attempt();
+        context.wake();
     }
 
     /** The user's role or rights may have been lowered meanwhile. */
@@ -256,6 +272,7 @@ public final class BlockingRead extends FreshReply {
     /** Waits for a change of its streams or of the leader. Without a leader that serves it, it waits only for an election. */
     private void park(final long deadlineNs) {
         final boolean isServed = isGroup ? consensus.isLeader() : consensus.leaderId() != 0;
+        parkedFor = isServed ? parkedFor : Wait.LEADER;
         electionStartNs = isServed ? NEVER : Math.min(electionStartNs, consensus.nowNs());
         final long electionDeadlineNs = isServed ? NEVER : context.request().failoverDeadlineNs(electionStartNs);
         if (!isServed && (consensus.reachableLeaderId() != 0 || consensus.nowNs() >= electionDeadlineNs)) {
@@ -271,15 +288,13 @@ public final class BlockingRead extends FreshReply {
 
     private BlockedReaders.Reader reader() {
         if (reader == null) {
-            reader = context.node().blockedReaders().newReader(attempts.names(), attempts.group(), () -> {
-                attempt();
-                context.wake();
-            });
+            reader = context.node().blockedReaders().newReader(attempts.names(), attempts.group(), retry);
         }
         return reader;
     }
 
     private void unpark() {
+        context.appendPlace().leave();
         if (reader != null) {
             reader.leave();
         }
@@ -294,7 +309,10 @@ public final class BlockingRead extends FreshReply {
             } else if (closesOnFailover()) {
                 end(State.BROKEN);
             } else {
-                fail(hasChangedParts ? Errors.UNCERTAIN : context.node().notLeader());
+                fail(
+                        hasChangedParts
+                                ? Errors.UNCERTAIN
+                                : isGroup ? context.node().notLeader() : context.staleReadError());
             }
         }
     }
@@ -323,8 +341,8 @@ public final class BlockingRead extends FreshReply {
     }
 
     @Override
-    public long heldBackSinceNs() {
-        return heldBackSinceNs;
+    public Wait waitsFor() {
+        return isParked() ? parkedFor : super.waitsFor();
     }
 
     @Override

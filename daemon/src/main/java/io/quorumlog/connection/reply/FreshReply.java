@@ -5,6 +5,7 @@ import io.quorumlog.request.Errors;
 import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,12 +94,17 @@ class FreshReply extends PlannedReply {
     }
 
     void giveUp() {
-        fail(consensus.isLeader() ? Errors.UNCONFIRMED_LEADER : context.node().notLeader());
+        fail(context.staleReadError());
     }
 
     void fail(final String error) {
         context.replies().error(error);
         cancel();
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return awaitsCommit() ? Wait.LEADER : super.waitsFor();
     }
 
     @Override

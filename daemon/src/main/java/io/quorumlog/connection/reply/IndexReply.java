@@ -49,17 +49,17 @@ public enum IndexReply implements Completion {
     @Override
     public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
         if (writer(slot) != 0) {
-            return Errors.UNCERTAIN_REPEAT;
+            return fate.uncertain() + Errors.MUST_REPEAT;
         }
         if (arrayLength(slot) != NO_ARRAY) {
-            return "UNCERTAIN leadership was lost before entries " + (slot.number() - arrayLength(slot) + 1) + " to "
+            return fate.uncertain() + " before entries " + (slot.number() - arrayLength(slot) + 1) + " to "
                     + slot.number() + " of term " + slot.term()
                     + " were committed: all or none of them are in the log; read those indexes before you retry";
         }
         return fate == PendingReplies.Fate.TRIMMED
-                ? "UNCERTAIN leadership was lost, and entry " + slot.number()
+                ? fate.uncertain() + ", and entry " + slot.number()
                         + " is trimmed: it may or may not have been your entry of term " + slot.term()
-                : "UNCERTAIN leadership was lost before entry " + slot.number() + " of term " + slot.term()
+                : fate.uncertain() + " before entry " + slot.number() + " of term " + slot.term()
                         + " was committed: it may or may not be in the log; read that index before you retry";
     }
 

@@ -6,6 +6,7 @@ import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,11 @@ public class PlannedReply implements ActiveCommand {
     @Override
     public long deadlineNs() {
         return pollNs;
+    }
+
+    @Override
+    public Wait waitsFor() {
+        return disk.isWaiting() ? Wait.DISK : awaitsRoom ? Wait.CLIENT : Wait.NOTHING;
     }
 
     @Override

@@ -150,7 +150,7 @@ public final class ReplyStage {
 
         @Override
         public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
-            return Errors.UNCERTAIN_REPEAT;
+            return fate.uncertain() + Errors.MUST_REPEAT;
         }
 
         @Override

@@ -107,13 +107,4 @@ public final class DiskReads {
     public void onBlocking() {
         blocking++;
     }
-
-    /** The lowest number of a running read; {@link Long#MAX_VALUE} if none runs. */
-    public long oldestRunning() {
-        long oldest = Long.MAX_VALUE;
-        for (final LongHashSet.LongIterator each = running.iterator(); each.hasNext(); ) {
-            oldest = Math.min(oldest, each.nextValue());
-        }
-        return oldest;
-    }
 }

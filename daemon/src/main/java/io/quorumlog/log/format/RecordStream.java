@@ -75,9 +75,9 @@ public interface RecordStream {
         return false;
     }
 
-    /** Whether so much of the reserve is used that client entries, or an atomic batch of this size, may not be written. */
-    default boolean isReserveLow(final int batchBytes) {
-        return false;
+    /** See {@code ReserveFloors.allows}. */
+    default boolean reserveAllows(final byte kind, final int batchBytes) {
+        return true;
     }
 
     /** Starts the next file. The caller writes the old file's last record before, and the new file's header after. */

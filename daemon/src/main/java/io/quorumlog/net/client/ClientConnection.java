@@ -420,6 +420,14 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         resume();
     }
 
+    @Override
+    public void resumeNow() {
+        if (isOpen() && !isLingering) {
+            offerHeld();
+            settle();
+        }
+    }
+
     private void resume() {
         if (!isResumed && isOpen()) {
             isResumed = true;

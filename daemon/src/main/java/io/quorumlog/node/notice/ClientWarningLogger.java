@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs clients' mistakes at most once per minute, because a library repeats them on each connection. */
+/** Logs a kind of warning about clients at most once per minute, because a library repeats its request on each connection. */
 @NullMarked
 public final class ClientWarningLogger {
     private static final Logger LOG = LoggerFactory.getLogger(ClientWarningLogger.class);

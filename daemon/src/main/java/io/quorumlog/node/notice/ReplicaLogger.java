@@ -19,7 +19,8 @@ public record ReplicaLogger(
         EntrySizeLogger sizes,
         RoundTripLogger roundTrips,
         AuditLogger audit,
-        ClientWarningLogger clientWarnings)
+        ClientWarningLogger clientWarnings,
+        ClientWarningLogger endedRequests)
         implements ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogger.class);
 
@@ -107,5 +108,10 @@ public record ReplicaLogger(
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         blankState.onLeader(leaderId);
         roles.onRole(SystemNanoClock.INSTANCE.nanoTime(), role, term, leaderId, reason);
+    }
+
+    @Override
+    public void onRequestsEnded(final String report) {
+        endedRequests.onWarning(SystemNanoClock.INSTANCE.nanoTime(), report);
     }
 }

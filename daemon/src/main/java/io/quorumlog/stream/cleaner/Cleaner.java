@@ -110,7 +110,7 @@ public final class Cleaner implements BackgroundTask {
         return isRunning()
                 && streams.isReady()
                 && raft.acceptsControlEntries()
-                && log.hasSpaceToReplicate(0)
+                && log.mayUseReserve()
                 && (windowBytes < WINDOW_BYTES || raft.commitIndex() >= lastMoveIndex);
     }
 }

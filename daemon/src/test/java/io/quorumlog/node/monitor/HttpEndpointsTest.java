@@ -74,7 +74,7 @@ class HttpEndpointsTest {
                 List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0, "")));
         final Figures figures = new Figures(
                 new ReplicaFigures(
-                        status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, null, null, null, null),
+                        status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null),
                 null,
                 0);
 

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,6 +60,27 @@ final class SlowLinkIT {
         load.check(cluster.awaitEqualLogs().stream()
                 .filter(entry -> entry.payload().length() < ENTRY_BYTES)
                 .toList());
+    }
+
+    /** The transfer takes a hundred election timeouts, and heartbeats pass between its parts. */
+    @Test
+    void largestTransactionGetsItsReplyOverALinkThatNeedsHalfAMinute() {
+        final int leader = cluster.startAll();
+        cluster.awaitAllFollow();
+        final long term = cluster.term();
+        IntStream.rangeClosed(1, 3)
+                .filter(id -> id != leader)
+                .forEach(id -> cluster.network().slowDown(id, 4));
+        final String value = "v".repeat(ENTRY_BYTES - 1024);
+
+        try (RespClient client = cluster.client(leader).timeoutMs(120_000)) {
+            client.call("MULTI");
+            for (int i = 0; i < 256; i++) {
+                assertEquals("QUEUED", client.call("XADD", "s", "*", "f", value));
+            }
+            assertEquals(256, ((List<?>) client.call("EXEC")).size());
+        }
+        assertEquals(term, cluster.term());
     }
 
     private long memoryKb(final int id) throws IOException {
