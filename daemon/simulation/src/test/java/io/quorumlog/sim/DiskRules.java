@@ -6,7 +6,7 @@ import io.quorumlog.sim.invariant.ObservedMember;
 import io.quorumlog.state.Compaction;
 import java.util.List;
 
-/** The safety rules of runs with finite disks. Those have no retention setting, so only commands and compaction trim. */
+/** The safety rules of runs with finite disks. Without a retention setting, only commands and compaction trim. */
 final class DiskRules {
     private final Simulation simulation;
     private boolean mayCompact;

@@ -179,7 +179,7 @@ final class FaultPlan {
                         : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
         nodes = membership.nodes();
         disks = mix.has(Feature.FINITE_DISKS) ? DiskPlan.draw(random, nodes) : DiskPlan.UNLIMITED;
-        // Finite disks take time to fill, and only the log fills them. No retention setting frees them.
+        // Finite disks take time to fill, and only the log fills them.
         final boolean isFinite = disks.isFinite();
         // The faults that are left out with changes assume three or more fixed members.
         final boolean isFixed = !membership.changes();
@@ -273,7 +273,8 @@ final class FaultPlan {
                 ? 2 * maxEntryBytes + (int) random.betweenByMagnitude(KIB, 8 * KIB)
                 : usualFileBytes;
         payloadBytes = trims ? Math.max(usualPayloadBytes, (int) random.between(100, 900)) : usualPayloadBytes;
-        retainBytes = trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : 0;
+        retainBytes =
+                trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : disks.retainBytes();
         // While a stream has messages, the leader trims 20 times in this period. The members agree on the log
         // only between two trims, so those must be two round trips apart.
         final long leastRetainMs = mix.usesStreams()
@@ -287,7 +288,7 @@ final class FaultPlan {
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);
-        retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : 0;
+        retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : disks.retainFreeBytes();
         mixedRetention = isFixed && trims && random.percent(30);
         ownSettingsOnly = mixedRetention && random.percent(70);
         isCalm = !isScripted && random.percent(4);

@@ -138,6 +138,7 @@ enum Outcome {
     MESSAGES_GATHERED,
     /** A member's finite disk was full. */
     RESERVE_USED,
+    RETENTION_FREED_A_FINITE_DISK,
     /** A full cluster accepted messages again after DEL or XTRIM alone. */
     RESUMED_AFTER_DELETION,
     /** It also needed the command that its OOM error named. */

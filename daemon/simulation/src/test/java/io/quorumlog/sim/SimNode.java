@@ -350,13 +350,17 @@ final class SimNode implements ReplicaHost {
 
     /** It writes a TRIM entry as the leader. Only timers trim by the settings. */
     void onTrimWritten(final long firstIndex) {
-        if (simulation.plan().disks.isFinite()) {
+        final DiskPlan disks = simulation.plan().disks;
+        if (disks.isFinite() && !disks.hasRetention()) {
             simulation.diskRules().onTrimWritten(simulation.invariants().member(id), firstIndex);
             return;
         }
         final long lastDeleted = log.lastClientIndexAtMost(firstIndex - 1);
         if (!isFiringTimers || lastDeleted < log.nextFirstIndex()) {
             return;
+        }
+        if (disks.isFinite()) {
+            simulation.reached(Outcome.RETENTION_FREED_A_FINITE_DISK);
         }
         boolean wasAnyLow = false;
         boolean wasAnyFull = false;

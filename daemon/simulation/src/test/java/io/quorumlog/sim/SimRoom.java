@@ -40,6 +40,7 @@ final class SimRoom implements DiskSpace {
     private BooleanSupplier isShort = () -> false;
     private boolean wasShort;
     private boolean wasFull;
+    private boolean wasNearlyFull;
     /** A flush hangs, and with it what reserves room. */
     private boolean unreserved;
     /** Room was found for the next entry. */
@@ -71,6 +72,8 @@ final class SimRoom implements DiskSpace {
         final boolean hadSpace = !isUsingReserve();
         storedBytes = log.bytes();
         peakBytes = Math.max(peakBytes, storedBytes);
+        wasShort |= freeBytes() < simulation.plan().retainFreeBytes;
+        wasNearlyFull |= freeBytes() < totalBytes / 10;
         if (hadSpace && isUsingReserve()) {
             simulation.trace(member, "uses its reserve", 0, 0, 0, null);
             simulation.diskRules().onOutOfSpace(isMessage);
@@ -127,11 +130,11 @@ final class SimRoom implements DiskSpace {
     }
 
     boolean wasShort() {
-        return wasShort || wasFull;
+        return wasShort || wasFull();
     }
 
     boolean wasFull() {
-        return wasFull;
+        return wasFull || wasNearlyFull;
     }
 
     @Override
