@@ -1,15 +1,18 @@
 package io.quorumlog.client.cli;
 
-import static io.quorumlog.client.cli.Words.format;
-import static io.quorumlog.client.cli.Words.withoutFormat;
+import static io.quorumlog.client.cli.text.Words.format;
+import static io.quorumlog.client.cli.text.Words.withoutFormat;
 
+import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.stream.StreamDispatch;
+import io.quorumlog.client.cli.text.ReplyPrinter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** One row of {@link CliCommands}. Its setters are for building that table only. */
 @NullMarked
-final class CliCommand {
+public final class CliCommand {
 
     /** Runs a command and prints its result. */
     interface Action {
@@ -73,7 +76,7 @@ final class CliCommand {
         return name;
     }
 
-    List<String> options() {
+    public List<String> options() {
         return options;
     }
 

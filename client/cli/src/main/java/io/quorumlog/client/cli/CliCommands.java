@@ -1,5 +1,17 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.admin.MembershipCommand;
+import io.quorumlog.client.cli.admin.UserCommand;
+import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.log.LogCommands;
+import io.quorumlog.client.cli.log.Start;
+import io.quorumlog.client.cli.stream.GroupCommands;
+import io.quorumlog.client.cli.stream.StreamDispatch;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.HelpText;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import java.util.Arrays;
@@ -11,8 +23,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** The commands that the client does not just send to a node. Completion and dispatch come from this table. */
 @NullMarked
-final class CliCommands {
-    static final String SKIP_TRIMMED = "--skip-trimmed";
+public final class CliCommands {
+    public static final String SKIP_TRIMMED = "--skip-trimmed";
 
     private static final String RAW = "--raw";
     private static final String JSON = "--json";
@@ -111,7 +123,7 @@ final class CliCommands {
             ALL.stream().collect(Collectors.toMap(CliCommand::name, row -> row));
 
     /** The names for completion and suggestions. The console has a completion of its own. */
-    static final List<String> NAMES = Stream.concat(
+    public static final List<String> NAMES = Stream.concat(
                     Arrays.stream(Command.values())
                             .filter(command -> command.is(CommandFlag.IN_CLI))
                             .map(Command::lowerCaseName),
@@ -129,13 +141,13 @@ final class CliCommands {
     }
 
     /** A name without a row is a command that is sent to a node as it is. */
-    static CliCommand of(String name) {
+    public static CliCommand of(String name) {
         CliCommand row = BY_NAME.get(name);
         return row == null ? command(name) : row;
     }
 
     /** Whether the word is an option of the client, or of one of its commands. */
-    static boolean isOption(final String word) {
+    public static boolean isOption(final String word) {
         return Options.isOption(word)
                 || ALL.stream().anyMatch(row -> row.options().contains(word));
     }

@@ -1,9 +1,12 @@
 package io.quorumlog.client.cli;
 
-import static io.quorumlog.client.cli.Words.checkCount;
-import static io.quorumlog.client.cli.Words.checkedNumber;
-import static io.quorumlog.client.cli.Words.command;
+import static io.quorumlog.client.cli.text.Words.checkCount;
+import static io.quorumlog.client.cli.text.Words.checkedNumber;
+import static io.quorumlog.client.cli.text.Words.command;
 
+import io.quorumlog.client.cli.stream.StreamDispatch;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.StreamException;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.cli.admin.WebCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.cli.text.Keywords;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.codec.text.TimeText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

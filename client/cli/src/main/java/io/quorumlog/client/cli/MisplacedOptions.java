@@ -1,5 +1,11 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.cli.stream.StreamDispatch;
+import io.quorumlog.client.cli.stream.StreamWrites;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Keywords;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamNames;
 import java.util.ArrayList;
@@ -9,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Refuses a command in which an option would become the name of a stream or of a field. */
 @NullMarked
-final class MisplacedOptions {
+public final class MisplacedOptions {
     private MisplacedOptions() {}
 
     /**
@@ -17,7 +23,7 @@ final class MisplacedOptions {
      *
      * @throws CommandFailure with the exit status 2.
      */
-    static void check(final List<byte[]> words) {
+    public static void check(final List<byte[]> words) {
         if (words.stream().noneMatch(MisplacedOptions::looksLikeOption)) {
             return;
         }

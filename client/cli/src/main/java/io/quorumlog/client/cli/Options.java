@@ -1,6 +1,8 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.text.Format;
+import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.codec.text.TimeText;
 import java.math.BigDecimal;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * @param escaped whether payloads to be appended are written as entries are printed.
  * @param wordCount how many of the last arguments are the command; 0 if there is none.
  */
-record Options(
+public record Options(
         String servers,
         Duration timeout,
         Map<String, String> access,
@@ -48,12 +50,12 @@ record Options(
     private static final BigDecimal MOST_SECONDS = BigDecimal.valueOf(86_400);
 
     /** The arguments ask for no command, or are wrong: the text to print, and the exit status. */
-    static final class Ends extends Exception {
+    public static final class Ends extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final int status;
 
-        Ends(String text, int status) {
+        public Ends(String text, int status) {
             super(text);
             this.status = status;
         }
@@ -63,7 +65,7 @@ record Options(
         }
     }
 
-    static Options parse(String[] args, Map<String, String> environment) throws Ends {
+    public static Options parse(String[] args, Map<String, String> environment) throws Ends {
         CommandLine commandLine = new CommandLine(spec());
         commandLine.setStopAtPositional(true);
         commandLine.setExpandAtFiles(false); // a payload may begin with @
@@ -129,11 +131,11 @@ record Options(
         return raw ? Format.RAW : json ? Format.JSON : Format.PLAIN;
     }
 
-    static boolean isOption(String word) {
+    public static boolean isOption(String word) {
         return word.startsWith("--") && spec().optionsMap().containsKey(word.split("=", 2)[0]);
     }
 
-    static Ends wrong(String reason) {
+    public static Ends wrong(String reason) {
         return new Ends(reason + " (see --help)", WRONG);
     }
 

@@ -1,6 +1,11 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogException;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.cli.text.PayloadText;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,11 @@
 package io.quorumlog.client.cli;
 
-import static io.quorumlog.client.cli.Words.command;
+import static io.quorumlog.client.cli.text.Words.command;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ErrorLines;
+import io.quorumlog.client.cli.text.PayloadText;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the commands of one run of the client share: its connection, its options and its open batch. */
 @NullMarked
-final class Session {
+public final class Session {
     private static final int MOST_REPEATS = 5;
 
     private final QuorumLogClient client;
@@ -30,23 +33,23 @@ final class Session {
         this.errors = errors;
     }
 
-    QuorumLogClient client() {
+    public QuorumLogClient client() {
         return client;
     }
 
-    ErrorLines errors() {
+    public ErrorLines errors() {
         return errors;
     }
 
     /** Whether a write that has ended uncertain after this many repeats is to be sent again. */
-    boolean mayRepeat(int repeats) {
+    public boolean mayRepeat(int repeats) {
         return options.retryUncertain()
                 && repeats < MOST_REPEATS
                 && !Thread.currentThread().isInterrupted();
     }
 
     /** Whether appends take their line numbers as sequence numbers. */
-    boolean isNamedWriter() {
+    public boolean isNamedWriter() {
         return options.writer() != null;
     }
 
@@ -59,12 +62,12 @@ final class Session {
         lineNumber = number;
     }
 
-    long lineNumber() {
+    public long lineNumber() {
         return lineNumber;
     }
 
     /** Whether a running tail is to end with what is committed now. */
-    BooleanSupplier stop() {
+    public BooleanSupplier stop() {
         return stop;
     }
 
@@ -78,7 +81,7 @@ final class Session {
         return transaction;
     }
 
-    void setTransaction(@Nullable Transaction open) {
+    public void setTransaction(@Nullable Transaction open) {
         transaction = open;
     }
 
@@ -101,16 +104,16 @@ final class Session {
     }
 
     /** The bytes to append for a payload as it was typed. */
-    byte[] payload(byte[] typed) {
+    public byte[] payload(byte[] typed) {
         return isEscaped() ? PayloadText.unescaped(typed) : typed;
     }
 
     /** The words of a stream command, in which any argument may be binary. */
-    List<byte[]> unescaped(List<byte[]> words) {
+    public List<byte[]> unescaped(List<byte[]> words) {
         return words.stream().map(this::payload).toList();
     }
 
-    void refuseForWriter(List<byte[]> words) {
+    public void refuseForWriter(List<byte[]> words) {
         if (isNamedWriter()) {
             throw new CommandFailure(
                     command(words) + " can't be used with --writer, because a resumed run could repeat it");

@@ -1,13 +1,16 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.stream.StreamWrites;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the commands between multi and exec. Nothing is sent before exec, and nothing after an error. */
-final class Transaction {
+public final class Transaction {
     private final List<byte[]> payloads = new ArrayList<>();
     private final List<byte[][]> commands = new ArrayList<>();
     private long bytes;
@@ -15,7 +18,7 @@ final class Transaction {
     private boolean aborted;
 
     /** @param condition of appendif, or null. */
-    void add(Long condition, byte[] payload) {
+    public void add(Long condition, byte[] payload) {
         if (condition != null && last != null && !condition.equals(last)) {
             throw new CommandFailure("all conditions of a batch refer to the log before it, so " + last + " and "
                     + condition + " can't both hold");
@@ -29,7 +32,7 @@ final class Transaction {
         payloads.add(payload);
     }
 
-    void add(List<byte[]> streamCommand) {
+    public void add(List<byte[]> streamCommand) {
         queue(
                 streamCommand.toArray(new byte[0][]),
                 streamCommand.stream().mapToLong(word -> word.length).sum());

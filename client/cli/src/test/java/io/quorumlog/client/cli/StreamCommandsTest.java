@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.cli.text.Format;
+import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.fake.FakeNode;

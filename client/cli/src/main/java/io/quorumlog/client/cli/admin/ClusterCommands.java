@@ -1,0 +1,134 @@
+package io.quorumlog.client.cli.admin;
+
+import static io.quorumlog.client.cli.text.Words.checkCount;
+import static io.quorumlog.client.cli.text.Words.checkedNumber;
+import static io.quorumlog.client.cli.text.Words.command;
+import static io.quorumlog.client.cli.text.Words.format;
+import static io.quorumlog.client.cli.text.Words.texts;
+import static io.quorumlog.client.cli.text.Words.withoutFormat;
+
+import io.quorumlog.client.Leader;
+import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.cli.CliCommands;
+import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.codec.text.Spelling;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands that report on the cluster or control it. */
+@NullMarked
+public final class ClusterCommands {
+    static final int MAX_MEMBER_ID = 65535;
+
+    /** What the clients of other message brokers call our commands. */
+    private static final Map<String, String> SYNONYMS = Map.of(
+            "list",
+            "streams",
+            "ls",
+            "streams",
+            "delete",
+            "del",
+            "rm",
+            "del",
+            "create",
+            "xadd",
+            "publish",
+            "xadd",
+            "produce",
+            "xadd",
+            "consume",
+            "xreadgroup",
+            "subscribe",
+            "xtail");
+
+    private ClusterCommands() {}
+
+    public static void status(Session session, List<byte[]> words, ReplyPrinter printer) {
+        ReplyPrinter wanted = printer.as(format(words, 1));
+        if (wanted.isJson()) {
+            checkCount(words, withoutFormat(words, 1).size() == 1);
+            wanted.status(session.client().status());
+        } else {
+            sendAsTyped(session, words, printer);
+        }
+    }
+
+    public static void leader(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 1);
+        Optional<Leader> leader = session.client().leader();
+        printer.leader(leader.orElseThrow(() -> new CommandFailure("no leader is currently known")));
+    }
+
+    public static void members(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 1);
+        printer.members(session.client().members());
+    }
+
+    public static void transfer(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 2);
+        long id = checkedNumber("id", words.get(1));
+        if (id > MAX_MEMBER_ID) {
+            throw new CommandFailure("id " + id + ": must be from 1 to " + MAX_MEMBER_ID);
+        }
+        withoutEntry(() -> session.client().transfer((int) id));
+        printer.line("OK");
+    }
+
+    public static void level(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() <= 2);
+        if (words.size() == 2) {
+            checkedNumber("level", words.get(1));
+        }
+        printer.level(sent(session, words));
+    }
+
+    public static void compaction(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() <= 2);
+        printer.reply(sent(session, words));
+    }
+
+    public static void changeMembers(Session session, List<byte[]> words, ReplyPrinter printer) {
+        new MembershipCommand(session.client(), printer, session.errors())
+                .run(command(words), texts(words.subList(1, words.size())));
+    }
+
+    /** Runs a command that may end uncertain, and appends nothing. */
+    public static void withoutEntry(Runnable command) {
+        try {
+            command.run();
+        } catch (UncertainException e) {
+            throw new CommandFailure(e.getMessage()); // inWords would speak of an entry
+        }
+    }
+
+    /** Sends a command as it was typed, and prints its reply. */
+    public static void sendAsTyped(Session session, List<byte[]> words, ReplyPrinter printer) {
+        Reply reply = sent(session, words);
+        boolean isText = switch (command(words)) {
+            case "status", "info" -> true;
+            default -> false;
+        };
+        if (isText && reply instanceof Reply.Bulk text) {
+            printer.text(text);
+        } else {
+            printer.reply(reply);
+        }
+    }
+
+    private static Reply sent(Session session, List<byte[]> words) {
+        Reply reply = session.client().command(words.toArray(new byte[0][]));
+        if (reply instanceof Reply.Failure failure) {
+            boolean misspelt =
+                    failure.text().startsWith("ERR unknown command") && !CliCommands.NAMES.contains(command(words));
+            final String meant = SYNONYMS.getOrDefault(
+                    command(words), misspelt ? Spelling.closest(command(words), CliCommands.NAMES) : null);
+            throw new CommandFailure(failure.text() + (meant == null ? "" : "; did you mean '" + meant + "'?"));
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorumlog.client.cli.admin;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.web.WebConsole;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** {@code web}: a console in the browser, until Ctrl-C. */
+public final class WebCommand {
+    public static final String NAME = "web";
+
+    private static final String DEFAULT_HOST = "127.0.0.1";
+    private static final String DEFAULT_PORT = "6580";
+    private static final int MAX_PORT = 65535;
+
+    private final InetSocketAddress address;
+    private final List<String> names;
+
+    private WebCommand(InetSocketAddress address, List<String> names) {
+        this.address = address;
+        this.names = names;
+    }
+
+    /** @param words behind {@code web}. */
+    public static WebCommand parse(List<String> words) throws Options.Ends {
+        try {
+            CommandLine.ParseResult parsed = new CommandLine(spec()).parseArgs(words.toArray(new String[0]));
+            String host = parsed.matchedOptionValue("--host", DEFAULT_HOST);
+            int port = port(parsed.matchedOptionValue("--port", DEFAULT_PORT));
+            InetSocketAddress address = new InetSocketAddress(host, port);
+            if (address.isUnresolved()) {
+                throw new Options.Ends("--host " + host + ": unknown host", 2);
+            }
+            return new WebCommand(address, parsed.matchedOptionValue("--allow-host", List.of()));
+        } catch (CommandLine.ParameterException e) {
+            throw Options.wrong(e.getMessage());
+        }
+    }
+
+    /** The options behind the command. */
+    public static CommandSpec spec() {
+        return CommandSpec.create()
+                .name(NAME)
+                .addOption(OptionSpec.builder("--port").type(String.class).build())
+                .addOption(OptionSpec.builder("--host").type(String.class).build())
+                .addOption(OptionSpec.builder("--allow-host")
+                        .type(List.class)
+                        .auxiliaryTypes(String.class)
+                        .build());
+    }
+
+    private static int port(String text) throws Options.Ends {
+        int port = text.matches("[1-9][0-9]{0,4}") ? Integer.parseInt(text) : 0;
+        if (port < 1 || port > MAX_PORT) {
+            throw new Options.Ends("--port " + text + ": must be a whole number from 1 to " + MAX_PORT, 2);
+        }
+        return port;
+    }
+
+    /**
+     * Runs until the thread is interrupted, or the program ends.
+     *
+     * @throws Options.Ends if it can't listen.
+     */
+    public void run(
+            QuorumLogClient client,
+            Function<List<String>, QuorumLogClient> clients,
+            Access access,
+            Options options,
+            Output output)
+            throws Options.Ends {
+        List<String> servers =
+                Arrays.stream(options.servers().split(",")).map(String::strip).toList();
+        String scripts = System.getProperty("quorumlog.scripts");
+        WebConsole.Settings settings =
+                new WebConsole.Settings(address, names, servers, access, scripts == null ? null : Path.of(scripts));
+        try (WebConsole console = new WebConsole(settings, client, clients)) {
+            output.line("The console: " + console.url() + "  (press Ctrl+C to stop)");
+            output.flush();
+            new CountDownLatch(1).await();
+        } catch (IOException e) {
+            boolean isTaken =
+                    e instanceof BindException && String.valueOf(e.getMessage()).contains("in use");
+            throw new Options.Ends(
+                    "can't listen on port " + address.getPort() + " of " + address.getHostString() + ": "
+                            + (isTaken ? "already in use; choose another with --port" : e.getMessage()),
+                    1);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

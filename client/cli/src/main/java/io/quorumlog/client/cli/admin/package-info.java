@@ -1,0 +1,2 @@
+/** The commands with which an operator controls the cluster, its users and its data. */
+package io.quorumlog.client.cli.admin;

@@ -1,0 +1,162 @@
+package io.quorumlog.client.cli.log;
+
+import io.quorumlog.client.Entry;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.stream.StreamTail;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ErrorLines;
+import io.quorumlog.client.cli.text.Outage;
+import io.quorumlog.client.cli.text.OutputWatch;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Runs read and tail with {@code all}: plain entries and the messages of all streams, in the order of the log. */
+@NullMarked
+final class GlobalOrder {
+    static final String ALL = "all";
+
+    private static final int PAGE = 1000;
+    private static final int MESSAGE_VALUES = 6;
+
+    private final QuorumLogClient client;
+    private final ReplyPrinter printer;
+
+    /** An index, or {@code @ms} until the first entry is known. */
+    private String from;
+
+    /** The first index that the log still has, if the last read started before it; otherwise 0. */
+    private long trimmedBefore;
+
+    GlobalOrder(QuorumLogClient client, ReplyPrinter printer, Start start) {
+        this.client = client;
+        this.printer = printer;
+        if (start.time() != null) {
+            from = "@" + Math.max(0, start.time().toEpochMilli());
+        } else {
+            from = Long.toString(start.lastEntries() < 0 ? start.index() : firstOfLast(start.lastEntries()));
+        }
+    }
+
+    private long firstOfLast(long count) {
+        client.last(); // The leader then answers STATUS.
+        long end = commitIndex(client.status()) + 1;
+        return LastEntries.firstIndex(end, count, (begin, most) -> {
+            List<Reply> page = page(Long.toString(begin), most, 0, false);
+            return new LastEntries.Page(page.stream().map(GlobalOrder::index).toList(), trimmedBefore);
+        });
+    }
+
+    void read(long count, long blockMs, boolean isFresh) {
+        long waitedMs = 0;
+        long left = count;
+        do {
+            long sliceMs = left == count ? Math.min(StreamTail.BLOCK_MS, blockMs - waitedMs) : 0;
+            int printed = print(page(from, Math.min(left, PAGE), sliceMs, isFresh));
+            if (trimmedBefore > 0) {
+                throw new CommandFailure("entries before " + trimmedBefore + " are trimmed; read from 0 or from there");
+            }
+            waitedMs += sliceMs;
+            left -= printed;
+            if (printed == 0 && (left < count || waitedMs >= blockMs)) {
+                break;
+            }
+        } while (left > 0);
+        if (left == count) {
+            printer.noEntries();
+        }
+    }
+
+    /**
+     * Reads are fresh, so a node that is cut off is left instead of waited for.
+     *
+     * @param skips is told of trimmed entries; null: they end the tail.
+     */
+    void tail(@Nullable ErrorLines skips, BooleanSupplier stop) {
+        String clusterId = "";
+        long end = Long.MAX_VALUE;
+        do {
+            if (end == Long.MAX_VALUE && stop.getAsBoolean()) {
+                client.last();
+                end = commitIndex(client.status());
+            }
+            Map<String, String> status = clusterId.isEmpty() ? client.status() : Outage.outlast(client::status, stop);
+            clusterId = sameCluster(clusterId, status.getOrDefault("cluster_id", ""));
+            long blockMs = end == Long.MAX_VALUE ? StreamTail.BLOCK_MS : 0;
+            int printed = print(Outage.outlast(() -> page(from, PAGE, blockMs, true), stop));
+            printer.flush();
+            if (trimmedBefore > 0) {
+                from = Long.toString(TailCommand.skipGap(next(), trimmedBefore, skips));
+            } else if (printed == 0 && end != Long.MAX_VALUE) {
+                return;
+            } else if (printed == 0) {
+                OutputWatch.check();
+                // Only internal entries lie up to there. If they were trimmed later, that would look like a gap.
+                from = next() > 0 ? Long.toString(Math.max(next(), commitIndex(status) + 1)) : from;
+            }
+        } while (next() <= end);
+    }
+
+    private static String sameCluster(String known, String named) {
+        if (!known.isEmpty() && !named.isEmpty() && !named.equals(known)) {
+            throw new CommandFailure("the cluster was re-created: its ID changed from " + known + " to " + named);
+        }
+        return named.isEmpty() ? known : named;
+    }
+
+    /** The next index to read; not positive while it is unknown. */
+    private long next() {
+        return Words.number(from);
+    }
+
+    private static long commitIndex(Map<String, String> status) {
+        return Math.max(0, Words.number(status.getOrDefault("commit_index", "")));
+    }
+
+    private List<Reply> page(String start, long count, long blockMs, boolean isFresh) {
+        List<String> words = new ArrayList<>(List.of("READ", start, "ALL", "COUNT", Long.toString(count)));
+        if (blockMs > 0) {
+            words.addAll(List.of("BLOCK", Long.toString(blockMs)));
+        }
+        if (isFresh) {
+            words.add("FRESH");
+        }
+        Reply reply = client.command(words.toArray(new String[0]));
+        long first = reply instanceof Reply.Failure failure && failure.code().equals("TRIMMED")
+                ? Words.number(failure.message().split(" ", 2)[0])
+                : 0;
+        trimmedBefore = first > Words.number(start) ? Math.max(0, first) : 0;
+        return trimmedBefore > 0 ? List.of() : StreamReplies.array(reply, 0);
+    }
+
+    private int print(List<Reply> page) {
+        for (Reply value : page) {
+            List<Reply> parts = StreamReplies.array(value, 4);
+            boolean isMessage = parts.size() >= MESSAGE_VALUES;
+            Entry entry = new Entry(
+                    index(value),
+                    StreamReplies.number(parts.get(1)),
+                    StreamReplies.number(parts.get(2)),
+                    isMessage ? new byte[0] : StreamReplies.bytes(parts.get(3)));
+            if (isMessage) {
+                printer.message(entry, StreamReplies.bytes(parts.get(4)), Message.of(parts.get(5), parts.get(3)));
+            } else {
+                printer.entry(entry);
+            }
+            from = Long.toString(entry.index() + 1);
+        }
+        return page.size();
+    }
+
+    private static long index(Reply entry) {
+        return StreamReplies.number(StreamReplies.array(entry, 1).get(0));
+    }
+}

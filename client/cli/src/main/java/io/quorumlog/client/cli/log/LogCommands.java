@@ -1,0 +1,170 @@
+package io.quorumlog.client.cli.log;
+
+import static io.quorumlog.client.cli.text.Words.checkCount;
+import static io.quorumlog.client.cli.text.Words.checkedNumber;
+import static io.quorumlog.client.cli.text.Words.notANumber;
+import static io.quorumlog.client.cli.text.Words.text;
+import static io.quorumlog.client.cli.text.Words.texts;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.cli.CliCommands;
+import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.Transaction;
+import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands of the plain log and its writers. */
+@NullMarked
+public final class LogCommands {
+    private LogCommands() {}
+
+    public static void append(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 2);
+        printer.index(appended(session, session.payload(words.get(1))));
+    }
+
+    private static long appended(Session session, byte[] payload) {
+        QuorumLogClient client = session.client();
+        for (int repeats = 0; ; repeats++) {
+            try {
+                return session.isNamedWriter() ? client.append(session.lineNumber(), payload) : client.append(payload);
+            } catch (UncertainException e) {
+                if (!session.mayRepeat(repeats)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    public static void appendIf(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 3);
+        long last = checkedNumber("last", words.get(1));
+        byte[] payload = session.payload(words.get(2));
+        printer.index(
+                session.isNamedWriter()
+                        ? session.client().appendIf(session.lineNumber(), last, payload)
+                        : session.client().appendIf(last, payload));
+    }
+
+    public static void multi(Session session, List<byte[]> words, ReplyPrinter printer) {
+        session.setTransaction(new Transaction()); // even if it is mistyped, so that its appends do not run one by one
+        checkCount(words, words.size() == 1);
+        printer.hint("batch started: finish it with exec or discard");
+    }
+
+    public static void last(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(
+                words,
+                words.size() == 1 || (words.size() == 2 && text(words.get(1)).equalsIgnoreCase("fresh")));
+        printer.index(
+                words.size() == 1 ? session.client().last() : session.client().lastFresh());
+    }
+
+    public static void read(Session session, List<byte[]> words, ReplyPrinter printer) {
+        List<String> arguments = texts(words.subList(1, words.size()));
+        boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
+        ReadCommand read = ReadCommand.parse(arguments);
+        if (read == null) {
+            ClusterCommands.sendAsTyped(session, words, printer); // the node says what is wrong with it
+        } else if (isAll) {
+            new GlobalOrder(session.client(), printer, read.start()).read(read.count(), read.blockMs(), read.isFresh());
+        } else {
+            read.run(session.client(), printer);
+        }
+    }
+
+    public static void tail(Session session, List<byte[]> words, ReplyPrinter printer) {
+        List<byte[]> rest = new ArrayList<>(words.subList(1, words.size()));
+        boolean skips = rest.removeIf(word -> text(word).equals(CliCommands.SKIP_TRIMMED));
+        TailState state = null;
+        for (int i = 0; i + 1 < rest.size(); i++) {
+            if (state == null && text(rest.get(i)).equals("--state")) {
+                state = new TailState(rest.get(i + 1));
+                rest.subList(i, i + 2).clear();
+            }
+        }
+        if (!rest.isEmpty() && text(rest.get(rest.size() - 1)).startsWith("--state")) {
+            throw new CommandFailure("--state needs a file name: tail --state FILE");
+        }
+        List<String> arguments = texts(rest);
+        boolean isFresh = arguments.removeIf("fresh"::equalsIgnoreCase);
+        boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
+        if (isAll && state != null) {
+            throw new CommandFailure("--state can't be combined with all; resume at the last printed index plus 1");
+        }
+        Start start = Start.takeOption(arguments);
+        if (start == null) {
+            checkCount(words, arguments.size() == 1 || (arguments.isEmpty() && state != null));
+            start = arguments.isEmpty() ? Start.at(0) : Start.ofWord(arguments.get(0));
+        } else if (!arguments.isEmpty()) {
+            throw Start.onlyOne();
+        }
+        if (start == null) {
+            throw notANumber("from", rest.get(0));
+        }
+        if (isAll) {
+            new GlobalOrder(session.client(), printer, start).tail(skips ? session.errors() : null, session.stop());
+            return;
+        }
+        if (isFresh) {
+            session.client().lastFresh(); // A tail misses nothing, so only the failure without a leader is left to add.
+        }
+        new TailCommand(session.client(), printer, state, skips ? session.errors() : null).run(start, session.stop());
+    }
+
+    public static void trim(Session session, List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() == 2);
+        long index = checkedNumber("index", words.get(1));
+        ClusterCommands.withoutEntry(() -> printer.index(session.client().trim(index)));
+    }
+
+    public static void writers(Session session, List<byte[]> words, ReplyPrinter printer) {
+        if (words.size() > 1) {
+            ClusterCommands.sendAsTyped(session, words, printer);
+            return;
+        }
+        List<Reply> all = new ArrayList<>();
+        forEachWriter(session.client(), writer -> all.add(new Reply.Array(writer)));
+        if (!all.isEmpty()) {
+            printer.hint("id\tname\tlast number\tlast index");
+        }
+        printer.reply(new Reply.Array(all));
+    }
+
+    /** Visits the ID, name, last number and last index of each writer, on all pages. */
+    static void forEachWriter(QuorumLogClient client, Consumer<List<Reply>> visitor) {
+        long after = 0;
+        while (true) {
+            Reply reply = after == 0 ? client.command("WRITERS") : client.command("WRITERS", Long.toString(after));
+            if (reply instanceof Reply.Failure failure) {
+                throw new CommandFailure(failure.text());
+            }
+            if (reply instanceof Reply.Array page && page.values().isEmpty()) {
+                return;
+            }
+            long last = lastWriterId(reply);
+            if (last <= after) {
+                throw new CommandFailure("unexpected reply to WRITERS: expected writers with increasing IDs");
+            }
+            StreamReplies.array(reply, 1).forEach(writer -> visitor.accept(StreamReplies.array(writer, 4)));
+            after = last;
+        }
+    }
+
+    private static long lastWriterId(Reply reply) {
+        return reply instanceof Reply.Array page
+                        && page.values().get(page.values().size() - 1) instanceof Reply.Array row
+                        && !row.values().isEmpty()
+                        && row.values().get(0) instanceof Reply.Number id
+                ? id.value()
+                : 0;
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorumlog.client.cli.log;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.codec.text.TimeText;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Where read or tail starts: at an index, at a time, or a number of entries before the end.
+ *
+ * @param time null unless it starts at a time.
+ * @param lastEntries how many entries before the end it starts; -1 if it starts elsewhere.
+ */
+public record Start(long index, Instant time, long lastEntries) {
+    public static final String SINCE = "--since";
+    public static final String LAST = "--last";
+
+    public static Start at(long index) {
+        return new Start(index, null, -1);
+    }
+
+    /** Parses an index, {@code @ms} or {@code $}; null if the word is none of them. */
+    static Start ofWord(String word) {
+        if (word.equals("$")) {
+            return new Start(0, null, 0);
+        }
+        boolean isTime = word.startsWith("@");
+        long number = Words.number(isTime ? word.substring(1) : word);
+        if (number < 0) {
+            return null;
+        }
+        return isTime ? new Start(0, Instant.ofEpochMilli(number), -1) : at(number);
+    }
+
+    /** Removes {@code --since} or {@code --last} and its value from the words; null if neither is there. */
+    public static Start takeOption(List<String> words) {
+        Start start = null;
+        for (int i = 0; i < words.size(); i++) {
+            String option = words.get(i);
+            if (!option.equals(SINCE) && !option.equals(LAST)) {
+                continue;
+            }
+            if (start != null) {
+                throw onlyOne();
+            }
+            String value = i + 1 < words.size() ? words.remove(i + 1) : "";
+            words.remove(i--);
+            start = option.equals(SINCE) ? new Start(0, time(value, Instant.now()), -1) : last(value);
+        }
+        return start;
+    }
+
+    static CommandFailure onlyOne() {
+        return new CommandFailure("give only one of FROM, --since and --last");
+    }
+
+    private static Start last(String value) {
+        long count = Words.number(value);
+        if (count < 0) {
+            throw new CommandFailure("--last '" + value + "': a number of entries expected");
+        }
+        return new Start(0, null, count);
+    }
+
+    public static Instant time(String value, Instant now) {
+        Instant time = TimeText.parse(value, now);
+        if (time == null) {
+            throw new CommandFailure("--since '" + value + "': expected " + TimeText.EXPECTED);
+        }
+        return time;
+    }
+
+    /** The index to read from; only if there is no time. */
+    public long resolve(QuorumLogClient client) {
+        return lastEntries < 0 ? index : LastEntries.firstIndex(client, lastEntries);
+    }
+}

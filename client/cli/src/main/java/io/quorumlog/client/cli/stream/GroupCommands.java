@@ -1,0 +1,91 @@
+package io.quorumlog.client.cli.stream;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.text.ErrorLines;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.codec.text.TimeText;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands with which an operator finds and frees a group's stuck messages. */
+@NullMarked
+public final class GroupCommands {
+    public static final String ALL_GROUPS = "--all-groups";
+
+    private static final int PAGE = 1000;
+
+    private final QuorumLogClient client;
+    private final ReplyPrinter printer;
+    private final byte[] stream;
+
+    GroupCommands(QuorumLogClient client, ReplyPrinter printer, byte[] stream) {
+        this.client = client;
+        this.printer = printer;
+        this.stream = stream;
+    }
+
+    public void pending(byte[] group, long count) {
+        StreamReader messages = new StreamReader(client, stream);
+        MessageId after = MessageId.ZERO;
+        for (long left = count; left > 0; ) {
+            List<GroupReader.Pending> page =
+                    new GroupReader(client, stream).pendingAfter(group, after, Math.min(left, PAGE));
+            for (GroupReader.Pending pending : page) {
+                printer.pending(pending, messages.message(pending.id()));
+                after = pending.id();
+            }
+            left = page.size() < PAGE ? 0 : left - PAGE;
+        }
+        if (after.equals(MessageId.ZERO)) {
+            printer.none("pending messages");
+        }
+    }
+
+    public void seek(byte[] group, String position) {
+        Instant time = TimeText.parse(position, Instant.now());
+        MessageId first = time != null
+                ? new MessageId(Math.max(0, time.toEpochMilli()), 0)
+                : position.equals("$") ? MessageId.END : MessageId.parse(position);
+        if (first == null) {
+            throw new StreamException("'" + position + "': expected an ID, $, " + TimeText.EXPECTED);
+        }
+        printer.line((printer.isForPerson() ? "the group continues after " : "")
+                + new StreamActions(client).seek(stream, group, first));
+    }
+
+    /** Without IDs, it takes all that exist at the start, and reports at the end if it has left any. */
+    public void requeue(List<String> arguments, ErrorLines errors) {
+        boolean mayReachAllGroups = arguments.contains(ALL_GROUPS);
+        List<String> ids =
+                arguments.stream().filter(word -> !word.equals(ALL_GROUPS)).toList();
+        StreamActions actions = new StreamActions(client);
+        for (MessageId id : ids.stream().map(GroupCommands::id).toList()) {
+            printer.line(id + "\t" + actions.requeue(stream, id, mayReachAllGroups));
+        }
+        if (!ids.isEmpty()) {
+            return;
+        }
+        if (new StreamReader(client, stream).info() == null) {
+            throw new StreamException("there is no stream '" + ReplyPrinter.escaped(stream) + "'; try streams");
+        }
+        final long left = actions.requeueAll(
+                stream, mayReachAllGroups, (letter, id) -> printer.line(letter + "\t" + id), errors::line);
+        if (left > 0) {
+            throw new StreamException("dead letters that remain: " + left);
+        }
+    }
+
+    private static MessageId id(String text) {
+        MessageId id = MessageId.parse(text);
+        if (id == null) {
+            throw new StreamException("'" + text + "' is not a message ID");
+        }
+        return id;
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands of streams, consumer groups and work queues. */
+package io.quorumlog.client.cli.stream;
