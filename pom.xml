@@ -132,9 +132,6 @@
     <!-- Set by a profile below for the JDKs that know these flags. -->
     <jvm.jdk.flags></jvm.jdk.flags>
     <jvm.chronicle.flags>-Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true -Dbackground.releaser=false</jvm.chronicle.flags>
-    <!-- Modules whose tests the profile mutation tests say so, and which package. -->
-    <mutation.skip>true</mutation.skip>
-    <mutation.package>io.quorumlog</mutation.package>
     <!-- lint.exemptions comes from .mvn/lint-exemptions.properties. -->
     <error-prone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*|.*/io/(${lint.exemptions})[.]java -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.flags>
 
@@ -929,10 +926,7 @@
       </properties>
     </profile>
     <profile>
-      <!--
-        mvn -B -Pmutation test -pl codec,daemon -am: changes the codec and the Raft core in one small way after the other
-        (PIT), and counts the changes that no unit test of theirs notices; they are in target/pit-reports.
-      -->
+      <!-- For scripts/mutate, which sets mutation.classes and mutation.tests. -->
       <id>mutation</id>
       <properties>
         <skipTests>true</skipTests>
@@ -951,20 +945,16 @@
               </dependency>
             </dependencies>
             <configuration>
-              <skip>${mutation.skip}</skip>
+              <failWhenNoMutations>false</failWhenNoMutations>
               <skipTests>false</skipTests>
-              <targetClasses>
-                <param>${mutation.package}.*</param>
-              </targetClasses>
-              <targetTests>
-                <param>${mutation.package}.*</param>
-              </targetTests>
+              <targetClasses>${mutation.classes}</targetClasses>
+              <targetTests>${mutation.tests}</targetTests>
               <!-- The first would count what the instrumented code allocates, the second takes too long for so many runs. -->
               <excludedTestClasses>
                 <param>*AllocationTest</param>
                 <param>*PropertyTest</param>
               </excludedTestClasses>
-              <argLine>${jvm.test.flags}</argLine>
+              <argLine>${jvm.test.flags} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
               <threads>2</threads>
               <timestampedReports>false</timestampedReports>
               <outputFormats>

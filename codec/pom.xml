@@ -13,11 +13,6 @@
   <artifactId>quorumlog-codec</artifactId>
   <name>quorumlog codec</name>
 
-  <properties>
-    <mutation.skip>false</mutation.skip>
-    <mutation.package>io.quorumlog.codec</mutation.package>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

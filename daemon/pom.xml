@@ -15,8 +15,6 @@
 
   <properties>
     <runnable.jar>quorumlog-daemon.jar</runnable.jar>
-    <mutation.skip>false</mutation.skip>
-    <mutation.package>io.quorumlog.raft</mutation.package>
   </properties>
 
   <dependencies>
