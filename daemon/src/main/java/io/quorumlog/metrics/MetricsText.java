@@ -53,7 +53,7 @@ public final class MetricsText {
     }
 
     private void node(final NodeFigures node) {
-        metric("node_info", GAUGE, "Always 1; the labels identify this node.");
+        metric("node_info", GAUGE, "Identifies this node.");
         text.append(name)
                 .append("{node_id=\"")
                 .append(node.nodeId())
@@ -62,20 +62,14 @@ public final class MetricsText {
                 .append("\",durability=\"")
                 .append(escaped(node.durability()))
                 .append("\"} 1\n");
-        metric("loop_stalled_seconds", GAUGE, "How long the event loop has been stalled; 0 if it is responsive.");
+        metric("loop_stalled_seconds", GAUGE, "How long the event loop has been stalled.");
         sample(node.loopStalledNs() / NS_PER_SECOND);
         known("disk_free_bytes", "Free space on the log's disk.", node.diskFreeBytes());
-        single("damaged_files", GAUGE, "Damaged log files found since the node started.", node.damagedFiles());
+        single("damaged_files", GAUGE, "Damaged log files found.", node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
-            metric(
-                    "tls_certificate_expiry_timestamp_seconds",
-                    GAUGE,
-                    "Earliest expiry time of the node's certificate, its issuers and the CAs in tls-ca.");
+            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "Earliest expiry time of a certificate or CA.");
             sample(node.certificateExpiryMs() / MS_PER_SECOND);
-            metric(
-                    "tls_certificate_warning_timestamp_seconds",
-                    GAUGE,
-                    "Earliest time at which one of the node's certificates or CAs is overdue for renewal.");
+            metric("tls_certificate_warning_timestamp_seconds", GAUGE, "When the first renewal is overdue.");
             sample(node.certificateWarningMs() / MS_PER_SECOND);
         }
     }
@@ -95,40 +89,29 @@ public final class MetricsText {
         }
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
-        single(
-                "clients_held_back",
-                GAUGE,
-                "Clients that are paused because memory is low or they have too many requests in flight.",
-                loop.clientsHeldBack());
+        single("clients_held_back", GAUGE, "Clients that are paused by backpressure.", loop.clientsHeldBack());
         single("clients_blocked", GAUGE, "Clients that wait in a read with BLOCK.", replica.blockedClients());
         single(
                 "clients_stalled_total",
                 COUNTER,
-                "Connections whose requests were ended, because what they waited for made no progress.",
+                "Connections whose requests made no progress.",
                 replica.stalledConnectionsTotal());
         members(status);
-        metric(
-                "commit_duration_seconds",
-                "histogram",
-                "On the leader: time from the loop iteration that accepted an entry until it was committed.");
+        metric("commit_duration_seconds", "histogram", "On the leader: time until an entry is committed.");
         histogram("", replica.commits());
         acknowledgements(replica);
-        metric("turn_duration_seconds", "histogram", "Duration of event-loop iterations, excluding idle time.");
+        metric("turn_duration_seconds", "histogram", "Duration of event-loop iterations.");
         histogram("", loop.turns());
     }
 
     private void election(final ReplicaFigures replica, final NodeStatus status) {
-        metric("role", GAUGE, "1 for this node's current Raft role, 0 for the other roles.");
+        metric("role", GAUGE, "1 for this node's Raft role.");
         for (final RoleKind role : RoleKind.values()) {
             labelled("role", role.toString(), role.toString().equals(status.role()) ? 1 : 0);
         }
         single("term", GAUGE, "The Raft term.", status.term());
         single("leader_id", GAUGE, "ID of the leader; 0 if no leader is known.", status.leaderId());
-        single(
-                "blank",
-                GAUGE,
-                "1 while this member's data is missing or incomplete, so that it counts as failed.",
-                replica.isBlank() ? 1 : 0);
+        single("blank", GAUGE, "1 while this member's data is incomplete.", replica.isBlank() ? 1 : 0);
         membership(status);
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
         single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());
@@ -143,26 +126,22 @@ public final class MetricsText {
                 GAUGE,
                 "Members of the cluster, including learners.",
                 status.members().size());
-        single("members_connected", GAUGE, "Members connected to this node, including itself.", connected.size());
+        single("members_connected", GAUGE, "Connected members, including this node.", connected.size());
         single("voters", GAUGE, "Members that vote.", status.voters());
         single(
                 "voters_connected",
                 GAUGE,
-                "Voters connected to this node, including itself if it votes.",
+                "Connected voters, including this node.",
                 connected.stream().filter(member -> !member.isLearner()).count());
         single("learner", GAUGE, "1 while this node does not vote.", status.isLearner() ? 1 : 0);
-        single("membership_index", GAUGE, "Index of the last membership change; 0 if none.", status.membershipIndex());
+        single("membership_index", GAUGE, "Index of the last membership change.", status.membershipIndex());
     }
 
     private void log(final NodeStatus status) {
-        single(
-                "first_index",
-                GAUGE,
-                "Index of the log's first entry; all earlier entries are trimmed.",
-                status.firstIndex());
+        single("first_index", GAUGE, "Index of the log's first entry.", status.firstIndex());
         single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
         single("durable_index", GAUGE, "Highest index that is durable on this node.", status.durableIndex());
-        single("commit_index", GAUGE, "Highest index that this node knows to be committed.", status.commitIndex());
+        single("commit_index", GAUGE, "Highest index known to be committed.", status.commitIndex());
         single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
         single(
@@ -178,7 +157,7 @@ public final class MetricsText {
         single(
                 "compaction_active",
                 GAUGE,
-                "Whether reclaimable bytes come back without a command.",
+                "1 if space is reclaimed without a command.",
                 !status.space().compaction().equals("off")
                                 && status.space().releasedBy().isEmpty()
                         ? 1
@@ -212,15 +191,15 @@ public final class MetricsText {
         single(
                 "retain_free_bytes",
                 GAUGE,
-                "Free space that retention maintains on this disk; 0 if disabled.",
+                "Free space that retention maintains.",
                 status.retained().agreed().freeBytes());
     }
 
     private void streams(final ReplicaFigures replica, final NodeStatus.Table table) {
-        single("table_ready", GAUGE, "1 if the table is loaded; stream commands wait for it.", table.isReady() ? 1 : 0);
+        single("table_ready", GAUGE, "1 if the table is loaded.", table.isReady() ? 1 : 0);
         if (table.isReady()) {
             single("streams", GAUGE, "Streams that exist.", table.streams());
-            single("table_bytes", GAUGE, "Size of the table, which holds streams and writers.", table.bytes());
+            single("table_bytes", GAUGE, "Size of the table.", table.bytes());
         }
         single("table_limit_bytes", GAUGE, "This node's table-bytes setting.", table.limitBytes());
         single("stream_messages_added_total", COUNTER, "Acknowledged XADD requests.", replica.messagesTotal());
@@ -261,9 +240,9 @@ public final class MetricsText {
                 sample(labels.get(i), value.applyAsLong(groups.get(i)));
             }
         };
-        metric("group_lag_messages", GAUGE, "On the leader: messages that the group has yet to receive.");
+        metric("group_lag_messages", GAUGE, "On the leader: messages yet to be received.");
         samples.accept(GroupLags.Group::lag);
-        metric("group_pending_messages", GAUGE, "On the leader: messages that the group has yet to acknowledge.");
+        metric("group_pending_messages", GAUGE, "On the leader: unacknowledged messages.");
         samples.accept(GroupLags.Group::pending);
         labels.subList(Math.max(1, labelsThatFit(groups, DETAIL_LABEL_BYTES).size()), labels.size())
                 .clear();
@@ -271,11 +250,11 @@ public final class MetricsText {
         samples.accept(group -> group.oldestPendingMs() / 1000);
         metric("group_deliveries_total", COUNTER, "On the leader: messages delivered to the group.");
         samples.accept(GroupLags.Group::deliveries);
-        metric("group_dead_letters_total", COUNTER, "On the leader: messages moved to the dead-letter stream.");
+        metric("group_dead_letters_total", COUNTER, "On the leader: dead letters.");
         samples.accept(GroupLags.Group::deadLetters);
-        metric("group_trimmed_unread_total", COUNTER, "On the leader: messages removed before the group got them.");
+        metric("group_trimmed_unread_total", COUNTER, "On the leader: messages removed unread.");
         samples.accept(GroupLags.Group::removedUnread);
-        metric("group_trimmed_pending_total", COUNTER, "On the leader: messages removed while they were pending.");
+        metric("group_trimmed_pending_total", COUNTER, "On the leader: messages removed while pending.");
         samples.accept(GroupLags.Group::removedPending);
     }
 
@@ -305,11 +284,7 @@ public final class MetricsText {
     private void schedules(final ScheduleFigures all) {
         single("scheduled_messages", GAUGE, "On the leader: messages that wait for their time.", all.messages());
         single("scheduled_limit_messages", GAUGE, "On the leader: the most that table-bytes allows.", all.limit());
-        single(
-                "scheduled_errors",
-                GAUGE,
-                "On the leader: messages that stay, because their time is invalid or they are too big.",
-                all.errors());
+        single("scheduled_errors", GAUGE, "On the leader: messages that can't move.", all.errors());
         metric("scheduled_overdue_seconds", GAUGE, "On the leader: how late the most overdue message is.");
         sample(all.overdueMs() / MS_PER_SECOND);
         metric("stream_overdue_seconds", GAUGE, "On the leader: the same, with that message's stream.");
@@ -337,7 +312,7 @@ public final class MetricsText {
     }
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
-        single("appends_total", COUNTER, "Acknowledged appends, including messages of streams.", status.appendsTotal());
+        single("appends_total", COUNTER, "Acknowledged appends and messages.", status.appendsTotal());
         single("reads_total", COUNTER, "READ, TAIL and LAST requests, and reads of streams.", status.readsTotal());
         metric("errors_total", COUNTER, "Error replies, by error code.");
         final List<String> codes = ErrorCounts.CODES;
@@ -364,11 +339,11 @@ public final class MetricsText {
         if (!RoleKind.LEADER.toString().equals(status.role())) {
             return;
         }
-        metric("peer_match_index", GAUGE, "On the leader: highest index that is durable on the peer.");
+        metric("peer_match_index", GAUGE, "On the leader: the peer's durable index.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.matchIndex());
         }
-        metric("peer_last_contact_seconds", GAUGE, "On the leader: time since the last message from the peer.");
+        metric("peer_last_contact_seconds", GAUGE, "On the leader: time since the peer was heard.");
         for (final NodeStatus.Member peer : peers) {
             if (peer.lastContactMs() != NodeStatus.NEVER) {
                 labelled("peer", peer.id(), peer.lastContactMs() / MS_PER_SECOND);
@@ -384,7 +359,7 @@ public final class MetricsText {
         metric(
                 "peer_acknowledge_duration_seconds",
                 "histogram",
-                "On the leader: time from the loop iteration that accepted an entry until it was durable on the peer.");
+                "On the leader: time until an entry is durable on the peer.");
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() != replica.status().nodeId()) {
                 histogram("peer=\"" + members.get(i).id() + "\"", replica.acknowledgements()[i]);
@@ -393,7 +368,7 @@ public final class MetricsText {
     }
 
     private void flushes(final FlushFigures flushes) {
-        metric("flush_duration_seconds", "histogram", "Duration of one write to the log files, including the flush.");
+        metric("flush_duration_seconds", "histogram", "Duration of one write and flush.");
         histogram("", flushes.times());
         single("flushed_bytes_total", COUNTER, "Log bytes flushed.", flushes.bytesTotal());
     }
@@ -407,7 +382,7 @@ public final class MetricsText {
         bareKnown("process_resident_memory_bytes", "Resident memory.", process.residentBytes());
         bareKnown("process_open_fds", "Open file descriptors.", process.openFiles());
         bareKnown("process_max_fds", "Maximum number of open file descriptors.", process.maxFiles());
-        bare("process_start_time_seconds", GAUGE, "Start time of this process, in seconds since the Unix epoch.");
+        bare("process_start_time_seconds", GAUGE, "Unix time of this process's start.");
         sample(process.startTimeMs() / MS_PER_SECOND);
         bare("jvm_gc_collection_seconds", "summary", "Time spent in garbage collection.");
         for (final ProcessFigures.Collector collector : process.collectors()) {

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Links that carry little, or late, or not everything: nobody takes them for dead. */
 @Tag("faults")
@@ -62,23 +64,27 @@ final class SlowLinkIT {
                 .toList());
     }
 
-    /** The transfer takes a hundred election timeouts, and heartbeats pass between its parts. */
-    @Test
-    void largestTransactionGetsItsReplyOverALinkThatNeedsHalfAMinute() {
+    /** The transfer takes a hundred election timeouts. One message is one frame, and heartbeats pass between the parts of many. */
+    @ParameterizedTest
+    @CsvSource({"1, 16384, 4", "160, 64, 3"})
+    void largestTransactionGetsItsReplyOverALinkThatNeedsHalfAMinute(
+            final int messages, final int kib, final int mbits) {
+        cluster.setting("max-entry-bytes", 16 << 20);
         final int leader = cluster.startAll();
         cluster.awaitAllFollow();
         final long term = cluster.term();
         IntStream.rangeClosed(1, 3)
                 .filter(id -> id != leader)
-                .forEach(id -> cluster.network().slowDown(id, 4));
-        final String value = "v".repeat(ENTRY_BYTES - 1024);
+                .forEach(id -> cluster.network().slowDown(id, mbits));
+        final String value = "v".repeat((kib - 1) * 1024);
 
         try (RespClient client = cluster.client(leader).timeoutMs(120_000)) {
             client.call("MULTI");
-            for (int i = 0; i < 256; i++) {
+            for (int i = 0; i < messages; i++) {
                 assertEquals("QUEUED", client.call("XADD", "s", "*", "f", value));
             }
-            assertEquals(256, ((List<?>) client.call("EXEC")).size());
+            final Object replies = client.call("EXEC");
+            assertTrue(replies instanceof List<?> ids && ids.size() == messages, String.valueOf(replies));
         }
         assertEquals(term, cluster.term());
     }
