@@ -7,6 +7,7 @@ import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.net.io.NetMemory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.node.config.GatheringMode;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.monitor.NodeMetrics;
@@ -109,7 +110,9 @@ final class NodeAssembly {
     private ReplicaSettings replicaSettings(final TableMemory tableMemory) {
         final TableLimits limits = TableLimits.DEFAULT
                 .withTableBytes(tableMemory.tableBytes())
-                .withGatherAfterMs(config.isGathering() ? TableLimits.DEFAULT.gatherAfterMs() : 0)
+                .withGathering(
+                        config.gathering() == GatheringMode.OFF ? 0 : TableLimits.DEFAULT.gatherAfterMs(),
+                        config.gathering() == GatheringMode.AUTO)
                 .withLargeRequests(tableMemory.allowsLargeRequests());
         return new ReplicaSettings(
                 limits, config.initialCompaction(), config.forwardMode(), config.isReadOnly(), Integer.MAX_VALUE);

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.cleaner.Gatherer;
 import java.util.Objects;
@@ -15,15 +16,26 @@ final class GatheringPolicy {
         LEVEL,
         PLAIN_ENTRIES,
         UNKNOWN_DISK,
-        LOW_DISK
+        LOW_DISK,
+        LARGE_LOG
     }
+
+    /** While the originals stay, the log may take this share of a disk. */
+    private static final int LOG_SHARE = 10;
 
     private final SpaceHost host;
     private final Raft raft;
     private final ReplicaLog log;
     private final MemberCapacity capacity;
+    private final boolean isSparing;
 
-    GatheringPolicy(final SpaceHost host, final Raft raft, final ReplicaLog log, final MemberCapacity capacity) {
+    GatheringPolicy(
+            final SpaceHost host,
+            final Raft raft,
+            final ReplicaLog log,
+            final MemberCapacity capacity,
+            final boolean isSparing) {
+        this.isSparing = isSparing;
         this.host = host;
         this.raft = raft;
         this.log = log;
@@ -39,13 +51,23 @@ final class GatheringPolicy {
             return Obstacle.LEVEL;
         }
         // Each pack would bring the deletion of the plain entries before it nearer.
-        if (host.mostGenerous().freeBytes() > 0 && log.lastClientIndex() >= Math.max(1, log.nextFirstIndex())) {
+        if (host.mostGenerous().freeBytes() > 0 && hasPlainEntries()) {
             return Obstacle.PLAIN_ENTRIES;
         }
         if (capacity.unknownVoter() != 0) {
             return Obstacle.UNKNOWN_DISK;
         }
-        return capacity.memberWithoutSpare() == null ? Obstacle.NONE : Obstacle.LOW_DISK;
+        if (capacity.memberWithoutSpare() != null) {
+            return Obstacle.LOW_DISK;
+        }
+        final boolean freesOriginals = log.compaction() == Compaction.ON && !hasPlainEntries();
+        return isSparing && !freesOriginals && log.bytes() >= capacity.smallestDisk().diskBytes / LOG_SHARE
+                ? Obstacle.LARGE_LOG
+                : Obstacle.NONE;
+    }
+
+    private boolean hasPlainEntries() {
+        return log.lastClientIndex() >= Math.max(1, log.nextFirstIndex());
     }
 
     NodeStatus.Gathering status(final Gatherer gatherer) {
@@ -69,6 +91,13 @@ final class GatheringPolicy {
             case LOW_DISK ->
                 "the disk of member " + Objects.requireNonNull(capacity.memberWithoutSpare()).member
                         + " has too little free space";
+            case LARGE_LOG ->
+                "the log takes a tenth of the disk of member " + capacity.smallestDisk().member
+                        + "; to continue, set gathering=on, or free the originals with "
+                        + (hasPlainEntries()
+                                ? "TRIM " + (log.lastClientIndex() + 1) + ", which deletes the plain entries, and "
+                                : "")
+                        + "COMPACTION on, which shortens the history of READ ... ALL";
         };
     }
 }

@@ -314,6 +314,15 @@ final class MemberCapacity {
         return null;
     }
 
+    /** The voter with the smallest disk. */
+    Capacity smallestDisk() {
+        Capacity smallest = own;
+        for (int i = 1; i < known.size(); i++) {
+            smallest = known.get(i).diskBytes < smallest.diskBytes ? known.get(i) : smallest;
+        }
+        return smallest;
+    }
+
     /** On a leader, a voter that is not connected, or has not reported its disk; otherwise 0. */
     int unknownVoter() {
         return unknownVoter;

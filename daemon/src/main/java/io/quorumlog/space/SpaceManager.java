@@ -88,7 +88,8 @@ public final class SpaceManager implements BackgroundTask {
                 () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
                 backupHold::firstIndex);
         checkpointer = new Checkpointer(raft, log, table, proposer, host::onTableLost, sweeper::oldestLiveIndex);
-        gatheringPolicy = new GatheringPolicy(host, raft, log, capacity);
+        gatheringPolicy =
+                new GatheringPolicy(host, raft, log, capacity, table.limits().gathersSparingly());
         gatherer = new Gatherer(raft, log, table, proposer, streams, gatheringPolicy::isAllowed);
         gathering = new ReadingTask(gatherer, log.reader().reads(), proposer);
         sweeping = new ReadingTask(sweeper, log.reader().reads(), proposer);

@@ -3,7 +3,7 @@ package io.quorumlog.table;
 import io.quorumlog.codec.peer.PeerLimits;
 
 /**
- * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes} and no gathering, only tests use other
+ * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes} and how to gather, only tests use other
  * values than {@link #DEFAULT}.
  *
  * @param checkpointSliceBytes rows that a checkpoint appends per iteration
@@ -16,6 +16,7 @@ import io.quorumlog.codec.peer.PeerLimits;
  * @param streamSeeks random reads of the log that all stream commands together start per iteration
  * @param largeBatchBytes of a transaction; 0 if the node lacks the memory for large transactions and replies
  * @param gatherAfterMs the age at which scattered messages are gathered; 0 for never
+ * @param gathersSparingly whether gathering leaves queues alone, and stops early if its originals would stay
  */
 public record TableLimits(
         int checkpointSliceBytes,
@@ -27,7 +28,8 @@ public record TableLimits(
         int fanOut,
         int streamSeeks,
         int largeBatchBytes,
-        long gatherAfterMs) {
+        long gatherAfterMs,
+        boolean gathersSparingly) {
     /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
     private static final long DEFAULT_TABLE_BYTES = 64 << 20;
 
@@ -53,7 +55,8 @@ public record TableLimits(
                 16,
                 128,
                 0,
-                GATHER_AFTER_MS);
+                GATHER_AFTER_MS,
+                false);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -71,7 +74,8 @@ public record TableLimits(
                 newFanOut,
                 newStreamSeeks,
                 largeBatchBytes,
-                gatherAfterMs);
+                gatherAfterMs,
+                gathersSparingly);
     }
 
     public TableLimits withLargeRequests(final boolean allowed) {
@@ -93,10 +97,15 @@ public record TableLimits(
                 fanOut,
                 streamSeeks,
                 bytes,
-                gatherAfterMs);
+                gatherAfterMs,
+                gathersSparingly);
     }
 
     public TableLimits withGatherAfterMs(final long ms) {
+        return withGathering(ms, gathersSparingly);
+    }
+
+    public TableLimits withGathering(final long ms, final boolean isSparing) {
         return new TableLimits(
                 checkpointSliceBytes,
                 loadSliceBytes,
@@ -107,6 +116,7 @@ public record TableLimits(
                 fanOut,
                 streamSeeks,
                 largeBatchBytes,
-                ms);
+                ms,
+                isSparing);
     }
 }

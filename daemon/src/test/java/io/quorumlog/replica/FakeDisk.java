@@ -18,6 +18,7 @@ public final class FakeDisk implements DiskSpace {
     private static final ReserveFloors FLOORS = new ReserveFloors(RESERVE_BYTES / 5);
 
     public long free = TOTAL_BYTES / 2;
+    public long total = TOTAL_BYTES;
     public boolean isUsingReserve;
     public boolean isDeleting;
     /** Without the reserve. If it is set before {@link #mount}, the free space follows from the size of the log. */
@@ -69,7 +70,7 @@ public final class FakeDisk implements DiskSpace {
 
     @Override
     public long totalBytes() {
-        return files == null ? TOTAL_BYTES : size;
+        return files == null ? total : size;
     }
 
     @Override

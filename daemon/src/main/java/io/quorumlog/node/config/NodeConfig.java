@@ -29,7 +29,7 @@ import java.util.List;
  * @param electionTimeoutMs the minimum election timeout; at least twice {@code heartbeatMs}
  * @param maxEntryBytes the maximum payload size
  * @param tableBytes the size of the replicated table at which streams may not grow; 0 if the memory decides
- * @param isGathering whether this node gathers scattered messages while it leads
+ * @param gathering how this node gathers scattered messages while it leads
  * @param isReadOnly whether this only member refuses changes, and makes none of its own
  * @param retained the retention limits
  * @param warnings warnings about values that are valid but probably unintended
@@ -57,7 +57,7 @@ public record NodeConfig(
         int maxEntryBytes,
         long tableBytes,
         Compaction initialCompaction,
-        boolean isGathering,
+        GatheringMode gathering,
         ForwardMode forwardMode,
         boolean isReadOnly,
         Retained retained,

@@ -72,10 +72,10 @@ public enum Setting {
             "whether a new cluster reclaims the space of deleted messages: never, when a disk runs low, or always;"
                     + " the command COMPACTION changes it later"),
     GATHERING(
-            "on|off",
-            "on",
-            "whether this node, as the leader, copies old messages that lie between those of other streams into packs,"
-                    + " which read several times as fast but take more disk space"),
+            "MODE",
+            "auto",
+            "on, off or auto: whether this node, as the leader, copies old messages that lie between those of other streams"
+                    + " into packs, which read several times as fast but take more disk space; auto spares queues and small disks"),
     FORWARD(
             "MODE",
             "on",

@@ -80,7 +80,7 @@ public final class SettingsReader {
                 tableBytes(),
                 List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON)
                         .get(choice(Setting.INITIAL_COMPACTION, "off", "auto", "on")),
-                choice(Setting.GATHERING, "on", "off") == 0,
+                GatheringMode.values()[choice(Setting.GATHERING, "auto", "on", "off")],
                 List.of(ForwardMode.ON, ForwardMode.OFF, ForwardMode.AS_MASTER)
                         .get(choice(Setting.FORWARD, "on", "off", "as-master")),
                 isReadOnly(cluster),

@@ -4,6 +4,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.StreamPacker.Progress;
 import io.quorumlog.stream.index.StreamRow;
@@ -38,6 +39,7 @@ public final class Gatherer implements BackgroundTask {
     private final Streams streams;
     private final BooleanSupplier isAllowed;
     private final long ageNs;
+    private final boolean isSparing;
     private final WorkBudget work;
     private final StreamPacker packer;
     private final TableScan scan;
@@ -74,6 +76,7 @@ public final class Gatherer implements BackgroundTask {
         this.streams = streams;
         this.isAllowed = isAllowed;
         ageNs = TimeUnit.MILLISECONDS.toNanos(table.limits().gatherAfterMs());
+        isSparing = table.limits().gathersSparingly();
         scan = new TableScan(table.rows(), StreamRow.TYPE);
         work = new WorkBudget(table.rows(), table.limits().streamSeeks());
         packer = new StreamPacker(log, proposer, streams, work, table.limits().fanOut());
@@ -166,7 +169,7 @@ public final class Gatherer implements BackgroundTask {
                 break;
             }
             streams.selectRow(scan.row());
-            progress = packer.step(youngFrom, isIdle);
+            progress = isSparing && isQueue() ? Progress.DONE : packer.step(youngFrom, isIdle);
             if (progress == Progress.DONE || progress == Progress.WAITING) {
                 hasWaited |= progress == Progress.WAITING;
                 scan.pass(streams.row().buffer, 0, streams.row().keyLength);
@@ -180,6 +183,15 @@ public final class Gatherer implements BackgroundTask {
         if (progress == Progress.READING) {
             throw ReadPending.INSTANCE;
         }
+    }
+
+    /** Whether the selected stream's messages are read once or removed in time, so that packs would not pay. */
+    private boolean isQueue() {
+        return streams.row().expiresAtMs() != 0
+                || streams.groups().first()
+                || streams.policies().maxAgeMs() > 0
+                || streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL
+                || streams.schedules().isOn();
     }
 
     @Override

@@ -181,6 +181,65 @@ class GathererTest {
         assertEquals("off", status("gathering"));
     }
 
+    private void gatherSparingly() {
+        member = new SingleMember(256 * 1024, TableLimits.DEFAULT.withGathering(1000 * AGE_SECONDS, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XGROUP CREATE s3 g 0",
+                "EXPIRE s3 9999",
+                "XCFGSET s3 MAXAGE 9999999",
+                "XCFGSET s3 TRIMACKED 5",
+                "XCFGSET s3 SCHEDULE at jobs"
+            })
+    void autoLeavesAQueueAloneAndOnDoesNot(final String makesQueue) {
+        gatherSparingly();
+        interleave(1, 20);
+        member.ask(makesQueue);
+        assertComesToRestWith((STREAMS - 1) * 20);
+
+        member.limits = TableLimits.DEFAULT;
+        member.restart();
+        assertComesToRestWith(STREAMS * 20);
+    }
+
+    @Test
+    void autoStopsAtATenthOfTheDiskUnlessCompactionCanFreeTheOriginals() {
+        gatherSparingly();
+        final long plain = member.number("APPEND plain");
+        interleave(1, 20);
+        member.disk.total = 9 * member.log.bytes();
+        assertComesToRestWith(0);
+        assertEquals(
+                "the log takes a tenth of the disk of member 1; to continue, set gathering=on, or free the originals with TRIM "
+                        + (plain + 1)
+                        + ", which deletes the plain entries, and COMPACTION on, which shortens the history of READ ... ALL",
+                status("gathering_paused_by"));
+
+        member.number("TRIM " + (plain + 1));
+        member.ask("COMPACTION auto");
+        member.idle(UNTIL_GATHERED_SECONDS);
+        assertEquals("0", status("gathered_messages_total"));
+        member.ask("COMPACTION on");
+        member.idle(UNTIL_GATHERED_SECONDS);
+        assertEquals("idle", status("gathering"));
+    }
+
+    @Test
+    void plainEntryKeepsAutoFromRelyingOnCompaction() {
+        gatherSparingly();
+        member.ask("APPEND plain", "COMPACTION on");
+        interleave(1, 20);
+        member.disk.total = 9 * member.log.bytes();
+        assertComesToRestWith(0);
+
+        member.limits = TableLimits.DEFAULT;
+        member.restart();
+        assertComesToRestWith(STREAMS * 20);
+    }
+
     @Test
     void itPausesBeforeADiskIsLow() {
         member.disk.free = FakeDisk.TOTAL_BYTES / 4 + (1L << 30);

@@ -33,6 +33,7 @@ final class GatheringIT {
         fill(cluster.awaitLeader(), 1, MESSAGES / 2);
         cluster.killAll();
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.giveVersion(id, Version.TODAY));
+        cluster.setting("gathering", "on");
         cluster.startAll();
         cluster.awaitAllFollow();
         ToolRun.client(cluster, "", "level", Integer.toString(Level.NEWEST)).expect(0, "");
