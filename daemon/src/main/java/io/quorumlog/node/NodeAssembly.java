@@ -1,6 +1,8 @@
 package io.quorumlog.node;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.Flusher;
 import io.quorumlog.net.ListeningPorts;
@@ -19,13 +21,16 @@ import io.quorumlog.node.notice.MembershipLogger;
 import io.quorumlog.node.notice.ReplicaLogger;
 import io.quorumlog.node.notice.RoleLogger;
 import io.quorumlog.node.notice.RoundTripLogger;
+import io.quorumlog.node.notice.ScrubLogger;
 import io.quorumlog.node.security.UsersWatcher;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.replica.ReplicaSettings;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.directory.Redundancy;
 import io.quorumlog.table.TableLimits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -86,6 +91,7 @@ final class NodeAssembly {
                                 flushThread,
                                 opened.disk(),
                                 tableMemory,
+                                damage -> reportDamage(damage, opened, log.membership()),
                                 onDiskFull,
                                 onRemoved,
                                 new PeersFile(config.dataDir()),
@@ -105,6 +111,12 @@ final class NodeAssembly {
                 SystemNanoClock.INSTANCE.nanoTime());
         events.start(replica, new LoopFlusher(flushThread));
         return replica;
+    }
+
+    /** Another thread does this, because it writes a file. */
+    private void reportDamage(final DamagedLogException damage, final OpenedLog opened, final Membership members) {
+        final boolean isRepairable = Redundancy.canOthersRepair(new NodeIdentity(config.nodeId(), members));
+        new Thread(() -> new ScrubLogger(opened, metrics, members).onDamage(damage, isRepairable), "damage").start();
     }
 
     private ReplicaSettings replicaSettings(final TableMemory tableMemory) {

@@ -2,6 +2,7 @@ package io.quorumlog.node;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.security.UsersWatcher;
@@ -9,6 +10,7 @@ import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaHost;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.store.directory.FlushThread;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.SystemEpochMicroClock;
@@ -21,6 +23,7 @@ record NodeHost(
         FlushThread flushThread,
         DiskSpace diskSpace,
         TableMemory tableMemory,
+        Consumer<DamagedLogException> reportDamage,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,
@@ -108,5 +111,10 @@ record NodeHost(
     @Override
     public void onRemoved(final int reporter) {
         stopForRemoval.accept(reporter);
+    }
+
+    @Override
+    public void onDamage(final DamagedLogException damage) {
+        reportDamage.accept(damage);
     }
 }

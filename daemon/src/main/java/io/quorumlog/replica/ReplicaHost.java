@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.status.PendingText;
 import org.jspecify.annotations.NullMarked;
 
@@ -60,6 +61,9 @@ public interface ReplicaHost {
 
     /** Starts rendering the METRICS reply on another thread. */
     PendingText metrics();
+
+    /** Background work has met a damaged entry, and continues without it. */
+    void onDamage(DamagedLogException damage);
 
     /** The disk is full, and retention has freed nothing. The node must stop. */
     void onDiskFull();

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.Retained;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.space.SpaceHost;
@@ -128,5 +129,10 @@ record ReplicaSpaceHost(
     @Override
     public void onMessagesMissing() {
         environment.listener().onMessagesMissing();
+    }
+
+    @Override
+    public void onDamage(final DamagedLogException damage) {
+        environment.host().onDamage(damage);
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.DamageGuard;
 import io.quorumlog.stream.cleaner.LogSamples;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,6 +39,7 @@ final class CleaningPolicy {
     private final Streams streams;
     private final LogSamples samples;
     private final Cleaner cleaner;
+    private final DamageGuard damage;
     private final Retention retention;
     private final MemberCapacity capacity;
     private final BackupHold backupHold;
@@ -66,6 +68,7 @@ final class CleaningPolicy {
             final Streams streams,
             final LogSamples samples,
             final Cleaner cleaner,
+            final DamageGuard damage,
             final Retention retention,
             final MemberCapacity capacity,
             final BackupHold backupHold,
@@ -80,6 +83,7 @@ final class CleaningPolicy {
         this.streams = streams;
         this.samples = samples;
         this.cleaner = cleaner;
+        this.damage = damage;
         this.retention = retention;
         this.capacity = capacity;
         recheckedNs = nowNs;
@@ -169,6 +173,7 @@ final class CleaningPolicy {
             log.trimming().closeFileOf(stuck);
             goal = stuck < limit ? Math.max(goal, Math.min(limit, log.trimming().endOfClosedFile(stuck))) : goal;
         }
+        goal = Math.min(goal, damage.heldIndex());
         if (goal <= log.releasedBefore()) {
             return;
         }

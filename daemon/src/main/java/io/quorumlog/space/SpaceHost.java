@@ -2,6 +2,7 @@ package io.quorumlog.space;
 
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.Retained;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.membership.PeerDirectory;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -63,6 +64,9 @@ public interface SpaceHost {
     void onWarning(String text);
 
     void onError(String text);
+
+    /** Background work has met a damaged entry, and continues without it. */
+    void onDamage(DamagedLogException damage);
 
     /** The disk is full, and retention has freed nothing. The node must stop. */
     void onDiskFull();

@@ -12,6 +12,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.DamageGuard;
 import io.quorumlog.stream.cleaner.Gatherer;
 import io.quorumlog.stream.cleaner.LogSamples;
 import io.quorumlog.stream.cleaner.StreamSweeper;
@@ -45,6 +46,7 @@ public final class SpaceManager implements BackgroundTask {
     private final MemberCapacity capacity;
 
     private final StreamSweeper sweeper;
+    private final DamageGuard damage;
     private final Cleaner cleaner;
     private final GatheringPolicy gatheringPolicy;
     private final Gatherer gatherer;
@@ -76,12 +78,13 @@ public final class SpaceManager implements BackgroundTask {
         trimmedFiles = new TrimmedFiles(host, log, pressure);
         warnings = new RetentionWarnings(host, log, retention, trimmedFiles, nowNs);
         capacity = new MemberCapacity(host, log, table.limits());
-        sweeper = new StreamSweeper(raft, log, table, streams, host::onMessagesMissing);
-        cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper);
+        damage = new DamageGuard(raft, log, host::onDamage);
+        sweeper = new StreamSweeper(raft, log, table, streams, host::onMessagesMissing, damage);
+        cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper, damage);
         final LogSamples samples = new LogSamples(log, table, proposer, streams);
         backupHold = new BackupHold(log, table.rows(), proposer, streams);
         cleaning = new CleaningPolicy(
-                raft, log, streams, samples, cleaner, retention, capacity, backupHold, host::onWarning, nowNs);
+                raft, log, streams, samples, cleaner, damage, retention, capacity, backupHold, host::onWarning, nowNs);
         admission = new DiskAdmission(log, samples, cleaning, capacity, host::onWarning, nowNs);
         retention.withStreams(
                 samples::copiedBytes,
@@ -90,7 +93,7 @@ public final class SpaceManager implements BackgroundTask {
         checkpointer = new Checkpointer(raft, log, table, proposer, host::onTableLost, sweeper::oldestLiveIndex);
         gatheringPolicy =
                 new GatheringPolicy(host, raft, log, capacity, table.limits().gathersSparingly());
-        gatherer = new Gatherer(raft, log, table, proposer, streams, gatheringPolicy::isAllowed);
+        gatherer = new Gatherer(raft, log, table, proposer, streams, gatheringPolicy::isAllowed, damage);
         gathering = new ReadingTask(gatherer, log.reader().reads(), proposer);
         sweeping = new ReadingTask(sweeper, log.reader().reads(), proposer);
         moving = new ReadingTask(cleaning::onIteration, log.reader().reads(), proposer);
@@ -275,6 +278,9 @@ public final class SpaceManager implements BackgroundTask {
     public String keptFor(final long nowNs) {
         if (retention.awaitedMember() != 0) {
             return "settings of member " + retention.awaitedMember();
+        }
+        if (!damage.keptFor().isEmpty()) {
+            return damage.keptFor();
         }
         final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
         return trimmedFiles.keptFor().isEmpty() && isHeldByClock ? "clock" : trimmedFiles.keptFor();

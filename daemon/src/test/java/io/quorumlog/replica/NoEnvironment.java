@@ -4,6 +4,7 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.AuditKind;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
@@ -218,5 +219,10 @@ public record NoEnvironment(
     @Override
     public void onRequestsEnded(final String report) {
         notices.add("WARN " + report);
+    }
+
+    @Override
+    public void onDamage(final DamagedLogException damage) {
+        notices.add("DAMAGE " + damage.getMessage());
     }
 }

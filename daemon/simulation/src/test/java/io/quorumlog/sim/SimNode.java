@@ -1177,4 +1177,10 @@ final class SimNode implements ReplicaHost {
     void trace(final String what, final int peer, final byte[] frame) {
         simulation.trace(id, what, peer, 0, 0, frame);
     }
+
+    /** Simulated disks damage no flushed record. */
+    @Override
+    public void onDamage(final DamagedLogException damage) {
+        throw damage;
+    }
 }

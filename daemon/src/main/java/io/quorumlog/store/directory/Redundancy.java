@@ -35,4 +35,9 @@ public final class Redundancy {
         }
         return members.voters() >= (origin == Origin.COPY ? FEWEST_VOTERS_WITH_OTHERS : FEWEST_VOTERS_THAT_REPAIR);
     }
+
+    /** The same for a directory that is no copy. */
+    public static boolean canOthersRepair(final NodeIdentity current) {
+        return canOthersRepair(current, Origin.ORIGINAL);
+    }
 }

@@ -1,6 +1,7 @@
 package io.quorumlog.stream.cleaner;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamReader;
@@ -32,6 +33,7 @@ public final class Cleaner implements BackgroundTask {
     private final WorkBudget work;
     private final MessageMover mover;
     private final TableScan scan;
+    private final DamageGuard damage;
     // Of the current or last pass.
     private long term;
     private long target;
@@ -45,7 +47,9 @@ public final class Cleaner implements BackgroundTask {
             final ReplicatedTable table,
             final Proposer proposer,
             final Streams streams,
-            final StreamSweeper sweeper) {
+            final StreamSweeper sweeper,
+            final DamageGuard damage) {
+        this.damage = damage;
         this.raft = raft;
         this.log = log;
         this.streams = streams;
@@ -95,7 +99,7 @@ public final class Cleaner implements BackgroundTask {
     private void visit() {
         final long before = raft.appendedBytes();
         streams.selectRow(scan.row());
-        if (!mover.move(target)) {
+        if (!move()) {
             scan.pass();
             return;
         }
@@ -103,6 +107,15 @@ public final class Cleaner implements BackgroundTask {
         writtenBytes += bytes;
         windowBytes = (raft.commitIndex() >= lastMoveIndex ? 0 : windowBytes) + bytes;
         lastMoveIndex = log.lastIndex();
+    }
+
+    private boolean move() {
+        try {
+            return mover.move(target);
+        } catch (DamagedLogException e) {
+            damage.hold(e, streams.row());
+            return false;
+        }
     }
 
     @Override

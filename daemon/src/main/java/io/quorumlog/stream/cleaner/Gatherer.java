@@ -70,7 +70,8 @@ public final class Gatherer implements BackgroundTask {
             final ReplicatedTable table,
             final Proposer proposer,
             final Streams streams,
-            final BooleanSupplier isAllowed) {
+            final BooleanSupplier isAllowed,
+            final DamageGuard damage) {
         this.raft = raft;
         this.log = log;
         this.streams = streams;
@@ -79,7 +80,7 @@ public final class Gatherer implements BackgroundTask {
         isSparing = table.limits().gathersSparingly();
         scan = new TableScan(table.rows(), StreamRow.TYPE);
         work = new WorkBudget(table.rows(), table.limits().streamSeeks());
-        packer = new StreamPacker(log, proposer, streams, work, table.limits().fanOut());
+        packer = new StreamPacker(log, proposer, streams, work, table.limits().fanOut(), damage);
     }
 
     public boolean isEnabled() {

@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamWriter;
@@ -105,7 +106,7 @@ final class MessageMover {
                     hasMoved |= list.count(slot) == 1
                             ? copy(list, slot, depth)
                             : moveChild(list, slot, trimmed, oldest, target, depth);
-                } catch (ReadPending e) {
+                } catch (ReadPending | DamagedLogException e) {
                     lookAhead(list, slot + 1, target);
                     if (!batch.isOpen()) {
                         throw e;

@@ -2,6 +2,7 @@ package io.quorumlog.stream.cleaner;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamWriter;
@@ -93,7 +94,7 @@ final class MoveBatch {
         final StreamRow stream = streams.row();
         try {
             stream.oldestIndex = oldestMessage.search(stream);
-        } catch (ReadPending e) {
+        } catch (ReadPending | DamagedLogException e) {
             stream.oldestIndex = StreamRow.UNKNOWN;
         }
         streams.writer().store();

@@ -3,6 +3,7 @@ package io.quorumlog.stream.cleaner;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
@@ -40,6 +41,7 @@ final class StreamPacker {
     private final StreamWriter writer;
     private final MoveBatch batch;
     private final PackWriter pack;
+    private final DamageGuard damage;
     private final Pointers edge = new Pointers();
 
     /** Two messages that are at most this many entries apart take one read. */
@@ -63,7 +65,9 @@ final class StreamPacker {
             final Proposer proposer,
             final Streams streams,
             final WorkBudget work,
-            final int fanOut) {
+            final int fanOut,
+            final DamageGuard damage) {
+        this.damage = damage;
         this.log = log;
         this.work = work;
         reader = new StreamReader(log, proposer, work, 1);
@@ -189,6 +193,9 @@ final class StreamPacker {
         } catch (ReadPending e) {
             lookAhead(list, slot + 1, list.size());
             return false;
+        } catch (DamagedLogException e) {
+            damage.skip(e);
+            return false;
         }
         hasRead = true;
         if (!visit(child, trimmed, depth + 1)) {
@@ -246,7 +253,7 @@ final class StreamPacker {
         return true;
     }
 
-    /** Leaves out large messages, and those that compaction has packed. Returns false if it needs the disk. */
+    /** Leaves out large or damaged messages, and those that compaction has packed. Returns false if it needs the disk. */
     private boolean collect(final Pointers list, final int from, final int to) {
         pack.clear();
         for (int slot = from; slot < to; slot++) {
@@ -256,6 +263,9 @@ final class StreamPacker {
             } catch (ReadPending e) {
                 lookAhead(list, slot + 1, to);
                 return false;
+            } catch (DamagedLogException e) {
+                damage.skip(e);
+                continue;
             }
             if (entry != null && entry.kind() != RecordKind.PACK) {
                 reader.cursor().find(entry, list.ms(slot), list.sequence(slot));

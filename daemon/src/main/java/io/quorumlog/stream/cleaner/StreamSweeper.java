@@ -1,6 +1,7 @@
 package io.quorumlog.stream.cleaner;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
@@ -30,6 +31,7 @@ public final class StreamSweeper implements BackgroundTask {
     private final StreamWriter writer;
     private final OldestMessage oldestMessage;
     private final TableScan scan;
+    private final DamageGuard damage;
 
     private boolean isHurried;
     private long term;
@@ -45,7 +47,9 @@ public final class StreamSweeper implements BackgroundTask {
             final ReplicaLog log,
             final ReplicatedTable table,
             final Streams streams,
-            final Runnable onMessagesMissing) {
+            final Runnable onMessagesMissing,
+            final DamageGuard damage) {
+        this.damage = damage;
         this.table = table;
         this.onMessagesMissing = onMessagesMissing;
         this.raft = raft;
@@ -146,7 +150,13 @@ public final class StreamSweeper implements BackgroundTask {
             return true;
         }
         if (stream.oldestIndex == StreamRow.UNKNOWN) {
-            stream.oldestIndex = oldestMessage.search(stream);
+            try {
+                stream.oldestIndex = oldestMessage.search(stream);
+            } catch (DamagedLogException e) {
+                damage.hold(e, stream);
+                oldestInPass = Math.min(oldestInPass, log.neededFrom());
+                return true;
+            }
             // Stored, so that later passes read nothing for a quiet stream. A full disk must not stop the pass.
             if (writer.reserveChange()) {
                 writer.store();

@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
@@ -165,8 +166,8 @@ public final class StreamReader {
             try {
                 log.reader().moveTo(ahead, index);
                 log.reader().touch(ahead);
-            } catch (ReadPending e) {
-                ahead.seek(0); // The next one must not walk through the same page.
+            } catch (ReadPending | DamagedLogException e) {
+                ahead.seek(0); // The next one must not walk through the same page. Who needs the entry reports damage.
             }
         }
     }

@@ -1,0 +1,61 @@
+package io.quorumlog.stream.cleaner;
+
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.index.StreamRow;
+import java.util.function.Consumer;
+
+/**
+ * Decides what damage means that background work meets. Nobody has asked for that entry, so a node continues if it can. Only if the
+ * damage holds files, and other members can replace it, the node stops, so that its next start repairs it.
+ */
+public final class DamageGuard {
+    private static final int FEWEST_VOTERS_THAT_REPAIR = 3;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final Consumer<DamagedLogException> listener;
+    private boolean isReported;
+    private long heldIndex = -1;
+    private String heldStream = "";
+
+    /** The listener gets only the first damage, as from the scrubber. */
+    public DamageGuard(final Raft raft, final ReplicaLog log, final Consumer<DamagedLogException> listener) {
+        this.raft = raft;
+        this.log = log;
+        this.listener = listener;
+    }
+
+    /** The work can do without the entry. */
+    void skip(final DamagedLogException damage) {
+        if (!isReported) {
+            isReported = true;
+            listener.accept(damage);
+        }
+    }
+
+    /** The stream's messages can't be moved, so the files from its oldest one on must stay. */
+    void hold(final DamagedLogException damage, final StreamRow stream) {
+        if (raft.membership().voters() >= FEWEST_VOTERS_THAT_REPAIR) {
+            throw damage;
+        }
+        skip(damage);
+        final long index = Math.max(stream.oldestIndex, log.neededFrom());
+        if (index <= heldIndex()) {
+            heldIndex = index;
+            heldStream = GroupLags.text(stream.name(), stream.nameLength());
+        }
+    }
+
+    /** The first index that damage keeps on disk, until its message is deleted; otherwise {@link Long#MAX_VALUE}. */
+    public long heldIndex() {
+        return heldIndex >= log.neededFrom() ? heldIndex : Long.MAX_VALUE;
+    }
+
+    /** The same in the words of STATUS; empty if there is none. */
+    public String keptFor() {
+        return heldIndex() == Long.MAX_VALUE ? "" : "damage at entry " + heldIndex + " of stream " + heldStream;
+    }
+}
