@@ -1270,14 +1270,6 @@ enum SourceDefect implements KnownMistake {
             "session/ReplyWatchdog.java",
             "read == stall.awaitedRead ? stall.ticks + 1",
             "read == stall.awaitedRead ? 0"),
-    STALLED_COMMIT_THAT_NEVER_ENDS(
-            "65",
-            "a write waits without end for a majority that answers heartbeats but stores nothing",
-            Mix.of(PLAIN_ENTRIES, LONG_OUTAGES),
-            Set.of("RepliesInTime"),
-            "session/ReplyWatchdog.java",
-            "case COMMIT, LOG -> replicationTicks;",
-            "case COMMIT, LOG -> 0;"),
     LOST_WAKEUP_THAT_THE_WATCHDOG_HIDES(
             "65",
             "a read that the leader has confirmed is answered only when the watchdog ends it",

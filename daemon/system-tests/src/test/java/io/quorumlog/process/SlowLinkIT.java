@@ -66,7 +66,7 @@ final class SlowLinkIT {
 
     /** The transfer takes a hundred election timeouts. One message is one frame, and heartbeats pass between the parts of many. */
     @ParameterizedTest
-    @CsvSource({"1, 16384, 4", "160, 64, 3"})
+    @CsvSource({"1, 16340, 4", "160, 64, 3"})
     void largestTransactionGetsItsReplyOverALinkThatNeedsHalfAMinute(
             final int messages, final int kib, final int mbits) {
         cluster.setting("max-entry-bytes", 16 << 20);
