@@ -34,6 +34,16 @@ public interface Admin {
     /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */
     boolean recordBackup(long index, boolean isDone);
 
+    /** For ERASE CLOSE. Returns the index to trim to so that this member deletes the file with an entry; 0 if it must be asked again. */
+    long closeFileOf(long index);
+
+    /** Why the files below an index can't be erased, with the remedy; null if they can. It may read the log. */
+    @Nullable
+    String erasureObstacle(long index);
+
+    /** Trims the log below an index, and copies the live messages there at once. Returns false if Raft accepts nothing now. */
+    boolean erase(long index);
+
     /**
      * Timestamp of the first client entry there is; {@link NodeStatus#UNKNOWN} if there is none, or it can't be read. May
      * look into an old file, but only once for each first index.

@@ -200,6 +200,27 @@ public final class LogTrimming {
         return state.entries().firstIndex(file);
     }
 
+    /**
+     * Closes the file that holds a committed index, and returns the index to which the log must be trimmed so that this file can be
+     * deleted. Returns 0 if no later file can be the log's first one yet.
+     */
+    public long closeForDeletion(final long index) {
+        final LogFiles files = state.files();
+        for (int file = files.oldest(); file <= files.newest(); file++) {
+            if (state.entries().firstIndex(file) > index && (file == files.oldest() || files.stateOffset(file) > 0)) {
+                return state.entries().firstIndex(file);
+            }
+        }
+        closeFileOf(index);
+        rollIfUnusable();
+        return 0;
+    }
+
+    /** Whether files that the log no longer has are waiting for their deletion to start. */
+    public boolean isDeletionDue() {
+        return state.files().oldest() > oldestOnDisk;
+    }
+
     /** Whether an entry is in the oldest file or one of the next three. */
     public boolean isNearStart(final long index) {
         final LogFiles files = state.files();

@@ -59,6 +59,24 @@ record ReplicaAdmin(
     }
 
     @Override
+    public long closeFileOf(final long index) {
+        proposer.endBatch();
+        return space.erasure().close(index);
+    }
+
+    @Override
+    public @Nullable String erasureObstacle(final long index) {
+        return space.erasure().obstacle(index);
+    }
+
+    @Override
+    public boolean erase(final long index) {
+        onSpaceReleased();
+        proposer.endBatch();
+        return space.erasure().start(index);
+    }
+
+    @Override
     public long firstTimestampMs() {
         return report.firstTimestampMs();
     }

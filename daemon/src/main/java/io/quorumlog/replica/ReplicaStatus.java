@@ -156,6 +156,7 @@ final class ReplicaStatus {
                 own.freeBytes(),
                 space.limits(),
                 mayHaveTrimmedEntries() || disk.isDeleting(),
+                log.trimming().isDeletionDue() || disk.isDeleting() ? NodeStatus.UNKNOWN : log.baseIndex() + 1,
                 disk.freeBytes(),
                 keptFor(nowNs));
     }
@@ -222,7 +223,7 @@ final class ReplicaStatus {
     /** True while the answer waits for the disk. */
     private boolean mayHaveTrimmedEntries() {
         final boolean[] has = {true};
-        new DiskWait(log.reader().reads()).run(() -> has[0] = log.trimming().hasTrimmedEntries());
+        new DiskWait(log.reader().reads()).run(() -> has[0] = space.mayHaveTrimmedData());
         return has[0];
     }
 }

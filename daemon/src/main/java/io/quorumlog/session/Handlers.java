@@ -2,6 +2,7 @@ package io.quorumlog.session;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.command.admin.ControlCommands;
+import io.quorumlog.command.admin.EraseCommand;
 import io.quorumlog.command.admin.EventsCommand;
 import io.quorumlog.command.admin.MembershipCommand;
 import io.quorumlog.command.admin.MetricsCommand;
@@ -79,6 +80,7 @@ final class Handlers {
             case READ, TAIL -> read;
             case RECORDS -> records;
             case BACKUP -> new BackupCommand();
+            case ERASE -> new EraseCommand();
             case XADD -> add;
             case XACK -> acknowledge;
             case XTRIM -> trim;

@@ -56,6 +56,7 @@ final class CleaningPolicy {
     private boolean isBehind;
     private long activeNs;
     private long erasedBefore;
+    private long erasedAtOnceBefore;
     private long nextErasureNs;
     private long nextWarningNs;
     private long nextHandOverNs = Long.MIN_VALUE;
@@ -109,6 +110,15 @@ final class CleaningPolicy {
     /** A due message or a dead letter lacks the space to move. */
     void onMoveRefused(final long nowNs) {
         stalledUntilNs = nowNs + RETRY_NS;
+    }
+
+    /** Cleans below an index without the pauses, as far as that is trimmed. */
+    void eraseAtOnce(final long index) {
+        erasedAtOnceBefore = Math.max(erasedAtOnceBefore, index);
+    }
+
+    boolean isErasingAtOnce() {
+        return erasedAtOnceBefore > log.releasedBefore();
     }
 
     /** When a step last ran. */
@@ -173,7 +183,7 @@ final class CleaningPolicy {
             log.trimming().closeFileOf(stuck);
             goal = stuck < limit ? Math.max(goal, Math.min(limit, log.trimming().endOfClosedFile(stuck))) : goal;
         }
-        goal = Math.min(goal, damage.heldIndex());
+        goal = Math.min(Math.max(goal, Math.min(erasedAtOnceBefore, trimmed)), damage.heldIndex());
         if (goal <= log.releasedBefore()) {
             return;
         }
@@ -204,7 +214,7 @@ final class CleaningPolicy {
         }
         stepEnd = end;
         isStepOpen = true;
-        isErasing = end > worthwhile;
+        isErasing = end > Math.max(worthwhile, erasedAtOnceBefore);
         cleaner.start(end);
     }
 

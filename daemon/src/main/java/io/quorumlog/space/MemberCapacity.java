@@ -314,6 +314,15 @@ final class MemberCapacity {
         return null;
     }
 
+    /** A voter that can't store the copies of a whole file, so that cleaning may free none; null if there is none. */
+    @Nullable
+    Capacity memberWithoutRoomForAFile() {
+        return known.stream()
+                .filter(each -> room(each, DiskUse.COPIES) < fileBytes())
+                .findFirst()
+                .orElse(null);
+    }
+
     /** The voter with the smallest disk. */
     Capacity smallestDisk() {
         Capacity smallest = own;

@@ -53,6 +53,8 @@ public final class SpaceManager implements BackgroundTask {
     private final BackupHold backupHold;
     private final CleaningPolicy cleaning;
     private final DiskAdmission admission;
+    private final Erasure erasure;
+    private final TrimmedMessages trimmedMessages;
     private final Checkpointer checkpointer;
     private final ReadingTask sweeping;
     private final ReadingTask moving;
@@ -86,6 +88,8 @@ public final class SpaceManager implements BackgroundTask {
         cleaning = new CleaningPolicy(
                 raft, log, streams, samples, cleaner, damage, retention, capacity, backupHold, host::onWarning, nowNs);
         admission = new DiskAdmission(log, samples, cleaning, capacity, host::onWarning, nowNs);
+        erasure = new Erasure(raft, log, retention, cleaning, capacity, damage);
+        trimmedMessages = new TrimmedMessages(log);
         retention.withStreams(
                 samples::copiedBytes,
                 () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
@@ -126,7 +130,9 @@ public final class SpaceManager implements BackgroundTask {
             warnings.onIteration(nowNs);
             planning.onIteration(nowNs);
             admission.onCheck(nowNs);
-            if (pressure.isAnyNearlyFull() || (capacity.hasStreams() && needsSpaceSoon())) {
+            if (pressure.isAnyNearlyFull()
+                    || cleaning.isErasingAtOnce()
+                    || (capacity.hasStreams() && needsSpaceSoon())) {
                 checkpointer.hurry();
             }
         } else if (cleaning.isBehind() || planning.isDue()) {
@@ -244,6 +250,10 @@ public final class SpaceManager implements BackgroundTask {
         return retention.trim(raft, firstIndex, TrimCause.COMMAND, self);
     }
 
+    public Erasure erasure() {
+        return erasure;
+    }
+
     /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */
     public boolean recordBackup(final long index, final boolean isDone) {
         return backupHold.record(index, isDone);
@@ -284,6 +294,11 @@ public final class SpaceManager implements BackgroundTask {
         }
         final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
         return trimmedFiles.keptFor().isEmpty() && isHeldByClock ? "clock" : trimmedFiles.keptFor();
+    }
+
+    /** Whether the files hold plain entries or messages below the trim index. It may read the log. */
+    public boolean mayHaveTrimmedData() {
+        return log.trimming().hasTrimmedEntries() || trimmedMessages.mayExist();
     }
 
     public NodeStatus.Space status() {

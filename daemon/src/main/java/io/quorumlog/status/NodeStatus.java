@@ -87,6 +87,7 @@ public record NodeStatus(
      * @param freeBytes the setting {@code retain-free-bytes}; 0 is off
      * @param agreed the limits to which all members have consented
      * @param hasTrimmedData whether trimmed entries are still in this node's files
+     * @param firstStoredIndex of the first entry in those files; {@link #UNKNOWN} while some are being deleted
      * @param diskFreeBytes where the log is; {@link #UNKNOWN}
      * @param keptFor what blocks the deletion of files; empty if nothing does
      */
@@ -96,6 +97,7 @@ public record NodeStatus(
             long freeBytes,
             Limits agreed,
             boolean hasTrimmedData,
+            long firstStoredIndex,
             long diskFreeBytes,
             String keptFor) {}
 

@@ -230,7 +230,7 @@ class MetricsTextTest {
                 107,
                 1,
                 new NodeStatus.Retained(
-                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
+                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 1, 77_000_000, "member 3"),
                 role.equals("leader")
                         ? new NodeStatus.Table(12, 1300, 14_000)
                         : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, 14_000),

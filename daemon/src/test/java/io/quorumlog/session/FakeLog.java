@@ -482,7 +482,7 @@ public class FakeLog implements Consensus, LogView, Admin {
                 committedClientIndex(),
                 1_234,
                 new NodeStatus.Retained(
-                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
+                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 1, 77_000_000, "member 3"),
                 new NodeStatus.Table(12, 1300, 14_000),
                 new NodeStatus.Space(
                         "auto", 1000, 234, "", NodeStatus.UNKNOWN, new NodeStatus.Gathering("idle", "", 32, 6000)),
@@ -610,6 +610,21 @@ public class FakeLog implements Consensus, LogView, Admin {
 
     @Override
     public DirectBuffer snapshot() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long closeFileOf(final long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String erasureObstacle(final long index) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean erase(final long index) {
         throw new UnsupportedOperationException();
     }
 }

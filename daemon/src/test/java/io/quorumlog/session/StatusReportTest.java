@@ -57,6 +57,7 @@ class StatusReportTest {
             gathering_paused_by:
             gathered_messages_total:32
             gathered_bytes_total:6000
+            first_stored_index:1
             """;
     private static final String TRAFFIC = """
             # Traffic

@@ -270,6 +270,10 @@ public enum Command {
             .needs(Permission.ADMIN)
             .flags(LEADER_ONLY)
             .help("START|DONE index", "makes compaction keep the entries from an index on, for the next backup")),
+    ERASE(writes(1, 2, DiskUse.CONTROL)
+            .level(Level.RETENTION)
+            .needs(Permission.ADMIN)
+            .help("CHECK|CLOSE i|TRIM i", "the steps by which the CLI's erase deletes the files up to an index")),
     HELP(writesNothing(0, 0).forStreamUsers().flags(IN_CLI).help("", "shows this help")),
     COMMAND(writesNothing(0, ANY).forStreamUsers().help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(writesNothing(1, ANY)

@@ -176,6 +176,7 @@ final class StatusReport {
         key("gathering_paused_by").append(gathering.pausedBy());
         key("gathered_messages_total").append(gathering.messages());
         key("gathered_bytes_total").append(gathering.bytes());
+        key("first_stored_index").append(known(retained.firstStoredIndex()));
     }
 
     private void traffic() {

@@ -9,6 +9,7 @@ import io.quorumlog.client.cli.log.Start;
 import io.quorumlog.client.cli.stream.GroupCommands;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
@@ -110,6 +111,7 @@ public final class CliCommands {
             command("export")
                     .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing")
                     .runs(CliCommands::needsShell),
+            command("erase").options(Confirmation.YES).runs(CliCommands::needsShell),
             command(UserCommand.NAME).runs(CliCommands::needsShell),
             command("web").runs(CliCommands::web),
             command("ping").restOfLine(1),

@@ -11,6 +11,7 @@ import io.quorumlog.client.cli.stream.JsonMessages;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.ArgumentBytes;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.cli.text.Output;
@@ -120,6 +121,9 @@ public final class ClientMain {
     private int run(QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
             throws Options.Ends {
         Session session = new Session(client, options, errors);
+        if (isTerminal) {
+            session.confirmBy(Confirmation.atTerminal(in, output));
+        }
         if (words.isEmpty() && isTerminal) {
             return new Prompt(session, options, output).run() ? 0 : FAILED;
         }
@@ -138,7 +142,8 @@ public final class ClientMain {
             if (messages != null) {
                 messages.run(in, errors);
             } else if (DataCommands.NAMES.contains(Words.command(words))) {
-                new DataCommands(client, options, access.access(), environment, output, errors).run(Words.texts(words));
+                new DataCommands(client, options, access.access(), environment, output, errors, session.confirmation())
+                        .run(Words.texts(words));
             } else {
                 new CommandRunner(session).run(words, printer, () -> false);
             }

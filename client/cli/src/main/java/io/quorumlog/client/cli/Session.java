@@ -4,6 +4,7 @@ import static io.quorumlog.client.cli.text.Words.command;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.PayloadText;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class Session {
     private long lineNumber;
 
     private BooleanSupplier stop = () -> false;
+    private Confirmation confirmation = Confirmation.NOBODY;
     private volatile @Nullable Transaction transaction;
 
     /** @param errors takes the messages that a command prints while it continues */
@@ -118,5 +120,13 @@ public final class Session {
             throw new CommandFailure(
                     command(words) + " can't be used with --writer, because a resumed run could repeat it");
         }
+    }
+
+    public Confirmation confirmation() {
+        return confirmation;
+    }
+
+    void confirmBy(final Confirmation person) {
+        confirmation = person;
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlog.client.cli.backup.Backup;
 import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.cli.migrate.Migration;
 import io.quorumlog.client.cli.migrate.Server;
+import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.internal.Access;
@@ -23,7 +24,7 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 
-/** Parses and runs backup, import and export. */
+/** Parses and runs backup, import, export and erase. */
 @NullMarked
 public record DataCommands(
         QuorumLogClient client,
@@ -31,10 +32,14 @@ public record DataCommands(
         Access access,
         Map<String, String> environment,
         Output output,
-        ErrorLines errors) {
-    public static final List<String> NAMES = List.of("backup", "import", "export");
+        ErrorLines errors,
+        Confirmation confirmation) {
+    public static final List<String> NAMES = List.of("backup", "import", "export", "erase");
 
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A step of an erasure copies an eighth of the log before it deletes a file. */
+    private static final Duration ERASE_TIMEOUT = Duration.ofMinutes(10);
 
     public void run(List<String> words) throws Options.Ends, IOException {
         String command = words.get(0).toLowerCase(Locale.ROOT);
@@ -44,17 +49,27 @@ public record DataCommands(
                     .type(List.of("--state", "--match", "--prefix").contains(option) ? String.class : boolean.class)
                     .build());
         }
-        spec.addPositional(CommandLine.Model.PositionalParamSpec.builder()
-                .index("0")
-                .required(true)
-                .paramLabel(command.equals("backup") ? "DIR" : "URL")
-                .build());
+        if (!command.equals("erase")) {
+            spec.addPositional(CommandLine.Model.PositionalParamSpec.builder()
+                    .index("0")
+                    .required(true)
+                    .paramLabel(command.equals("backup") ? "DIR" : "URL")
+                    .build());
+        }
         try {
             CommandLine.ParseResult parsed = new CommandLine(spec)
                     .setExpandAtFiles(false)
                     .parseArgs(words.stream().skip(1).toArray(String[]::new));
             if (command.equals("backup")) {
                 backup(parsed);
+            } else if (command.equals("erase")) {
+                new EraseCommand(
+                                nodes(QuorumLogClient.DEFAULT_TIMEOUT),
+                                client,
+                                output,
+                                errors,
+                                Objects.requireNonNullElse(options.timeout(), ERASE_TIMEOUT))
+                        .run(() -> parsed.hasMatchedOption(Confirmation.YES) || confirmation.ask("Erase now?"));
             } else {
                 copy(parsed, command.equals("import"));
             }

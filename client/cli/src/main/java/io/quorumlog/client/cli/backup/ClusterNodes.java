@@ -61,8 +61,8 @@ public final class ClusterNodes {
         throw new IOException(String.join("; ", failures));
     }
 
-    /** Its status is known. */
-    NodeConnection open(final ServerAddress node) throws IOException {
+    /** Connects to a node of the cluster, whose status is then known. */
+    public NodeConnection open(final ServerAddress node) throws IOException {
         clusterId = clusterId.isEmpty() ? client.status().getOrDefault("cluster_id", "") : clusterId;
         final NodeConnection connection = NodeConnection.open(node, access, System.nanoTime() + CONNECT_NS);
         try {

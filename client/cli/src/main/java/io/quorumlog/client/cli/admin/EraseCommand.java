@@ -1,0 +1,203 @@
+package io.quorumlog.client.cli.admin;
+
+import io.quorumlog.client.Member;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.UnavailableException;
+import io.quorumlog.client.cli.backup.ClusterNodes;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
+import io.quorumlog.client.cli.text.ErrorLines;
+import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * {@code erase}: has every member delete the files that hold what the log contained at the start. It repeats the same commands until
+ * each member reports that, so it continues through a failover.
+ */
+final class EraseCommand {
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long REPLY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final String FIRST_STORED = "first_stored_index";
+
+    private final ClusterNodes nodes;
+    private final QuorumLogClient client;
+    private final Output output;
+    private final ErrorLines errors;
+    private final Duration patience;
+
+    /** The last index whose entry must leave the disks. */
+    private long lastIndex;
+    /** The log must be trimmed to here, because the members' files end at different indexes. */
+    private long trimIndex;
+
+    private String delay = "";
+    private final Set<Integer> awaited = new HashSet<>();
+
+    /** @param patience how long it waits without progress */
+    EraseCommand(
+            final ClusterNodes nodes,
+            final QuorumLogClient client,
+            final Output output,
+            final ErrorLines errors,
+            final Duration patience) {
+        this.nodes = nodes;
+        this.client = client;
+        this.output = output;
+        this.errors = errors;
+        this.patience = patience;
+    }
+
+    void run(final BooleanSupplier isConfirmed) throws IOException {
+        check();
+        errors.line(
+                "erase copies all live messages, and deletes the log's current files on all members. READ ... ALL then starts after"
+                        + " them, and the next backup is a full one");
+        if (!isConfirmed.getAsBoolean()) {
+            throw new CommandFailure("nothing was erased; to confirm without a terminal, add " + Confirmation.YES);
+        }
+        check();
+        awaitDeletion();
+        output.line("erased: no member's log files hold a message that was deleted before index " + (lastIndex + 1));
+        output.line(
+                "not erased: backups, damaged-N directories, the disks of removed members, and dead letters, which are messages of their own");
+    }
+
+    private void check() throws IOException {
+        for (final Member member : client.members()) {
+            try (NodeConnection node = open(member)) {
+                if (!node.status().containsKey(FIRST_STORED)) {
+                    throw new CommandFailure(
+                            "nothing was erased: upgrade member " + member.id() + ", whose version can't erase");
+                }
+            } catch (IOException e) {
+                throw new CommandFailure(
+                        "nothing was erased: " + absent(member, e) + "; start it, or remove it from the cluster");
+            }
+        }
+        try (NodeConnection leader = nodes.openLeader()) {
+            lastIndex = ask(leader, "CHECK");
+        }
+    }
+
+    private static String absent(final Member member, final IOException cause) {
+        return "member " + member.id() + " at " + member.clientAddress() + " " + cause.getMessage();
+    }
+
+    private NodeConnection open(final Member member) throws IOException {
+        if (member.clientAddress().isEmpty()) {
+            throw new IOException("has no known address");
+        }
+        final NodeConnection node =
+                nodes.open(ServerAddress.parseList(member.clientAddress()).get(0));
+        if (!Integer.toString(member.id()).equals(node.status().get("node_id"))) {
+            node.close();
+            throw new IOException("is answered by another node");
+        }
+        return node;
+    }
+
+    private void awaitDeletion() {
+        final Map<Integer, Long> first = new HashMap<>();
+        final Map<Integer, Long> stored = new HashMap<>();
+        long progressNs = System.nanoTime();
+        long shownTenths = 0;
+        while (true) {
+            final Map<Integer, Long> before = Map.copyOf(stored);
+            if (step(stored)) {
+                return;
+            }
+            stored.forEach(first::putIfAbsent);
+            final long tenths = stored.keySet().stream()
+                    .mapToLong(id -> tenths(first.getOrDefault(id, 0L), stored.getOrDefault(id, 0L)))
+                    .min()
+                    .orElse(0);
+            if (tenths > shownTenths) {
+                shownTenths = tenths;
+                errors.line("erasing: " + 10 * tenths + "%");
+            }
+            progressNs = stored.equals(before) ? progressNs : System.nanoTime();
+            if (System.nanoTime() - progressNs > patience.toNanos()) {
+                throw new CommandFailure("not erased: no file was deleted for " + patience.toSeconds() + " s, because "
+                        + delay + "; run erase again when that is solved, or with a longer --timeout");
+            }
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+
+    private long tenths(final long first, final long stored) {
+        return stored > lastIndex ? 10 : 10 * (stored - first) / Math.max(1, lastIndex + 1 - first);
+    }
+
+    /** Returns whether all members are done. It puts the first index in each one's files into {@code stored}. */
+    private boolean step(final Map<Integer, Long> stored) {
+        String absence = "";
+        boolean isDone = true;
+        try {
+            for (final Member member : client.members()) {
+                try (NodeConnection node = open(member)) {
+                    isDone &= isErased(member.id(), node, stored);
+                } catch (IOException e) {
+                    isDone = false;
+                    absence = absent(member, e);
+                    if (awaited.add(member.id())) {
+                        errors.line("waiting, because " + absence);
+                    }
+                }
+            }
+            delay = absence.isEmpty() ? delay : absence;
+            if (!isDone && trimIndex > 0) {
+                try (NodeConnection leader = nodes.openLeader()) {
+                    ask(leader, "TRIM " + trimIndex);
+                }
+            }
+            return isDone;
+        } catch (IOException | UnavailableException e) {
+            delay = String.valueOf(e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isErased(final int id, final NodeConnection node, final Map<Integer, Long> stored)
+            throws IOException {
+        final long first = Words.number(node.status().getOrDefault(FIRST_STORED, ""));
+        if (first > 0) {
+            stored.put(id, Math.min(first, lastIndex + 1));
+        }
+        if (first > lastIndex) {
+            return true;
+        }
+        trimIndex = Math.max(trimIndex, ask(node, "CLOSE " + lastIndex));
+        delay = "member " + id + " keeps its files; its STATUS has kept_for:"
+                + node.status().getOrDefault("kept_for", "");
+        return false;
+    }
+
+    /** An error that a failover can cause is an {@link IOException}. */
+    private static long ask(final NodeConnection node, final String arguments) throws IOException {
+        final long deadlineNs = System.nanoTime() + REPLY_NS;
+        node.send(Requests.of(("ERASE " + arguments).split(" ")), deadlineNs);
+        final Reply reply = node.receive(deadlineNs);
+        if (reply instanceof Reply.Failure failure) {
+            if (Set.of("NOTLEADER", "NOLEADER", "UNCERTAIN").contains(failure.code())) {
+                throw new IOException(failure.text());
+            }
+            throw new CommandFailure("not erased: " + failure.text().replaceFirst("^ERR ", ""));
+        }
+        return StreamReplies.number(reply);
+    }
+}

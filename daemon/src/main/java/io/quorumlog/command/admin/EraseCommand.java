@@ -1,0 +1,66 @@
+package io.quorumlog.command.admin;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.ConnectionHandler;
+import io.quorumlog.connection.LogView;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
+import io.quorumlog.request.Subcommands;
+import org.jspecify.annotations.Nullable;
+
+/** ERASE CHECK, CLOSE and TRIM. Each is safe to repeat. */
+public final class EraseCommand implements ConnectionHandler {
+    private String step = "";
+    private long index;
+    private @Nullable String obstacle;
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        step = Subcommands.name(arguments.request());
+        arguments.skip();
+        arguments.require(
+                arguments.hasNext() ? step.equals("CLOSE") || step.equals("TRIM") : step.equals("CHECK"),
+                "ERR syntax error, expected CHECK, CLOSE index or TRIM index; the CLI's erase sends these");
+        index = arguments.hasNext() ? arguments.number("index", 1, Long.MAX_VALUE) : Long.MAX_VALUE;
+    }
+
+    @Override
+    public Route route(final Request request) {
+        return step.equals("CLOSE") ? Route.LOCAL : Route.LEADER;
+    }
+
+    @Override
+    public boolean prefetch(final Request request, final CommandContext context) {
+        obstacle = step.equals("CLOSE") ? null : context.admin().erasureObstacle(index);
+        return true;
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        if (step.equals("CLOSE")) {
+            return result.integer(
+                    context.proposer().staged().isOpen() ? 0 : context.admin().closeFileOf(index));
+        }
+        if (obstacle != null) {
+            return result.error("ERR " + obstacle).atOnce();
+        }
+        final LogView log = context.log();
+        if (step.equals("CHECK")) {
+            return result.integer(log.lastIndex());
+        }
+        if (index > log.commitIndex() + 1) {
+            return result.integer(log.firstIndex());
+        }
+        final long last = log.lastIndex();
+        if (!context.admin().erase(index)) {
+            return result.changed(false);
+        }
+        return log.lastIndex() == last
+                ? result.integer(log.firstIndex())
+                : result.of(ControlCommands.Reply.FIRST_INDEX, 0, 0)
+                        .audited("ERASE TRIM " + index)
+                        .changes(1);
+    }
+}

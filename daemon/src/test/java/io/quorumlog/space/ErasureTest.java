@@ -1,0 +1,151 @@
+package io.quorumlog.space;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.table.TableLimits;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The steps of ERASE, as the CLI sends them. */
+class ErasureTest {
+    private static final String VALUE = "v".repeat(1000);
+
+    private final ScriptedCluster cluster = new ScriptedCluster(3, 256 * 1024, id -> TableLimits.DEFAULT).forwarding();
+    private Member leader = cluster.awaitAllFollow();
+    private int messages;
+
+    private void add(final int count) {
+        for (int i = 0; i < count; i++) {
+            assertFalse(leader.ask("XADD s" + i % 3 + " " + ++messages + " f " + VALUE)
+                    .startsWith("-"));
+        }
+    }
+
+    private static long number(final Member member, final String request) {
+        final String reply = member.ask(request);
+        assertTrue(reply.startsWith(":"), reply);
+        return Long.parseLong(reply.substring(1));
+    }
+
+    private static NodeStatus.Retained retained(final Member member) {
+        return member.replica.figures().status().retained();
+    }
+
+    private static boolean holds(final Member member, final String text) {
+        return IntStream.of(member.stream.storedFiles().numbers())
+                .anyMatch(file -> new String(member.stream.bytes(file).byteArray(), ISO_8859_1).contains(text));
+    }
+
+    /** Erases while a producer runs, and returns how many milliseconds that took. */
+    private long erase(final Runnable afterFirstTrim) {
+        final long startMs = cluster.wallMs();
+        final long last = number(leader, "ERASE CHECK");
+        long trim = 0;
+        boolean hasTrimmed = false;
+        while (cluster.members.stream().anyMatch(each -> retained(each).firstStoredIndex() <= last)) {
+            assertTrue(cluster.wallMs() - startMs < 60_000, "it does not finish");
+            for (final Member member : cluster.members) {
+                trim = Math.max(trim, number(member, "ERASE CLOSE " + last));
+                add(1);
+            }
+            if (trim > 0) {
+                number(leader, "ERASE TRIM " + trim);
+                if (!hasTrimmed) {
+                    afterFirstTrim.run();
+                }
+                hasTrimmed = true;
+            }
+            cluster.run(100);
+        }
+        return cluster.wallMs() - startMs;
+    }
+
+    private void addAndDelete(final String secret) {
+        leader.ask("XADD s1 " + ++messages + " f " + secret);
+        assertEquals(1, number(leader, "XDEL s1 " + messages));
+        cluster.run(100);
+        assertTrue(cluster.members.stream().allMatch(each -> holds(each, secret)));
+    }
+
+    private long length() {
+        return IntStream.range(0, 3)
+                .mapToLong(i -> number(leader, "XLEN s" + i))
+                .sum();
+    }
+
+    @Test
+    void secondErasureDoesNotWaitForTheFirstOnesCopies() {
+        add(3000);
+        for (final String secret : List.of("hunter2", "hunter3")) {
+            addAndDelete(secret);
+            final long ms = erase(() -> {});
+            assertTrue(ms < 5000, ms + " ms");
+            assertTrue(cluster.members.stream().noneMatch(each -> holds(each, secret)));
+        }
+        assertEquals(messages - 2, length());
+    }
+
+    @Test
+    void newLeaderFinishesIt() {
+        add(1000);
+        addAndDelete("hunter2");
+        erase(() -> {
+            assertEquals("+OK", leader.ask("TRANSFER " + cluster.except(leader).get(0).id));
+            leader = cluster.leader(cluster.members);
+        });
+        assertTrue(cluster.members.stream().noneMatch(each -> holds(each, "hunter2")));
+        assertEquals(messages - 1, length());
+    }
+
+    @Test
+    void plainEntryIsNeverDeleted() {
+        add(10);
+        final long last = number(leader, "ERASE CHECK");
+        final long plain = number(leader, "APPEND plain");
+        final String error =
+                "-ERR the files hold plain entries that are not trimmed; stop their producers, and send TRIM "
+                        + (plain + 1) + " if you no longer need them";
+
+        assertEquals(error, leader.ask("ERASE CHECK"));
+        assertEquals(error, leader.ask("ERASE TRIM " + (plain + 1)));
+        number(leader, "ERASE TRIM " + last);
+        cluster.run(10_000);
+        assertTrue(leader.ask("READ " + plain).contains("plain"));
+    }
+
+    @Test
+    void memberWithoutRoomIsNamedAndNothingIsTrimmed() {
+        add(10);
+        final Member full = cluster.except(leader).get(0);
+        full.disk.free = 1 << 20;
+        cluster.run(200);
+        final long first = leader.log.firstIndex();
+
+        for (final String request : List.of("ERASE CHECK", "ERASE TRIM " + leader.log.lastIndex())) {
+            final String reply = leader.ask(request);
+            assertTrue(
+                    reply.startsWith("-ERR member " + full.id + " has no room to copy the live messages; free "),
+                    reply);
+        }
+        assertEquals(first, leader.log.nextFirstIndex());
+    }
+
+    @Test
+    void statusCountsMessagesBelowTheTrimIndexButNoOtherDeletions() {
+        add(10);
+        addAndDelete("hunter2");
+        assertFalse(retained(leader).hasTrimmedData());
+
+        number(leader, "TRIM " + (leader.log.lastIndex() + 1));
+        cluster.run(10_000);
+        assertTrue(holds(leader, "hunter2"));
+        assertTrue(cluster.members.stream().allMatch(each -> retained(each).hasTrimmedData()));
+    }
+}
