@@ -1270,14 +1270,14 @@ enum SourceDefect implements KnownMistake {
             "session/ReplyWatchdog.java",
             "read == stall.awaitedRead ? stall.ticks + 1",
             "read == stall.awaitedRead ? 0"),
-    LOST_WAKEUP_THAT_THE_WATCHDOG_HIDES(
+    WATCHDOG_THAT_ENDS_A_BLOCKED_READ(
             "65",
-            "a read that the leader has confirmed is answered only when the watchdog ends it",
+            "the watchdog ends a read that only waits for new entries",
             Mix.of(PLAIN_ENTRIES),
             Set.of("StallsHaveCauses"),
-            "session/Sessions.java",
-            "|| confirmedRead != seenConfirmedRead",
-            ""),
+            "session/ReplyWatchdog.java",
+            "case CLIENT, LEADER -> 0;",
+            "case CLIENT, LEADER -> stall.ticks + 1;"),
     ROW_THAT_IS_IMPLIED_AFTER_A_LOGGED_CHANGE(
             "66",
             "a message implies its row although its batch has logged a change of that row",
