@@ -9,6 +9,7 @@ import io.quorumlog.request.AuditText;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.RequestLimits;
@@ -60,6 +61,31 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     @Override
     public @Nullable List<StreamRule> rights() {
         return context.auth().rights();
+    }
+
+    @Override
+    public @Nullable CommandError changeDenial(final Handler handler, final Request request) {
+        final RemoteClient remote = context.remote();
+        String denial = changeDenial(handler, request, rights());
+        if (denial == null && remote != null && remote.mayOnlyRepeat()) {
+            denial = changeDenial(handler, request, List.of());
+        }
+        return denial == null ? null : CommandError.aborting(denial);
+    }
+
+    private @Nullable String changeDenial(
+            final Handler handler, final Request request, final @Nullable List<StreamRule> rights) {
+        if (rights == null) {
+            return null;
+        }
+        handler.authorizeChange(request, node.access.of(rights, request.command()));
+        return node.access.denial();
+    }
+
+    @Override
+    public CommandError refused(final CommandError denial) {
+        context.audit(AuditKind.REFUSAL, denial.text());
+        return denial;
     }
 
     @Override

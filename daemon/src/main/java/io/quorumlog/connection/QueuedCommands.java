@@ -18,6 +18,9 @@ public interface QueuedCommands {
     /** Makes EXEC fail, with the first reason given. */
     default void abort(final String reason) {}
 
+    /** The user may not change the policy or setting of a command. Another leader then lets the transaction change none. */
+    default void allowOnlyRepeats() {}
+
     /** Drops the commands and the watches. */
     default void end() {}
 }

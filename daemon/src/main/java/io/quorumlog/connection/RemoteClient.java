@@ -18,6 +18,9 @@ public interface RemoteClient {
     /** The memory that the client's own node has for a long reply. */
     long replyRoom();
 
+    /** Whether the client's own node allows the current request only if it changes no policy or setting. */
+    boolean mayOnlyRepeat();
+
     /** The watchdog has ended the current request, and closed its session. */
     void onStalled(Wait wait, String cause);
 }

@@ -23,6 +23,9 @@ final class KeptRequests {
     static final int BLOCKS = 8;
     static final int GROUP_READ = 16;
 
+    /** The user may repeat a policy or setting, but by the origin's users file not change it. */
+    static final int REPEAT_ONLY = 32;
+
     private static final byte[] NO_WATCHES = {};
 
     /** The memory of all connections of a node. */
@@ -88,7 +91,10 @@ final class KeptRequests {
         }
         final int at = begin(
                 length,
-                TRANSACTION | (encoded == null ? WATCH_FAILED : 0) | (transaction.hasLongReply() ? LONG_REPLY : 0));
+                TRANSACTION
+                        | (encoded == null ? WATCH_FAILED : 0)
+                        | (transaction.hasLongReply() ? LONG_REPLY : 0)
+                        | (transaction.mayOnlyRepeat() ? REPEAT_ONLY : 0));
         bytes.buffer().putInt(at, watches.length, LITTLE_ENDIAN);
         bytes.buffer().putBytes(at + Integer.BYTES, watches);
         transaction.copyCommands(bytes.buffer(), at + Integer.BYTES + watches.length);

@@ -136,7 +136,10 @@ final class OriginConnection implements Origin {
             }
             hasCurrent = requests.add(transaction, context.log().commitIndex());
         } else {
-            hasCurrent = requests.add(request, command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0);
+            final int restriction =
+                    context.call().changeDenial(handler, request) == null ? 0 : KeptRequests.REPEAT_ONLY;
+            hasCurrent = requests.add(
+                    request, restriction | (command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0));
         }
         return hasCurrent ? null : awaitMemory(command);
     }

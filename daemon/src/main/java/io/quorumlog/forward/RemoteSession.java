@@ -301,6 +301,11 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     }
 
     @Override
+    public boolean mayOnlyRepeat() {
+        return is(KeptRequests.REPEAT_ONLY);
+    }
+
+    @Override
     public long replyRoom() {
         return is(KeptRequests.LONG_REPLY) ? replyRoom : Long.MAX_VALUE;
     }

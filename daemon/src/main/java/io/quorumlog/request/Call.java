@@ -24,6 +24,13 @@ public interface Call {
     @Nullable
     List<StreamRule> rights();
 
+    /** The error if the client lacks the rights of {@link Handler#authorizeChange}, here or on its own node; otherwise null. It makes a transaction run nothing. */
+    @Nullable
+    CommandError changeDenial(Handler handler, Request request);
+
+    /** Logs such an error, and returns it. */
+    CommandError refused(CommandError denial);
+
     /** The client's user and address, for a log line. */
     String client();
 

@@ -18,6 +18,9 @@ public interface Handler {
         access.require(request.command().right(), request);
     }
 
+    /** After {@link StreamAccess#requireForRepeat}, says which rights the parsed request needs if it changes something. */
+    default void authorizeChange(final Request request, final StreamAccess access) {}
+
     /** To be overridden if the route depends on the arguments. */
     default Route route(final Request request) {
         return Route.of(request.command());

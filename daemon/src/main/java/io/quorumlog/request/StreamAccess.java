@@ -49,6 +49,22 @@ public final class StreamAccess {
         }
     }
 
+    /**
+     * For a request that a producer or a worker may repeat if it changes nothing. Only the leader knows whether it does, so its handler
+     * must ask {@link Call#changeDenial}.
+     */
+    public void requireForRepeat(final Request request) {
+        require(StreamRight.ADD, request);
+        if (denial != null) {
+            denial = null;
+            require(StreamRight.CONSUME, request);
+        }
+        if (denial != null) {
+            denial = null;
+            require(StreamRight.MANAGE, request);
+        }
+    }
+
     public void require(final StreamRight right, final DirectBuffer name) {
         require(right, name, 0, name.capacity());
     }

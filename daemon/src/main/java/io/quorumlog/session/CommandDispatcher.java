@@ -136,6 +136,9 @@ final class CommandDispatcher {
             if (denial != null) {
                 return context.fail(denial);
             }
+            if (arguments.error() == null && context.call().changeDenial(handler, request) != null) {
+                context.transaction().allowOnlyRepeats();
+            }
         }
         return transactions.queue(command, request, context);
     }

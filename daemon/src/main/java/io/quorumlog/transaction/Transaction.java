@@ -42,6 +42,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     private byte[] bytes = TransactionMemory.NOTHING;
 
     private boolean isOpen;
+    private boolean mayOnlyRepeat;
     private boolean isSupported;
     private @Nullable String failure;
     private RequestLimits limits = RequestLimits.SMALL;
@@ -283,6 +284,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     @Override
     public void end() {
         isOpen = false;
+        mayOnlyRepeat = false;
         watched.clear();
         release();
     }
@@ -409,5 +411,15 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     @Override
     public int queued() {
         return appends + commands;
+    }
+
+    @Override
+    public void allowOnlyRepeats() {
+        mayOnlyRepeat = true;
+    }
+
+    @Override
+    public boolean mayOnlyRepeat() {
+        return mayOnlyRepeat;
     }
 }

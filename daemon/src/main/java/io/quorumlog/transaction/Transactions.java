@@ -47,6 +47,9 @@ public final class Transactions {
 
         boolean hasLongReply();
 
+        /** See {@code QueuedCommands.allowOnlyRepeats}. */
+        boolean mayOnlyRepeat();
+
         int commandBytes();
 
         /** Writes the {@link #commandBytes}, in RESP. */

@@ -37,8 +37,8 @@ class StreamRightsTest {
         RCM XREAD COUNT 1 STREAMS S 0
         RCM XREAD STREAMS own S 0 0
         RCM XLEN S
-        M   XTRIM S MAXLEN 9
-        M   XDEL S 1
+        TM  XTRIM S MAXLEN 9
+        TM  XDEL S 1
         M   XSETID S 1
         CM  XGROUP CREATE S g 0 MKSTREAM
         CM  XGROUP CREATECONSUMER S g c
@@ -46,14 +46,14 @@ class StreamRightsTest {
         M   XGROUP SETID S g 0
         M   XGROUP DESTROY S h
         RCM XGROUP POLICY S g
-        M   XGROUP POLICY S g OFF
+        M   XGROUP POLICY S g REDELIVER 77
         AM  XGROUP POLICY own g MAXDELIVER 3 DEADLETTER S
         CM  XREADGROUP GROUP STREAMS STREAMS NOACK CLAIM 5 STREAMS own S > >
         CM  XREADGROUP GROUP g c STREAMS S 0
         CM  XACK S g 1
         CM  XNACK S g FAIL IDS 1 1
         M   XACKDEL S g IDS 1 1
-        M   XDELEX S IDS 1 1
+        TM  XDELEX S IDS 1 1
         RCM XPENDING S g
         CM  XCLAIM S g c 0 1 FORCE
         M   XCLAIM S g c 0 1 LASTID 0
@@ -164,7 +164,8 @@ class StreamRightsTest {
     private static void check(final boolean isAllowed, final String stream, final String request, final String reply) {
         assertEquals(
                 !isAllowed,
-                reply.matches(".*NOPERM .* without the right [a-z]+=" + stream + "\\b.*"),
+                // The leader does not learn which right the follower has missed for a change.
+                reply.matches(".*NOPERM .* without the right ([a-z]+=" + stream + "\\b|manage=own).*"),
                 request + ": " + reply);
         assertFalse(isAllowed && reply.matches(".*(NOPERM|syntax|wrong number|EXECABORT).*"), request + ": " + reply);
     }
@@ -191,6 +192,45 @@ class StreamRightsTest {
             }
         }
         assertTrue(client.ask("LEVEL 7").startsWith("-NOPERM"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"add=s trim=s,XADD s MAXLEN ~ 1 * f v", "consume=s trim=s,XACKDEL s g IDS 1 1"})
+    void trimCompletesAnotherRightButDeletesNoStream(final String rights, final String request) {
+        leader.ask("XGROUP CREATE s g 0 MKSTREAM");
+        final ReplicaClient client = logIn(follower, rights);
+        assertFalse(client.ask(request).startsWith("-"));
+        for (final String refused :
+                List.of("DEL s", "EXPIRE s 1", "XGROUP DESTROY s g", "XCFGSET s MAXAGE 1", "XSETID s 9999999999999")) {
+            assertTrue(client.ask(refused).startsWith("-NOPERM"), refused);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"add=s,true", "consume=s,true", "consume=s,false", "read=s,false"})
+    void policyAndSettingsMayBeRepeatedButNotChanged(final String rights, final boolean isAtLeader) {
+        final String[] setup = {
+            "XGROUP POLICY s g REDELIVER 5000 MAXDELIVER 3 DEADLETTER dead", "XCFGSET s TRIMACKED 0 MAXAGE 9000"
+        };
+        leader.ask("XGROUP CREATE s g 0 MKSTREAM");
+        leader.ask(setup);
+        final String before = leader.ask("XINFO CONFIG s", "XINFO CONFIG s g", "XLEN s");
+        final ReplicaClient client = logIn(isAtLeader ? leader : follower, rights + " add=other");
+
+        assertEquals(!rights.equals("read=s"), client.ask(setup).equals("+OK +OK"));
+        for (final String change : List.of(
+                "XGROUP POLICY s g REDELIVER 5000",
+                "XGROUP POLICY s g OFF",
+                "XGROUP POLICY s g REDELIVER 5000 MAXDELIVER 3 DEADLETTER other",
+                "XGROUP POLICY s h OFF",
+                "XCFGSET s TRIMACKED 1",
+                "XCFGSET s MAXAGE 9000 IDMP-DURATION 5",
+                "XCFGSET other SCHEDULE at s")) {
+            assertTrue(client.ask(change).startsWith("-NOPERM"), change);
+            assertTrue(client.ask("MULTI", "XADD other * f v", change, "EXEC").contains("NOPERM"), change);
+        }
+        assertEquals(before, leader.ask("XINFO CONFIG s", "XINFO CONFIG s g", "XLEN s"));
+        assertEquals(":0", leader.ask("EXISTS other"));
     }
 
     @Test

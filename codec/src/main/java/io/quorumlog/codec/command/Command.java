@@ -135,9 +135,11 @@ public enum Command {
             .help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
     XLEN(readsStreams(1, 1, FIRST).help("key", "returns the number of a stream's messages")),
     XTRIM(changesStreams(3, ANY, FIRST, DELETIONS)
+            .right(StreamRight.TRIM)
             .flags(STARTS_BATCH)
             .help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
     XDEL(changesStreams(2, ANY, FIRST, UPDATES)
+            .right(StreamRight.TRIM)
             .flags(STARTS_BATCH, BOUNDED_WORK, DELETES_LISTED_IDS)
             .help("key id ...", "removes messages from a stream")),
     XSETID(changesStreams(2, ANY, FIRST, UPDATES).help("key id", "sets a stream's last ID")),
@@ -164,11 +166,13 @@ public enum Command {
             .flags(SEARCHES, GROWS_GROUP)
             .help("key group mode IDS n id ...", "gives pending messages back; the mode is SILENT, FAIL or FATAL")),
     XACKDEL(changesStreams(5, ANY, FIRST, UPDATES)
+            .right(StreamRight.TRIM)
             .flags(SEARCHES, LONG_REPLY, STARTS_BATCH, DELETES_LISTED_IDS)
             .help(
                     "key group IDS n id ...",
                     "acknowledges and deletes messages; with ACKED, only if no group needs them")),
     XDELEX(changesStreams(4, ANY, FIRST, UPDATES)
+            .right(StreamRight.TRIM)
             .flags(SEARCHES, LONG_REPLY, STARTS_BATCH, DELETES_LISTED_IDS)
             .help("key [mode] IDS n id ...", "XDEL with KEEPREF, DELREF or ACKED")),
     XPENDING(readsStreams(2, ANY, FIRST).help("key group [start end n]", "counts or lists a group's pending messages")),

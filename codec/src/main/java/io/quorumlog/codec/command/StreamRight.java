@@ -10,6 +10,8 @@ public enum StreamRight {
     ADD,
     /** {@link #READ}, and what a worker in a group needs. */
     CONSUME,
+    /** Removing messages: XTRIM, XDEL and XDELEX, with {@link #ADD} a trimming XADD, and with {@link #CONSUME} XACKDEL. */
+    TRIM,
     /** Every command. */
     MANAGE;
 

@@ -22,7 +22,7 @@ public record StreamRule(StreamRight right, UnsafeBuffer pattern) {
                 .filter(each -> word.startsWith(each.text() + "="))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "a right starts with read=, add=, consume= or manage=, as in add=orders:*"));
+                        "a right starts with read=, add=, consume=, trim= or manage=, as in add=orders:*"));
         final byte[] pattern = word.substring(word.indexOf('=') + 1).getBytes(StandardCharsets.UTF_8);
         if (pattern.length == 0 || pattern.length > MAX_PATTERN_BYTES) {
             throw new IllegalArgumentException("a pattern of 1 to " + MAX_PATTERN_BYTES

@@ -100,7 +100,10 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     @Override
     public void authorize(final Request request, final StreamAccess access) {
-        access.require(trim.isGiven() ? StreamRight.MANAGE : StreamRight.ADD, request);
+        access.require(StreamRight.ADD, request);
+        if (trim.isGiven()) {
+            access.require(StreamRight.TRIM, request);
+        }
     }
 
     @Override

@@ -95,6 +95,11 @@ public final class ConfigCommand implements Handler {
 
     @Override
     public void authorize(final Request request, final StreamAccess access) {
+        access.requireForRepeat(request);
+    }
+
+    @Override
+    public void authorizeChange(final Request request, final StreamAccess access) {
         access.require(StreamRight.MANAGE, request);
         if (schedule != null) {
             access.require(StreamRight.ADD, schedule.target());
@@ -104,6 +109,13 @@ public final class ConfigCommand implements Handler {
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
+        final CommandError denial = call.changeDenial(this, request);
+        if (denial != null) {
+            final boolean isRepeat = error == null
+                    && Lookups.select(request, 1, streams)
+                    && applyTo(StreamSettings.of(streams)).equals(StreamSettings.of(streams));
+            return isRepeat ? result.ok() : result.error(call.refused(denial));
+        }
         error = error == null && maxAgeMs > 0 ? call.levelError("MAXAGE", Level.VERSION_0_4) : error;
         error = error == null && keptAcknowledged >= 0 ? call.levelError("TRIMACKED", Level.VERSION_0_5) : error;
         error = error == null && schedule != null ? call.levelError("SCHEDULE", Level.VERSION_0_5) : error;
@@ -116,14 +128,7 @@ public final class ConfigCommand implements Handler {
             return result.error(refusal);
         }
         final StreamSettings old = StreamSettings.of(streams);
-        final Schedule nextSchedule = setsSchedule ? schedule : old.schedule();
-        final long wantedAgeMs = maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs;
-        final StreamSettings next = new StreamSettings(
-                seconds == 0 ? old.idmpSeconds() : (int) seconds,
-                maxIds == 0 ? old.idmpMaxIds() : (int) maxIds,
-                nextSchedule == null ? wantedAgeMs : 0,
-                keptAcknowledged == NOT_GIVEN ? old.keptAcknowledged() : keptAcknowledged,
-                nextSchedule);
+        final StreamSettings next = applyTo(old);
         CommandError obstacle = roomError(old, next, streams);
         if (obstacle == null && schedule != null && !schedule.equals(old.schedule())) {
             obstacle = scheduleError(schedule, old.schedule(), streams);
@@ -131,12 +136,23 @@ public final class ConfigCommand implements Handler {
         if (obstacle != null) {
             return result.error(obstacle);
         }
-        if (wantedAgeMs != next.maxAgeMs()) {
+        if ((maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs) != next.maxAgeMs()) {
             streams.scheduleWarnings().onMaxAge(old.maxAgeMs() > 0);
         }
         return next.equals(old)
                 ? result.ok()
                 : result.ok().changed(Lookups.audited(streams.operations().configure(old, next), request, call));
+    }
+
+    private StreamSettings applyTo(final StreamSettings old) {
+        final Schedule nextSchedule = setsSchedule ? schedule : old.schedule();
+        final long wantedAgeMs = maxAgeMs < 0 ? old.maxAgeMs() : maxAgeMs;
+        return new StreamSettings(
+                seconds == 0 ? old.idmpSeconds() : (int) seconds,
+                maxIds == 0 ? old.idmpMaxIds() : (int) maxIds,
+                nextSchedule == null ? wantedAgeMs : 0,
+                keptAcknowledged == NOT_GIVEN ? old.keptAcknowledged() : keptAcknowledged,
+                nextSchedule);
     }
 
     private static @Nullable CommandError roomError(

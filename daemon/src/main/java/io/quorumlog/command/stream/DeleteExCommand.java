@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
@@ -15,6 +16,7 @@ import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
@@ -71,6 +73,14 @@ public final class DeleteExCommand implements Handler, LongRequest {
         final StreamId id = new StreamId();
         for (arguments.at(first); ids.size() < count && arguments.acceptId(id); ) {
             ids.add(id);
+        }
+    }
+
+    @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        access.require(StreamRight.TRIM, request);
+        if (group != null) {
+            access.require(StreamRight.CONSUME, request);
         }
     }
 

@@ -115,6 +115,13 @@ public final class GroupCommand implements Handler {
     }
 
     @Override
+    public void authorizeChange(final Request request, final StreamAccess access) {
+        if (policy != null) {
+            policy.authorizeChange(request, access);
+        }
+    }
+
+    @Override
     public Route route(final Request request) {
         return subcommand.equals("HELP") ? Route.LOCAL : Route.of(Command.XGROUP);
     }
@@ -135,6 +142,12 @@ public final class GroupCommand implements Handler {
         final Streams streams = call.streams();
         final boolean hasStream = Lookups.select(request, KEY, streams);
         final boolean hasGroup = hasStream && Lookups.selectGroup(request, GROUP, streams);
+        final CommandError denial = policy != null && policy.changes(request, hasGroup, streams.groups())
+                ? call.changeDenial(this, request)
+                : null;
+        if (denial != null) {
+            return result.error(call.refused(denial));
+        }
         if (!hasGroup && call.parts().changedParts() > 0) {
             return subcommand.equals("SETID") ? result.ok() : call.parts().end(0, true, result);
         }

@@ -81,10 +81,29 @@ final class PolicyOptions {
     }
 
     void authorize(final Request request, final StreamAccess access) {
+        if (request.argumentCount() == FIRST) {
+            access.require(StreamRight.READ, request);
+        } else {
+            access.requireForRepeat(request);
+        }
+    }
+
+    void authorizeChange(final Request request, final StreamAccess access) {
         access.require(request.argumentCount() == FIRST ? StreamRight.READ : StreamRight.MANAGE, request);
         if (target != null) {
             access.require(StreamRight.ADD, new UnsafeBuffer(target));
         }
+    }
+
+    /** Whether it sets another policy than the selected group's. */
+    boolean changes(final Request request, final boolean hasGroup, final Groups groups) {
+        return request.argumentCount() > FIRST && !(hasGroup && isCurrent(groups));
+    }
+
+    private boolean isCurrent(final Groups groups) {
+        return policy.equals(groups.row().policy())
+                && Arrays.equals(target, groups.deadLetterStream())
+                && Arrays.equals(orderField, groups.orderField());
     }
 
     /** The group is selected. */
@@ -101,9 +120,7 @@ final class PolicyOptions {
         }
         final Groups groups = streams.groups();
         final Policy old = groups.row().policy();
-        if (policy.equals(old)
-                && Arrays.equals(target, groups.deadLetterStream())
-                && Arrays.equals(orderField, groups.orderField())) {
+        if (isCurrent(groups)) {
             return result.ok();
         }
         if (policy.redeliverMs() == 0

@@ -65,7 +65,7 @@ final class StreamRightsIT {
                     "g",
                     "dead-letter-deliveries",
                     1);
-            client("", "requeue", "dead").expect(1, "manage=dead");
+            client("", "requeue", "dead").expect(1, "trim=dead");
         }
         client("", "metrics").expect(1, "NOPERM");
         client("xlen secret\n".repeat(REFUSALS) + "del orders\n").expect(1, "\n1\n");
