@@ -5,6 +5,7 @@ import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.command.StreamRule;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class AuthState {
     private static final String WRONG_PASSWORD = "WRONGPASS invalid username-password pair or user is disabled.";
 
     private final ClientInfo client;
+    private final String host;
     private AccessPolicy policy;
     private Permission permission = Permission.NONE;
     private @Nullable List<StreamRule> rights;
@@ -42,6 +44,7 @@ public final class AuthState {
 
     private AuthState(final ClientInfo client, final @Nullable Credentials forwarded, final AccessPolicy policy) {
         this.client = client;
+        host = client.address().substring(0, Math.max(0, client.address().lastIndexOf(':')));
         this.forwarded = forwarded;
         this.policy = policy;
         apply(policy);
@@ -60,6 +63,31 @@ public final class AuthState {
     /** Null for an anonymous client. */
     public @Nullable String user() {
         return user;
+    }
+
+    /** What tells this client from others in a rate limit. */
+    public String userOrHost() {
+        return user != null ? user : host;
+    }
+
+    /** The position of the client's password in its user's line, "removed" if it is no longer there, or "none". */
+    public String passwordInUse() {
+        final Users users = policy.users();
+        final Users.User known = users == null || passwordUser == null ? null : users.withPasswords(passwordUser);
+        if (known == null) {
+            return "none";
+        }
+        final int position = known.passwords().indexOf(passwordHash);
+        return position < 0 ? "removed" : Integer.toString(position + 1);
+    }
+
+    /** Says why a login has failed. It shows only a user's name, because anything else may be a misplaced password. */
+    public String loginFailure(final @Nullable String name) {
+        final Users users = policy.users();
+        final String known = Objects.requireNonNullElse(name, DEFAULT_USER);
+        return users != null && users.byName().containsKey(known)
+                ? "failed, wrong password for " + known.replace('"', '\'')
+                : "failed, unknown user";
     }
 
     /** Changes with each login and logout. */

@@ -91,7 +91,7 @@ public interface Admin {
     default void onSpaceReleased() {}
 
     /** Must precede each {@link #onAudit}. Returns false if the rate limit leaves that line out. */
-    default boolean mayAudit(final AuditKind kind) {
+    default boolean mayAudit(final AuditKind kind, final String client) {
         return true;
     }
 }

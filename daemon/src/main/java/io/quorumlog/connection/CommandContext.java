@@ -258,7 +258,7 @@ public final class CommandContext implements ReplyPlan.Target {
     }
 
     public void audit(final AuditKind kind, final String text) {
-        if (ports.admin().mayAudit(kind)) {
+        if (ports.admin().mayAudit(kind, auth.userOrHost())) {
             ports.admin().onAudit(kind, text, auth.user(), auth.address());
         }
     }

@@ -100,14 +100,30 @@ public final class ConnectionCall implements Call, Parts.Recorder {
         if (isInTransaction()) {
             final String text = AuditText.of(request, from, to) + remark;
             ports.proposer().staged().unlessDiscarded(() -> context.audit(AuditKind.DESTRUCTION, text));
-        } else if (ports.admin().mayAudit(AuditKind.DESTRUCTION)) {
-            ports.admin()
-                    .onAudit(
-                            AuditKind.DESTRUCTION,
-                            AuditText.of(request, from, to) + remark,
-                            context.auth().user(),
-                            context.auth().address());
+        } else if (mayAudit(AuditKind.DESTRUCTION)) {
+            write(AuditKind.DESTRUCTION, AuditText.of(request, from, to) + remark);
         }
+    }
+
+    @Override
+    public void auditRemoval(final Request request, final int to) {
+        if (!mayAudit(AuditKind.REMOVAL)) {
+            return;
+        }
+        final String text = AuditText.of(request, 1, to);
+        if (isInTransaction()) {
+            ports.proposer().staged().unlessDiscarded(() -> write(AuditKind.REMOVAL, text));
+        } else {
+            write(AuditKind.REMOVAL, text);
+        }
+    }
+
+    private boolean mayAudit(final AuditKind kind) {
+        return ports.admin().mayAudit(kind, context.auth().userOrHost());
+    }
+
+    private void write(final AuditKind kind, final String text) {
+        ports.admin().onAudit(kind, text, context.auth().user(), context.auth().address());
     }
 
     @Override

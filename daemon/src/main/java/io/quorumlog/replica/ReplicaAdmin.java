@@ -115,8 +115,8 @@ record ReplicaAdmin(
     }
 
     @Override
-    public boolean mayAudit(final AuditKind kind) {
-        return environment.listener().mayAudit(kind);
+    public boolean mayAudit(final AuditKind kind, final String client) {
+        return environment.listener().mayAudit(kind, client);
     }
 
     @Override

@@ -66,7 +66,7 @@ public interface ReplicaListener {
     void onRequestsEnded(String report);
 
     /** Must precede each {@link #onAudit}. Returns false if the rate limit leaves that line out. */
-    boolean mayAudit(AuditKind kind);
+    boolean mayAudit(AuditKind kind, String client);
 
     /**
      * A client has sent a command that is logged with its user.

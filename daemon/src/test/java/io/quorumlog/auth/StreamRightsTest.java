@@ -14,6 +14,7 @@ import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -311,5 +312,65 @@ class StreamRightsTest {
         assertEquals(
                 List.of("NOPERM this user has no permissions to run the 'del' command without the right manage=t"),
                 follower.environment.audits());
+    }
+
+    @Test
+    void removalsOfMessagesAndEarlierExpiryAreLoggedWithoutFields() {
+        leader.ask("XGROUP CREATE s g 0 MKSTREAM");
+        IntStream.rangeClosed(1, 20).forEach(id -> leader.ask("XADD s " + id + " f v"));
+        final List<String> logged = List.of(
+                "XTRIM s MAXLEN 19",
+                "XDEL s 2",
+                "XDELEX s IDS 1 3",
+                "XACKDEL s g IDS 1 4",
+                "XTRIM s MINID 7 DELREF",
+                "XTRIM s MAXLEN 5",
+                "EXPIRE s 900",
+                "EXPIRE s 800");
+        final ReplicaClient client = logIn(follower, "manage=s");
+        logged.forEach(client::ask);
+        client.ask(
+                "XTRIM s MAXLEN 99",
+                "XDEL s 1",
+                "EXPIRE s 999",
+                "XADD s MAXLEN 5 21 f v",
+                "MULTI",
+                "XDEL s 21",
+                "DISCARD");
+        client.ask("XADD s MAXLEN 1 22 card secret");
+
+        assertEquals(
+                Stream.concat(logged.stream(), Stream.of("XADD s MAXLEN 1 22")).toList(), leader.environment.audits());
+    }
+
+    @Test
+    void failedLoginIsLoggedWithoutWhatMayBeAPassword() {
+        final ReplicaClient client = logIn(leader, "add=s");
+        client.ask(
+                "AUTH app hunter2", "AUTH hunter2 app", "AUTH hunter2", "HELLO 2 AUTH app hunter2", "AUTH app secret");
+
+        assertEquals(
+                List.of(
+                        "failed, wrong password for app",
+                        "failed, unknown user",
+                        "failed, unknown user",
+                        "failed, wrong password for app"),
+                leader.environment.audits());
+    }
+
+    @Test
+    void clientListShowsWhichPasswordAConnectionUsed() {
+        final ReplicaClient client = logIn(leader, "add=s");
+        final String next = Users.hash("next".getBytes(UTF_8));
+        final Map<List<String>, String> expected = new LinkedHashMap<>();
+        expected.put(List.of(PASSWORDS.get(0), next), "1");
+        expected.put(List.of(next, PASSWORDS.get(0)), "2");
+        expected.put(List.of(next), "removed");
+        expected.forEach((passwords, shown) -> {
+            final Users users = new Users(Map.of("app", new Users.User("app", Permission.APPEND, passwords, false)));
+            leader.environment.policy().set(new AccessPolicy(AccessPolicy.Anonymous.ANY, users, false));
+            assertTrue(client.ask("CLIENT LIST").contains(" password=" + shown), shown);
+        });
+        assertTrue(leader.ask("CLIENT INFO").contains(" password=none"));
     }
 }

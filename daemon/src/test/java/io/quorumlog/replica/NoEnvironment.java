@@ -198,7 +198,7 @@ public record NoEnvironment(
     public void onMembership(final Membership members) {}
 
     @Override
-    public boolean mayAudit(final AuditKind kind) {
+    public boolean mayAudit(final AuditKind kind, final String client) {
         return true;
     }
 

@@ -122,6 +122,7 @@ class ClientSessionAuthTest {
             Command.FLUSHDB,
             Command.RECORDS,
             Command.BACKUP,
+            Command.ERASE,
             Command.FLUSHALL);
 
     private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);

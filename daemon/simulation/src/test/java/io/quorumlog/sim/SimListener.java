@@ -49,7 +49,7 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
     }
 
     @Override
-    public boolean mayAudit(final AuditKind kind) {
+    public boolean mayAudit(final AuditKind kind, final String client) {
         return true;
     }
 

@@ -148,7 +148,8 @@ public final class ClientCommand {
                 + (client.profile().isSubscriber() ? Subscriptions.of(client).patternCount() : 0)
                 + " multi=" + (client.isInTransaction() ? client.transaction().queued() : -1)
                 // Libraries parse these figures of Redis' buffers.
-                + " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0\n";
+                + " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 password="
+                + client.auth().passwordInUse() + "\n";
     }
 
     /** The other connection uses the node's result meanwhile, so this takes a new one. */

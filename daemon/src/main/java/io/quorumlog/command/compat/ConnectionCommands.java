@@ -1,5 +1,6 @@
 package io.quorumlog.command.compat;
 
+import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
@@ -36,17 +37,23 @@ public final class ConnectionCommands {
 
     public static Result auth(final Request request, final CommandContext context, final Result result) {
         final String error = request.argumentCount() == 2
-                ? context.auth().logIn(request.argumentBytes(1))
+                ? logged(context.auth().logIn(request.argumentBytes(1)), null, context)
                 : logIn(request, 1, context);
         return error == null ? result.ok() : result.error(error);
     }
 
     /** Logs in with the user name at a position and the password after it. Returns the error, or null on success. */
     static @Nullable String logIn(final Request request, final int position, final CommandContext context) {
-        return context.auth()
-                .logIn(
-                        new String(request.argumentBytes(position), StandardCharsets.UTF_8),
-                        request.argumentBytes(position + 1));
+        final String name = new String(request.argumentBytes(position), StandardCharsets.UTF_8);
+        return logged(context.auth().logIn(name, request.argumentBytes(position + 1)), name, context);
+    }
+
+    private static @Nullable String logged(
+            final @Nullable String error, final @Nullable String name, final CommandContext context) {
+        if (error != null) {
+            context.audit(AuditKind.LOGIN, context.auth().loginFailure(name));
+        }
+        return error;
     }
 
     public static Result time(final Request request, final CommandContext context, final Result result) {

@@ -182,7 +182,13 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.error(noRoom);
         }
         if (scheduled == null) {
-            return addAndTrim(length, token, exists ? trim.removal : null, call, result);
+            final long messages = streams.row().length();
+            addAndTrim(length, token, exists ? trim.removal : null, call, result);
+            // A stream at its MAXLEN loses one message with each XADD.
+            if (streams.row().length() < messages) {
+                Lookups.auditTrim(messages + 1 - streams.row().length(), messages, request, firstField, call);
+            }
+            return result;
         }
         if (trim.isGiven()) {
             streams.scheduleWarnings().onTrimOption();

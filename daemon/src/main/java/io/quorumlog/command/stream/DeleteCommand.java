@@ -56,11 +56,19 @@ public final class DeleteCommand implements Handler {
             return exists ? result.error(Errors.INVALID_ID) : parts.end(0, true, result);
         }
         final int from = Math.max(FIRST_ID, parts.position());
-        if (!call.streams().groups().limitedWithPending().isEmpty()) {
-            return deleteWithBacklogs(request, from, call, result);
+        final long length = call.streams().row().length();
+        if (call.streams().groups().limitedWithPending().isEmpty()) {
+            parts.end(
+                    call.streams().operations().deleteMessages(live),
+                    call.arguments(request, from + ids.size()),
+                    result);
+        } else {
+            deleteWithBacklogs(request, from, call, result);
         }
-        return parts.end(
-                call.streams().operations().deleteMessages(live), call.arguments(request, from + ids.size()), result);
+        if (call.streams().row().length() < length) {
+            call.auditRemoval(request, request.argumentCount());
+        }
+        return result;
     }
 
     /** Takes the slower path of XDELEX, which also changes groups. */

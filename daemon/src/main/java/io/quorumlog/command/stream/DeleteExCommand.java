@@ -100,6 +100,10 @@ public final class DeleteExCommand implements Handler, LongRequest {
             return result.error(limit);
         }
 
+        // It is logged before it runs, because its later parts no longer have the request.
+        if (parts.position() == 0 && select()) {
+            call.auditRemoval(request, request.argumentCount());
+        }
         return result.blocking(this);
     }
 

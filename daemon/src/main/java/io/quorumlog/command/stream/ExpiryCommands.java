@@ -64,12 +64,11 @@ public final class ExpiryCommands implements Handler {
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
             return result.integer(0);
         }
-        // A time in the past deletes the stream.
-        return result.integer(1)
-                .changed(
-                        timeMs > nowMs
-                                ? streams.operations().expireAt(timeMs)
-                                : Lookups.audited(streams.operations().expireAt(Long.MIN_VALUE), request, call));
+        // A time in the past deletes the stream. Applications that renew an expiry would flood the log.
+        final boolean isRenewal =
+                streams.row().expiresAtMs() != 0 && timeMs >= streams.row().expiresAtMs();
+        final boolean isAccepted = streams.operations().expireAt(timeMs > nowMs ? timeMs : Long.MIN_VALUE);
+        return result.integer(1).changed(isRenewal ? isAccepted : Lookups.audited(isAccepted, request, call));
     }
 
     /** No expiry counts as an infinite time. */

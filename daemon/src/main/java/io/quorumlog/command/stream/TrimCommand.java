@@ -50,11 +50,15 @@ public final class TrimCommand implements Handler {
             return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
         }
         smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
+        final long length = streams.row().length();
         if (removal != null) {
-            return options.applyPart(removal, options.isComplete, call, result);
+            options.applyPart(removal, options.isComplete, call, result);
+        } else if (excess == 0) {
+            result.integer(call.parts().total());
+        } else {
+            result.integer(excess).changed(streams.operations().trim(excess));
         }
-        return excess == 0
-                ? result.integer(call.parts().total())
-                : result.integer(excess).changed(streams.operations().trim(excess));
+        Lookups.auditTrim(length - streams.row().length(), length, request, request.argumentCount(), call);
+        return result;
     }
 }

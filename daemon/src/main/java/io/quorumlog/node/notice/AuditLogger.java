@@ -4,6 +4,7 @@ import io.quorumlog.auth.AuditKind;
 import io.quorumlog.net.io.LogRateLimiter;
 import io.quorumlog.node.config.ConfigException;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,14 +17,31 @@ public final class AuditLogger {
     private static final int BURST = 100;
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Map<AuditKind, LogRateLimiter> limits = new EnumMap<>(AuditKind.class);
+    /** For what an application may do all day. */
+    private static final int ROUTINE_BURST = 10;
+
+    private static final long ROUTINE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Any further clients share one limit, until all limits start again. */
+    private static final int MAX_CLIENTS = 1000;
+
+    private static final String OTHER_CLIENTS = "";
+    private static final long RESTART_NS = TimeUnit.MINUTES.toNanos(10);
+
+    private final Map<AuditKind, Map<String, LogRateLimiter>> limits = new EnumMap<>(AuditKind.class);
+    private LogRateLimiter lastLimit;
     private long nowNs;
     private long reportNs = Long.MAX_VALUE;
+    private long restartNs = Long.MAX_VALUE;
 
     public AuditLogger() {
         for (final AuditKind kind : AuditKind.values()) {
-            limits.put(kind, new LogRateLimiter(BURST, INTERVAL_NS));
+            limits.put(kind, new HashMap<>());
         }
+    }
+
+    private static boolean isRoutine(final AuditKind kind) {
+        return kind == AuditKind.REMOVAL || kind == AuditKind.LOGIN;
     }
 
     /** Reports the lines that were left out, if no later line of their kind has. */
@@ -31,17 +49,44 @@ public final class AuditLogger {
         nowNs = timeNs;
         if (nowNs >= reportNs) {
             reportNs = Long.MAX_VALUE;
-            limits.forEach((kind, limit) -> {
-                final String omitted = limit.omitted();
-                if (!omitted.isEmpty()) {
-                    LOG.info("audit={}{}", kind.name().toLowerCase(Locale.ROOT), omitted);
-                }
-            });
+            limits.forEach((kind, clients) -> report(kind, clients, false));
+        }
+        if (nowNs >= restartNs) {
+            restartNs = Long.MAX_VALUE;
+            limits.forEach((kind, clients) -> report(kind, clients, true));
         }
     }
 
-    public boolean permits(final AuditKind kind) {
-        final boolean permits = limits.get(kind).permits(nowNs);
+    private static void report(
+            final AuditKind kind, final Map<String, LogRateLimiter> clients, final boolean restarts) {
+        clients.forEach((client, limit) -> {
+            final String omitted = isRoutine(kind) && !restarts ? "" : limit.omitted();
+            if (!omitted.isEmpty()) {
+                LOG.info(
+                        "audit={} client=\"{}\"{}",
+                        kind.name().toLowerCase(Locale.ROOT),
+                        ConfigException.echo(client),
+                        omitted);
+            }
+        });
+        if (restarts && clients.size() >= MAX_CLIENTS) {
+            clients.clear();
+        }
+    }
+
+    /** Returns whether a line may be written now. The client is its user, or its host if it has none. */
+    public boolean permits(final AuditKind kind, final String client) {
+        final Map<String, LogRateLimiter> clients = limits.get(kind);
+        final String key = clients.size() < MAX_CLIENTS || clients.containsKey(client) ? client : OTHER_CLIENTS;
+        lastLimit = clients.get(key);
+        if (lastLimit == null) {
+            lastLimit = isRoutine(kind)
+                    ? new LogRateLimiter(ROUTINE_BURST, ROUTINE_INTERVAL_NS)
+                    : new LogRateLimiter(BURST, INTERVAL_NS);
+            clients.put(key, lastLimit);
+        }
+        restartNs = Math.min(restartNs, nowNs + RESTART_NS);
+        final boolean permits = lastLimit.permits(nowNs);
         reportNs = permits ? reportNs : Math.min(reportNs, nowNs + 2 * INTERVAL_NS);
         return permits;
     }
@@ -51,10 +96,10 @@ public final class AuditLogger {
         // The user comes last, because a certificate can contain any name.
         LOG.info(
                 "{}=\"{}\" from={} user={}{}",
-                kind == AuditKind.REFUSAL ? "refused" : "command",
+                kind == AuditKind.REFUSAL ? "refused" : kind == AuditKind.LOGIN ? "login" : "command",
                 text,
                 address,
                 user == null ? "anonymous" : '"' + ConfigException.echo(user) + '"',
-                limits.get(kind).omitted());
+                lastLimit.omitted());
     }
 }

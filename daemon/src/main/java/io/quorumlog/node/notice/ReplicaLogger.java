@@ -75,8 +75,8 @@ public record ReplicaLogger(
     }
 
     @Override
-    public boolean mayAudit(final AuditKind kind) {
-        return audit.permits(kind);
+    public boolean mayAudit(final AuditKind kind, final String client) {
+        return audit.permits(kind, client);
     }
 
     @Override
