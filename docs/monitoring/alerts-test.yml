@@ -270,6 +270,31 @@ tests:
             exp_annotations:
               summary: node2:7500 has 2 damaged files
 
+  - name: A node keeps its previous users after a typo
+    interval: 1m
+    input_series:
+      - series: quorumlog_users_file_invalid{job="quorumlog", instance="node2:7500"}
+        values: 0x4 1x5
+      - series: quorumlog_users_differing_members{job="quorumlog", instance="node2:7500"}
+        values: 0x5 2x4
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorumlogUsersFileInvalid
+      - eval_time: 5m
+        alertname: QuorumlogUsersDiffer
+      - eval_time: 6m
+        alertname: QuorumlogUsersFileInvalid
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlog, instance: "node2:7500"}
+            exp_annotations:
+              summary: node2:7500 can't load its users file, keeps its previous users, and would not start again
+      - eval_time: 6m
+        alertname: QuorumlogUsersDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, instance: "node2:7500"}
+            exp_annotations:
+              summary: node2:7500 has other users than 2 of the other members
+
   - name: One follower lags and another is disconnected
     interval: 1m
     input_series:

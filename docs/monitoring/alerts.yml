@@ -269,6 +269,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} damaged files"
 
+      - alert: QuorumlogUsersFileInvalid
+        expr: quorumlog_users_file_invalid > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} can't load its users file, keeps its previous users, and would not start again"
+
+      - alert: QuorumlogUsersDiffer
+        expr: quorumlog_users_differing_members > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has other users than {{ $value }} of the other members"
+
       - alert: QuorumlogCertificateExpires
         # The node scales its warning time to the certificate's lifetime. Without that metric (0.2), 14 days apply.
         expr: >-

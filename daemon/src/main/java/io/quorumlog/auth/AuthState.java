@@ -184,7 +184,9 @@ public final class AuthState {
         }
         if (permission == Permission.NONE) {
             onRefused();
-            return "NOAUTH Authentication required.";
+            return forwarded == null
+                    ? "NOAUTH Authentication required."
+                    : "NOAUTH the leader does not accept this login; install the same users file on all members";
         }
         return noPermission(command);
     }

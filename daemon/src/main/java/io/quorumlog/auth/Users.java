@@ -10,6 +10,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,30 @@ public record Users(Map<String, User> byName) {
         } catch (final NoSuchAlgorithmException e) {
             throw Invariant.impossible("a Java without SHA-256");
         }
+    }
+
+    /**
+     * 64 bits of a hash of all users, from which no line can be recovered. The order of lines, passwords and rights does not count.
+     * It is never 0.
+     */
+    public long digest() {
+        final String all =
+                byName.values().stream().map(Users::canonical).sorted().collect(Collectors.joining("\n"));
+        return HexFormat.fromHexDigitsToLong(hash(("users\n" + all).getBytes(StandardCharsets.UTF_8)), 0, 16) | 1;
+    }
+
+    private static String canonical(final User user) {
+        final List<StreamRule> rules = user.rights();
+        final Stream<String> rights = rules == null
+                ? Stream.of(user.permission().name())
+                : rules.stream()
+                        .map(rule -> rule.right().text() + "="
+                                + new String(rule.pattern().byteArray(), StandardCharsets.UTF_8));
+        return user.name() + "\t" + user.hasCertificate() + "\t"
+                + Stream.concat(user.passwords().stream(), rights)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(" "));
     }
 
     /** The user of this name; null if there is none, or the password is wrong. */

@@ -96,6 +96,16 @@ public final class MetricsText {
                 COUNTER,
                 "Connections whose requests made no progress.",
                 replica.stalledConnectionsTotal());
+        single(
+                "users_file_invalid",
+                GAUGE,
+                "1 if the users file can't be loaded.",
+                status.users().state().equals(NodeStatus.UsersFile.INVALID) ? 1 : 0);
+        single(
+                "users_differing_members",
+                GAUGE,
+                "Members that have other users.",
+                status.users().differingMembers().size());
         members(status);
         metric("commit_duration_seconds", "histogram", "On the leader: time until an entry is committed.");
         histogram("", replica.commits());

@@ -7,6 +7,8 @@ import io.quorumlog.node.config.Setting;
 import io.quorumlog.node.config.SettingsReader;
 import io.quorumlog.node.offline.OfflineFlags;
 import io.quorumlog.node.offline.OfflineTask;
+import io.quorumlog.node.security.UsersCheck;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +27,13 @@ final class NodeCommandLine {
     /** Replaces colons while picocli wraps the help text, so that no line breaks inside an address. */
     private static final char COLON = '\u02d0';
 
+    private static final String CHECK_USERS = "--check-users";
     private static final int HELP_COLUMNS = 80;
 
     private NodeCommandLine() {}
 
     /**
-     * Parses the settings, without any file access or name resolution.
+     * Parses the settings, without name resolution. Only {@code --check-users} reads a file.
      *
      * @param environment as returned by {@link System#getenv()}
      * @throws ConfigException if a setting is invalid; names the setting, its value and the allowed values
@@ -56,6 +59,9 @@ final class NodeCommandLine {
         }
         if (flags.isVersionHelpRequested()) {
             return new Parsed(null, null, "quorumlog " + version + System.lineSeparator());
+        }
+        if (flags.hasMatchedOption(CHECK_USERS)) {
+            return new Parsed(null, null, UsersCheck.report(Path.of(flags.matchedOptionValue(CHECK_USERS, ""))));
         }
         final SettingsReader reader = new SettingsReader(flags, environment);
         final OfflineTask offline = OfflineFlags.read(flags, reader);
@@ -97,7 +103,8 @@ final class NodeCommandLine {
         return new ConfigException(
                 given.isEmpty() ? "''" : ConfigException.echo(given),
                 allowed.append(OfflineFlags.VERIFY + ", " + OfflineFlags.DUMP + ", " + OfflineFlags.TRUST_COPY + ", "
-                                + OfflineFlags.SURVIVOR + ", " + OfflineFlags.RESTORE + ", --help, --version")
+                                + OfflineFlags.SURVIVOR + ", " + OfflineFlags.RESTORE + ", " + CHECK_USERS
+                                + ", --help, --version")
                         .toString());
     }
 
@@ -112,6 +119,12 @@ final class NodeCommandLine {
                     .build());
         }
         OfflineFlags.addTo(spec);
+        spec.addOption(OptionSpec.builder(CHECK_USERS)
+                .paramLabel("FILE")
+                .type(String.class)
+                .description(
+                        "check a users file before it is installed, and exit; the status is 2 if a node would not load it")
+                .build());
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
                 .description("print this help and exit")

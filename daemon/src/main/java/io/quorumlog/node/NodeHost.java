@@ -1,6 +1,7 @@
 package io.quorumlog.node;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.net.EventLoop;
@@ -116,5 +117,10 @@ record NodeHost(
     @Override
     public void onDamage(final DamagedLogException damage) {
         reportDamage.accept(damage);
+    }
+
+    @Override
+    public UsersState usersState() {
+        return users.state();
     }
 }

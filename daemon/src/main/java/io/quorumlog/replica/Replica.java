@@ -10,6 +10,7 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.StartLog;
+import io.quorumlog.codec.peer.UsersDigest;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.connection.Admin;
@@ -103,6 +104,7 @@ public final class Replica implements ReplicaPort {
     private final ClusterIdCheck clusterIdCheck;
 
     private final FreshReads freshReads;
+    private final UsersComparison users;
     private final Forwarding forwarding;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -194,8 +196,9 @@ public final class Replica implements ReplicaPort {
                 config.heartbeatNs(),
                 config.electionTimeoutNs(),
                 nowNs);
+        users = new UsersComparison(config.memberId(), directory, levels, transport, environment);
         status = new ReplicaStatus(
-                config, log, raft, directory, environment.host(), levels, space, membershipChanges, nowNs);
+                config, log, raft, directory, environment.host(), levels, space, membershipChanges, users, nowNs);
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
@@ -328,6 +331,10 @@ public final class Replica implements ReplicaPort {
             freshReads.onMessage(from, read);
             return;
         }
+        if (message instanceof UsersDigest digest) {
+            users.onDigest(from, digest);
+            return;
+        }
         if (message instanceof MembersMessage members) {
             membershipTracker.onMessage(members);
             followMembership();
@@ -432,6 +439,7 @@ public final class Replica implements ReplicaPort {
     public void onPeerConnection(final int member, final boolean up) {
         proposer.endBatch();
         freshReads.onConnection(member);
+        users.onConnection(member, nowNs);
         forwarding.onConnection(member);
         entrySender.onConnection(member);
         trace.onConnection(member, up);
@@ -471,6 +479,7 @@ public final class Replica implements ReplicaPort {
             tasks.get(i).onIteration(nowNs);
         }
         marks.fire(nowNs);
+        users.onIteration(nowNs);
     }
 
     @Override

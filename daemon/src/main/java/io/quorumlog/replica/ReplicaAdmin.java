@@ -61,19 +61,19 @@ record ReplicaAdmin(
     @Override
     public long closeFileOf(final long index) {
         proposer.endBatch();
-        return space.erasure().close(index);
+        return space.closeFileOf(index);
     }
 
     @Override
     public @Nullable String erasureObstacle(final long index) {
-        return space.erasure().obstacle(index);
+        return space.erasureObstacle(index);
     }
 
     @Override
     public boolean erase(final long index) {
         onSpaceReleased();
         proposer.endBatch();
-        return space.erasure().start(index);
+        return space.erase(index);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.status.PendingText;
@@ -25,6 +26,8 @@ public interface ReplicaHost {
 
     /** The access policy of the client port. Returns the same object until the policy changes. */
     AccessPolicy accessPolicy();
+
+    UsersState usersState();
 
     // Memory.
 

@@ -62,6 +62,9 @@ public interface ReplicaListener {
     /** A client has made a mistake that it may not notice. */
     void onClientWarning(String text);
 
+    /** A connected member has had other users than this one for a minute. */
+    void onUsersDiffer(int member);
+
     /** The watchdog has ended requests, because what they waited for made no progress. */
     void onRequestsEnded(String report);
 

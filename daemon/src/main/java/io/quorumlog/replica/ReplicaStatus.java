@@ -33,6 +33,7 @@ final class ReplicaStatus {
     private final Levels levels;
     private final SpaceManager space;
     private final MembershipChanges changes;
+    private final UsersComparison users;
     private final long startedNs;
     private final EntryCursor firstEntry = new EntryCursor(0);
     private final LogRecord view = new LogRecord();
@@ -49,7 +50,9 @@ final class ReplicaStatus {
             final Levels levels,
             final SpaceManager space,
             final MembershipChanges changes,
+            final UsersComparison users,
             final long nowNs) {
+        this.users = users;
         this.changes = changes;
         this.config = config;
         this.log = log;
@@ -102,7 +105,8 @@ final class ReplicaStatus {
                 raft.electionsTotal(),
                 host.flushesTotal(),
                 directory.members().index(),
-                members(node.connectedMembers(), nowNs));
+                members(node.connectedMembers(), nowNs),
+                users.status());
     }
 
     /**

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The members' part of {@code ERASE}. The client drives it, and repeats its commands until the files are gone, so a new leader needs
  * no state. Each member first closes the file that it must delete. The leader then trims beyond those files, and cleans without pauses.
  */
-public final class Erasure {
+final class Erasure {
     private final Raft raft;
     private final ReplicaLog log;
     private final Retention retention;
@@ -34,13 +34,9 @@ public final class Erasure {
         this.damage = damage;
     }
 
-    /** See {@link LogTrimming#closeForDeletion}. */
-    public long close(final long index) {
-        return log.trimming().closeForDeletion(index);
-    }
-
     /** Why the files below an index can't be deleted, with the remedy; null if they can. It may read the log. */
-    public @Nullable String obstacle(final long index) {
+    @Nullable
+    String obstacle(final long index) {
         if (cleaning.firstPlain() < Math.min(index, raft.commitIndex() + 1)) {
             return "the files hold plain entries that are not trimmed; stop their producers, and send TRIM "
                     + (log.lastClientIndexAtMost(raft.commitIndex()) + 1) + " if you no longer need them";
@@ -57,7 +53,7 @@ public final class Erasure {
     }
 
     /** Has the live messages below a committed index copied at once. Returns false if Raft accepts nothing now. */
-    public boolean start(final long index) {
+    boolean start(final long index) {
         if (index > log.nextFirstIndex()
                 && retention.trim(raft, index, TrimCause.COMMAND, raft.leaderId()) == Raft.NOT_ACCEPTED) {
             return false;

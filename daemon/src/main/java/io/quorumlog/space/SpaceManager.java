@@ -250,8 +250,19 @@ public final class SpaceManager implements BackgroundTask {
         return retention.trim(raft, firstIndex, TrimCause.COMMAND, self);
     }
 
-    public Erasure erasure() {
-        return erasure;
+    /** See {@code Admin.closeFileOf}. */
+    public long closeFileOf(final long index) {
+        return log.trimming().closeForDeletion(index);
+    }
+
+    /** See {@code Admin.erasureObstacle}. */
+    public @Nullable String erasureObstacle(final long index) {
+        return erasure.obstacle(index);
+    }
+
+    /** See {@code Admin.erase}. */
+    public boolean erase(final long index) {
+        return erasure.start(index);
     }
 
     /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */

@@ -39,7 +39,8 @@ public record NodeStatus(
         long electionsTotal,
         long flushesTotal,
         long membershipIndex,
-        List<Member> members) {
+        List<Member> members,
+        UsersFile users) {
     /** {@link #leaderContactMs} of a node that has never heard of a leader. */
     public static final long NEVER = -1;
     /** A value that only a leader knows, or that is unknown now. */
@@ -137,6 +138,17 @@ public record NodeStatus(
      * @param bytes what it has appended for that
      */
     public record Gathering(String state, String pausedBy, long messages, long bytes) {}
+
+    /**
+     * Whether the users in effect are those that the operator wrote.
+     *
+     * @param state "ok" or {@link #INVALID}; empty without a users file
+     * @param differingMembers the connected members that have had other users for over a minute
+     */
+    public record UsersFile(String state, List<Integer> differingMembers) {
+        public static final String INVALID = "invalid";
+        public static final UsersFile NONE = new UsersFile("", List.of());
+    }
 
     /** The retention limits in effect; 0 where a setting deletes nothing. */
     public record Limits(long bytes, long ms, long freeBytes) {}

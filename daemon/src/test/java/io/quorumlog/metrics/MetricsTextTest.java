@@ -242,7 +242,8 @@ class MetricsTextTest {
                 5,
                 6,
                 77,
-                all);
+                all,
+                NodeStatus.UsersFile.NONE);
         final long[] errors = new long[ErrorCounts.CODES.size()];
         errors[ErrorCounts.CODES.indexOf("UNCERTAIN")] = 3;
         final Histogram.Copy[] acknowledgements =

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.AuditKind;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DamagedLogException;
@@ -224,5 +225,15 @@ public record NoEnvironment(
     @Override
     public void onDamage(final DamagedLogException damage) {
         notices.add("DAMAGE " + damage.getMessage());
+    }
+
+    @Override
+    public UsersState usersState() {
+        return UsersState.of(accessPolicy().users());
+    }
+
+    @Override
+    public void onUsersDiffer(final int member) {
+        notices.add("USERS " + member);
     }
 }

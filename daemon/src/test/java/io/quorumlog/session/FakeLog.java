@@ -492,7 +492,8 @@ public class FakeLog implements Consensus, LogView, Admin {
                 10,
                 11,
                 0,
-                members.stream().map(this::member).toList());
+                members.stream().map(this::member).toList(),
+                NodeStatus.UsersFile.NONE);
     }
 
     private NodeStatus.Member member(final int id) {

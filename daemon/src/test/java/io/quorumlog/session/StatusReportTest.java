@@ -26,6 +26,8 @@ class StatusReportTest {
             membership_index:0
             voters:3
             election_timeout_ms:300
+            users_file:
+            users_differ_from:
             """;
     private static final String LOG = """
             # Log

@@ -25,6 +25,7 @@ public final class FrameReader {
     private final ClockReading clockReading = new ClockReading();
     private final BatchPart batchPart = new BatchPart();
     private final ForwardMessage forward = new ForwardMessage();
+    private final UsersDigest users = new UsersDigest();
 
     public FrameReader(final PeerLimits limits) {
         this.limits = limits;
@@ -93,6 +94,7 @@ public final class FrameReader {
             case MessageKind.CLOCK_READING -> clockReading;
             case MessageKind.BATCH_PART -> batchPart;
             case MessageKind.FORWARD -> forward;
+            case MessageKind.USERS_DIGEST -> users;
             default -> null;
         };
     }

@@ -15,6 +15,7 @@ public final class MessageKind {
     public static final byte CLOCK_READING = 11;
     public static final byte BATCH_PART = 12;
     public static final byte FORWARD = 13;
+    public static final byte USERS_DIGEST = 14;
 
     private MessageKind() {}
 }

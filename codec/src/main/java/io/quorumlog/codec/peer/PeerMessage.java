@@ -37,7 +37,8 @@ public abstract sealed class PeerMessage
                 MembersMessage,
                 ClockReading,
                 BatchPart,
-                ForwardMessage {
+                ForwardMessage,
+                UsersDigest {
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + SIZE_OF_INT;
     public static final int VERSION_OFFSET = KIND_OFFSET + SIZE_OF_BYTE;

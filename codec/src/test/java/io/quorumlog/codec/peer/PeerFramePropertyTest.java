@@ -29,7 +29,7 @@ class PeerFramePropertyTest {
     /** Year 9999. */
     private static final long LATEST_MS = 253_402_300_799_999L;
     /** By kind; 0 for one that this version does not know. */
-    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 50, 42, 0};
+    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 50, 42, 24, 0};
 
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_PAYLOAD));
 
@@ -150,6 +150,8 @@ class PeerFramePropertyTest {
         } else if (message instanceof MembersMessage members) {
             assertEquals(frame.getLong(16), members.index());
             assertThrows(ProtocolException.class, members::entry);
+        } else if (message instanceof UsersDigest users) {
+            assertEquals(frame.getLong(16), users.digest());
         } else if (message instanceof ClockReading reading) {
             final int flags = frame.getShort(32);
             assertEquals(frame.getLong(16), reading.askedNs());

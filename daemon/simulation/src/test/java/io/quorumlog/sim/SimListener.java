@@ -83,4 +83,9 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
         simulation.reached(Outcome.REQUEST_ENDED_BY_WATCHDOG);
         simulation.stalls().onRequestsEnded(node, report);
     }
+
+    @Override
+    public void onUsersDiffer(final int member) {
+        throw new AssertionError("no member has users");
+    }
 }

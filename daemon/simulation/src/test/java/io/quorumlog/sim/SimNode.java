@@ -1,6 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.FrameReader;
@@ -1182,5 +1183,10 @@ final class SimNode implements ReplicaHost {
     @Override
     public void onDamage(final DamagedLogException damage) {
         throw damage;
+    }
+
+    @Override
+    public UsersState usersState() {
+        return UsersState.NONE;
     }
 }

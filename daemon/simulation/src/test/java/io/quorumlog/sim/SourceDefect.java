@@ -1270,14 +1270,14 @@ enum SourceDefect implements KnownMistake {
             "session/ReplyWatchdog.java",
             "read == stall.awaitedRead ? stall.ticks + 1",
             "read == stall.awaitedRead ? 0"),
-    WATCHDOG_THAT_ENDS_A_BLOCKED_READ(
+    WATCHDOG_THAT_ENDS_A_HEALTHY_WRITE(
             "65",
-            "the watchdog ends a read that only waits for new entries",
+            "the watchdog ends a write whose commit is on its way",
             Mix.of(PLAIN_ENTRIES),
             Set.of("StallsHaveCauses"),
             "session/ReplyWatchdog.java",
-            "case CLIENT, LEADER -> 0;",
-            "case CLIENT, LEADER -> stall.ticks + 1;"),
+            "stalledTicks(session, wait) > PATIENCE_TICKS",
+            "wait == Wait.COMMIT"),
     ROW_THAT_IS_IMPLIED_AFTER_A_LOGGED_CHANGE(
             "66",
             "a message implies its row although its batch has logged a change of that row",

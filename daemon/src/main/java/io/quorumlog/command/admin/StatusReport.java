@@ -10,6 +10,7 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.Streams;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The text of STATUS and INFO: {@code key:value} lines in sections, CR LF between them. */
 final class StatusReport {
@@ -142,6 +143,11 @@ final class StatusReport {
         key("membership_index").append(status.membershipIndex());
         key("voters").append(status.voters());
         key("election_timeout_ms").append(status.electionTimeoutMs());
+        key("users_file").append(status.users().state());
+        key("users_differ_from")
+                .append(status.users().differingMembers().stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(",")));
     }
 
     private void log() {

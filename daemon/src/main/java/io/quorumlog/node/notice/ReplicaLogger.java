@@ -114,4 +114,11 @@ public record ReplicaLogger(
     public void onRequestsEnded(final String report) {
         endedRequests.onWarning(SystemNanoClock.INSTANCE.nanoTime(), report);
     }
+
+    @Override
+    public void onUsersDiffer(final int member) {
+        LOG.warn(
+                "member {} has had other users than this one for a minute; install the same users file on all members",
+                member);
+    }
 }

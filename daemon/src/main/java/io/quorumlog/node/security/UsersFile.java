@@ -36,6 +36,7 @@ final class UsersFile {
     static final int MAX_BYTES = 8 << 20;
 
     private static final int MAX_PASSWORDS = 2;
+    private static final int MAX_WARNINGS = 100;
     private static final int HASH_DIGITS = 64;
     private static final String CERTIFICATE = "certificate";
     /** The file name that {@code sha256sum} prints after the hash of its standard input. */
@@ -55,24 +56,31 @@ final class UsersFile {
             Map.of("read", Permission.READ, "append", Permission.APPEND, "admin", Permission.ADMIN);
 
     private final Path path;
+    private final List<String> warnings;
     private final Map<String, Users.User> users = new LinkedHashMap<>();
     private final Map<String, Integer> lines = new LinkedHashMap<>();
     private int line;
     private int position;
 
-    private UsersFile(final Path path) {
+    private UsersFile(final Path path, final List<String> warnings) {
+        this.warnings = warnings;
         this.path = path;
     }
 
     /** @throws ConfigException if the file is unreadable or invalid; names the file and any invalid line */
     static Users read(final Path path) {
+        return read(path, new ArrayList<>());
+    }
+
+    /** Also adds a warning for each valid word or line that is probably a mistake. */
+    static Users read(final Path path, final List<String> warnings) {
         final byte[] bytes;
         try (InputStream in = Files.newInputStream(path)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (final IOException e) {
             throw new ConfigException(name(path), "can't be read: " + IoErrors.of(e));
         }
-        return new UsersFile(path).parse(bytes);
+        return new UsersFile(path, warnings).parse(bytes);
     }
 
     /** Returns the setting and its value, which is the prefix of every message. */
@@ -180,6 +188,10 @@ final class UsersFile {
         if (passwords.isEmpty() && !hasCertificate) {
             throw invalid("user " + ConfigException.echo(name) + " has no password" + WHAT_TO_DO);
         }
+        if (takesRights && rights.isEmpty()) {
+            warn("user " + ConfigException.echo(name)
+                    + " has no rights, and can use no stream; add one such as read=*");
+        }
         return takesRights
                 ? Users.User.withRights(name, passwords, hasCertificate, rights)
                 : new Users.User(name, PERMISSIONS.get(words.get(1)), passwords, hasCertificate);
@@ -190,7 +202,11 @@ final class UsersFile {
             throw invalid("the right contains an invisible character; retype it");
         }
         try {
-            return StreamRule.parse(word);
+            final StreamRule rule = StreamRule.parse(word);
+            if (rule.warning() != null) {
+                warn(rule.warning());
+            }
+            return rule;
         } catch (final IllegalArgumentException e) {
             throw invalid(e.getMessage());
         }
@@ -208,6 +224,12 @@ final class UsersFile {
             throw invalid("the password of user " + ConfigException.echo(name) + " is empty");
         }
         return hash;
+    }
+
+    private void warn(final String what) {
+        if (warnings.size() < MAX_WARNINGS) {
+            warnings.add(invalid(what).getMessage());
+        }
     }
 
     private ConfigException invalid(final String what) {

@@ -2,8 +2,11 @@ package io.quorumlog.node.security;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.Users;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.NodeConfig;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -18,18 +21,21 @@ public final class UsersWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(UsersWatcher.class);
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The result of reading the file. Exactly one component is null. */
-    private record Found(Users users, String problem) {}
+    /** The result of reading the file. Either the users or the problem is null. */
+    private record Found(Users users, List<String> warnings, String problem) {}
 
     private final NodeConfig.Clients clients;
     private volatile AccessPolicy accessPolicy;
+    private volatile UsersState state;
     private Found seen;
     private Found applied;
 
     /** @throws ConfigException if the file is invalid, or no client could log in */
     UsersWatcher(final NodeConfig.Clients clients) {
         this.clients = clients;
-        applied = new Found(clients.users() == null ? null : readUsers(), null);
+        applied = clients.users() == null ? new Found(null, List.of(), null) : readUsers();
+        applied.warnings().forEach(LOG::warn);
+        state = UsersState.of(applied.users());
         seen = applied;
         accessPolicy = policyFor(applied.users());
     }
@@ -54,6 +60,11 @@ public final class UsersWatcher {
         return accessPolicy;
     }
 
+    /** Thread-safe. */
+    public UsersState state() {
+        return state;
+    }
+
     private void run() {
         while (true) {
             LockSupport.parkNanos(PAUSE_NS);
@@ -71,8 +82,13 @@ public final class UsersWatcher {
         }
         applied = found;
         if (found.problem() != null) {
+            state = new UsersState(state.digest(), true);
             LOG.warn("{}; the previous users remain in effect", found.problem());
-        } else if (!found.users().equals(accessPolicy.users())) {
+            return;
+        }
+        state = UsersState.of(found.users());
+        found.warnings().forEach(LOG::warn);
+        if (!found.users().equals(accessPolicy.users())) {
             accessPolicy = policyFor(found.users());
             LOG.info(
                     "{} has changed: {} users",
@@ -83,14 +99,15 @@ public final class UsersWatcher {
 
     private Found find() {
         try {
-            return new Found(readUsers(), null);
+            return readUsers();
         } catch (final ConfigException e) {
-            return new Found(null, e.getMessage());
+            return new Found(null, List.of(), e.getMessage());
         }
     }
 
-    private Users readUsers() {
-        final Users users = UsersFile.read(clients.users());
+    private Found readUsers() {
+        final List<String> warnings = new ArrayList<>();
+        final Users users = UsersFile.read(clients.users(), warnings);
         if (policyFor(users).servesNobody()) {
             throw new ConfigException(
                     UsersFile.name(clients.users()),
@@ -100,7 +117,7 @@ public final class UsersWatcher {
                             : "no client could log in: all users authenticate by certificate, which requires"
                                     + " tls-ca and tls-clients=both or only");
         }
-        return users;
+        return new Found(users, warnings, null);
     }
 
     private AccessPolicy policyFor(final Users users) {

@@ -71,7 +71,8 @@ class HttpEndpointsTest {
                 0,
                 0,
                 0,
-                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0, "")));
+                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0, "")),
+                NodeStatus.UsersFile.NONE);
         final Figures figures = new Figures(
                 new ReplicaFigures(
                         status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null),

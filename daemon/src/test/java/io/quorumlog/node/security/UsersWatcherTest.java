@@ -2,6 +2,7 @@ package io.quorumlog.node.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.LogCapture;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.Users;
+import io.quorumlog.auth.UsersState;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.NodeConfig;
 import java.io.IOException;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file of users that changes under a running node. */
 final class UsersWatcherTest {
@@ -163,5 +167,60 @@ final class UsersWatcherTest {
                         + " requires tls-ca and tls-clients=both or only",
                 assertThrows(ConfigException.class, this::watch).getMessage());
         assertEquals(Set.of("ops"), names(watch(AccessPolicy.Anonymous.ANY)));
+    }
+
+    @Test
+    void stateSaysThatTheFileIsNotInEffect() throws IOException {
+        write("app append " + HASH, "ops admin " + HASH);
+        final UsersWatcher watch = watch();
+        final UsersState valid = watch.state();
+
+        write("app apend " + HASH);
+        lookTwice(watch);
+        assertEquals(new UsersState(valid.digest(), true), watch.state());
+        Files.delete(file);
+        lookTwice(watch);
+        assertTrue(watch.state().isFileInvalid());
+        write("# reordered", "ops admin " + HASH, "app append " + HASH);
+        lookTwice(watch);
+        assertEquals(valid, watch.state());
+        write("ops admin " + HASH, "app read " + HASH);
+        lookTwice(watch);
+        assertNotEquals(valid.digest(), watch.state().digest());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "read=!payroll",
+                "read=[!p]*",
+                "read=a;add=b",
+                "read=a|b",
+                "read=^a$",
+                "read=a$",
+                "read=\u201ca\u201d",
+                ""
+            })
+    void rightThatDoesNotMeanWhatItSeemsLoadsWithAWarning(final String right) throws IOException {
+        write("ops admin " + HASH, "app streams " + HASH + " " + right);
+
+        assertEquals(Set.of("ops", "app"), names(watch()));
+        assertEquals(1, logged.lines().size());
+        assertTrue(logged.lines().get(0).contains(", line 2"), logged.lines()::toString);
+        assertEquals(
+                List.of("warning: " + logged.lines().get(0), "valid: 2 users, 1 warnings"),
+                UsersCheck.report(file).lines().toList());
+    }
+
+    @Test
+    void escapedAndOrdinaryCharactersGetNoWarning() throws IOException {
+        write("app streams " + HASH
+                + " read=\\!a read=[\\!p]* read=a\\;b read=a\\|b read=\\^a\\$ read=[^p]* read=a!b read=$all* add=a.*");
+
+        assertEquals(
+                List.of("valid: 1 users, 0 warnings"),
+                UsersCheck.report(file).lines().toList());
+        write("# nobody");
+        assertThrows(ConfigException.class, () -> UsersCheck.report(file));
     }
 }

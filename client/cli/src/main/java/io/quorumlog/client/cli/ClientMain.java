@@ -90,7 +90,7 @@ public final class ClientMain {
             Options options = Options.parse(args, environment);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
             if (!words.isEmpty() && Words.command(words).equals(UserCommand.NAME)) {
-                throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size()))), 0);
+                throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size())), errors), 0);
             }
             WebCommand web = isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size()))) : null;
             if (options.writer() != null && (!words.isEmpty() || isTerminal)) {

@@ -1,6 +1,7 @@
 package io.quorumlog.client.cli.admin;
 
 import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.codec.command.StreamRule;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,7 +23,7 @@ public final class UserCommand {
     private UserCommand() {}
 
     /** Returns the text to print for the words after the command. */
-    public static String run(final List<String> words) throws Options.Ends {
+    public static String run(final List<String> words, final ErrorLines errors) throws Options.Ends {
         if (words.size() < 2 || !ROLES.contains(words.get(1))) {
             throw Options.wrong("expected user NAME ROLE [RIGHT...], with the role streams, read, append or admin");
         }
@@ -35,7 +36,7 @@ public final class UserCommand {
             throw Options.wrong("the role streams needs rights such as add=orders, and the other roles take none");
         }
         for (final String right : rights) {
-            check(right);
+            check(right, errors);
         }
         final byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
@@ -49,12 +50,15 @@ public final class UserCommand {
         return "Password: " + password + "\nAdd this line to the users file on all members:\n" + line.strip();
     }
 
-    private static void check(final String right) throws Options.Ends {
+    private static void check(final String right, final ErrorLines errors) throws Options.Ends {
         if (!right.matches("[^\\p{C}\\p{Z}]*")) {
             throw Options.wrong("'" + right + "': write ? for a space or an invisible character");
         }
         try {
-            StreamRule.parse(right);
+            final String warning = StreamRule.parse(right).warning();
+            if (warning != null) {
+                errors.line("warning: '" + right + "': " + warning);
+            }
         } catch (final IllegalArgumentException e) {
             throw Options.wrong("'" + right + "': " + e.getMessage());
         }
