@@ -715,6 +715,25 @@ tests:
             exp_annotations:
               summary: Messages of stream s were removed before group g got them
 
+  - name: a pause is forgotten
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_paused_timestamp_seconds{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "1x70"
+      - series: quorumlog_groups_paused{job="quorumlog", instance="node1:7500"}
+        values: "1x70 0x10"
+    alert_rule_test:
+      - eval_time: 59m
+        alertname: QuorumlogGroupPaused
+      - eval_time: 61m
+        alertname: QuorumlogGroupPaused
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Group g of stream s has been paused for an hour
+      - eval_time: 75m
+        alertname: QuorumlogGroupPaused
+
   - name: a poison message holds up its group, and scheduled messages go wrong
     interval: 1m
     input_series:

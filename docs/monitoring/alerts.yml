@@ -231,6 +231,17 @@ groups:
         annotations:
           summary: "{{ if $labels.group }}Key {{ $labels.key }} holds up group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}One key holds up a group{{ end }}"
 
+      - alert: QuorumlogGroupPaused
+        # Only a few groups have series of their own. The second line covers the others.
+        expr: |
+          max by (job, stream, group) (last_over_time(quorumlog_group_paused_timestamp_seconds[2m])) > 0
+          or on (job) max by (job) (last_over_time(quorumlog_groups_paused[2m])) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ if $labels.group }}Group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}A group{{ end }} has been paused for an hour"
+
       - alert: QuorumlogScheduleOverdue
         expr: |
           max by (job, stream) (last_over_time(quorumlog_stream_overdue_seconds[2m])) > 60

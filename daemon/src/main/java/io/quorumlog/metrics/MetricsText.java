@@ -289,6 +289,20 @@ public final class MetricsText {
         metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
         groups.forEach(group -> sample(
                 labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"", group.keyMessages()));
+        pauses(all.pauses());
+    }
+
+    private void pauses(final GroupLags.Pauses all) {
+        single("groups_paused", GAUGE, "On the leader: paused groups.", all.count());
+        metric("group_paused_timestamp_seconds", GAUGE, "On the leader: when the pause began.");
+        int bytes = 0;
+        for (final GroupLags.PausedGroup group : all.longest()) {
+            final String both = labels(group.stream(), group.name());
+            bytes += both.getBytes(StandardCharsets.UTF_8).length;
+            if (bytes <= WAITING_LABEL_BYTES) {
+                sample(both, group.sinceMs() / 1000);
+            }
+        }
     }
 
     private void schedules(final ScheduleFigures all) {

@@ -90,8 +90,12 @@ public final class StreamAccess {
 
     /** Whether SCAN and KEYS may list a stream. */
     public static boolean mayRead(final List<StreamRule> rules, final byte[] name) {
+        return allows(rules, StreamRight.READ, name);
+    }
+
+    public static boolean allows(final List<StreamRule> rules, final StreamRight right, final byte[] name) {
         return rules.stream()
-                .anyMatch(rule -> rule.right().implies(StreamRight.READ)
+                .anyMatch(rule -> rule.right().implies(right)
                         && GlobPattern.matches(rule.pattern().byteArray(), name));
     }
 }

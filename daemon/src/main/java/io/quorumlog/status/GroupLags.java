@@ -13,14 +13,21 @@ import java.util.List;
  */
 public record GroupLags(int groups, long lag, long pending, Trouble trouble, List<Group> largest, Waiting waiting) {
     /**
-     * The messages that wait for their ORDERBY key.
+     * The messages that wait for their ORDERBY key, or for the end of a pause.
      *
      * @param heldUpGroups the groups that can look no further ahead, with a tenth of their pending messages under one key
      * @param groups at most {@link #MAX_WAITING_LISTED}; those that are held up come first
      */
-    public record Waiting(long messages, int heldUpGroups, List<WaitingGroup> groups) {
-        public static final Waiting NONE = new Waiting(0, 0, List.of());
+    public record Waiting(long messages, int heldUpGroups, List<WaitingGroup> groups, Pauses pauses) {
+        public static final Waiting NONE = new Waiting(0, 0, List.of(), Pauses.NONE);
     }
+
+    /** The number of paused groups, and at most {@link #MAX_WAITING_LISTED} of them, the longest pause first. */
+    public record Pauses(int count, List<PausedGroup> longest) {
+        public static final Pauses NONE = new Pauses(0, List.of());
+    }
+
+    public record PausedGroup(String stream, String name, long sinceMs) {}
 
     /** The key is that which holds the group up, if {@code keyMessages} wait for it; that number is otherwise 0. */
     public record WaitingGroup(String stream, String name, long messages, String key, long keyMessages) {}

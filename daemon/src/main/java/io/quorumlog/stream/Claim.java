@@ -34,6 +34,9 @@ public final class Claim {
     /** Whether it is an XCLAIM with an idle time of 0 and no options. */
     public boolean mayRenew;
 
+    /** Whether it is an XCLAIM with an idle time of 0, which a paused group allows for a consumer's own messages. */
+    public boolean takesAtOnce;
+
     // The results of the last part.
     public IdList claimed = new IdList();
     public final IdList dropped = new IdList();
@@ -110,6 +113,15 @@ public final class Claim {
     }
 
     private Action decide(final StreamId id, final StreamTree tree) {
+        if (groups.row().isPaused()) {
+            final boolean isOwn = writer.isPending(id)
+                    && writer.consumerOfPending() == groups.consumer().number();
+            return takesAtOnce && isOwn && tree.contains(id) ? Action.RENEW : Action.NONE;
+        }
+        return writer.isPending(id) && groups.isDelayed(writer.deliveredMs()) ? Action.NONE : decideByPolicy(id, tree);
+    }
+
+    private Action decideByPolicy(final StreamId id, final StreamTree tree) {
         final Policy policy = groups.row().policy();
         if (!writer.isPending(id)) {
             return isForced && !policy.isOrdered() && tree.contains(id) ? Action.ASSIGN : Action.NONE;

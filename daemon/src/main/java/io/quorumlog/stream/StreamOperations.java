@@ -232,6 +232,15 @@ public final class StreamOperations {
         return true;
     }
 
+    public boolean setPaused(final boolean isPaused) {
+        if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
+            return false;
+        }
+        groupWriter.setPaused(isPaused);
+        groupWriter.store();
+        return true;
+    }
+
     public boolean destroyGroup() {
         if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
             return false;

@@ -46,6 +46,8 @@ class StreamRightsTest {
         CM  XGROUP DELCONSUMER S g c
         M   XGROUP SETID S g 0
         M   XGROUP DESTROY S h
+        M   XGROUP PAUSE S g
+        M   XGROUP RESUME S g
         RCM XGROUP POLICY S g
         M   XGROUP POLICY S g REDELIVER 77
         AM  XGROUP POLICY own g MAXDELIVER 3 DEADLETTER S
@@ -64,6 +66,7 @@ class StreamRightsTest {
         RCM XINFO CONSUMERS S g
         RCM XINFO CONFIG S g
         RCM XINFO WAITING S g
+        RCM XINFO SCHEDULED S 1
         RCM XINFO LAG S 0
         M   XCFGSET S IDMP-DURATION 5
         AM  XCFGSET own2 MAXAGE 0 SCHEDULE at S

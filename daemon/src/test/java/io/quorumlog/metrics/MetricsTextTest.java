@@ -122,7 +122,8 @@ class MetricsTextTest {
                         1,
                         List.of(
                                 new GroupLags.WaitingGroup("s", "g", 7, "a\"b", 6),
-                                new GroupLags.WaitingGroup("s", "h", 5, "", 0))));
+                                new GroupLags.WaitingGroup("s", "h", 5, "", 0)),
+                        new GroupLags.Pauses(2, List.of(new GroupLags.PausedGroup("s", "p", 7500)))));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));

@@ -54,7 +54,8 @@ class BacklogTest extends QueueFixture {
         member.idle(3);
 
         assertEquals(
-                new GroupLags.Waiting(750, 1, List.of(new GroupLags.WaitingGroup("s", "g", 750, "a", 750))),
+                new GroupLags.Waiting(
+                        750, 1, List.of(new GroupLags.WaitingGroup("s", "g", 750, "a", 750)), GroupLags.Pauses.NONE),
                 member.replica.figures().groups().waiting());
         assertEquals(
                 1,

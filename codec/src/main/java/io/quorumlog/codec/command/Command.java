@@ -151,6 +151,8 @@ public enum Command {
             .subcommand("CREATECONSUMER", 3, 3)
             .subcommand("DELCONSUMER", 3, 3)
             .subcommand("POLICY", 2, ANY)
+            .subcommand("PAUSE", 2, 2)
+            .subcommand("RESUME", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(changesStreams(6, ANY, AFTER_STREAMS, DELIVERIES)
@@ -190,6 +192,7 @@ public enum Command {
             .subcommand("CONSUMERS", 2, 2)
             .subcommand("CONFIG", 1, 2)
             .subcommand("WAITING", 1, 3)
+            .subcommand("SCHEDULED", 2, 2)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),

@@ -1,7 +1,10 @@
 package io.quorumlog.command.compat;
 
+import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.request.ArgumentCursor;
@@ -10,9 +13,12 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Subcommands;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +47,7 @@ public final class ClientCommand {
                                 : replies -> replies.bulk(context.profile().name()));
             case "ID" -> result.integer(context.connectionId());
             case "INFO" -> result.reply(replies -> replies.bulk(describe(context)));
+            case "RIGHTS" -> rights(request, context.auth(), result);
             case "LIST" -> list(arguments, context, result);
             case "UNBLOCK" -> unblock(arguments, context);
             case "KILL" -> ClientKill.kill(arguments, context);
@@ -54,6 +61,23 @@ public final class ClientCommand {
             case "CACHING" -> result.error(NO_CACHING);
             default -> result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
         };
+    }
+
+    /** Lists what this connection may do on a stream, so that a tool need not try it. */
+    private static Result rights(final Request request, final AuthState auth, final Result result) {
+        if (request.argumentCount() != 3) {
+            return result.error("ERR wrong number of arguments for 'client|rights' command");
+        }
+        final List<StreamRule> rules = auth.rights();
+        final List<StreamRight> held = Arrays.stream(StreamRight.values())
+                .filter(right -> rules != null
+                        ? StreamAccess.allows(rules, right, request.argumentBytes(2))
+                        : right == StreamRight.READ || auth.permission() != Permission.READ)
+                .toList();
+        return result.reply(replies -> {
+            replies.arrayHeader(held.size());
+            held.forEach(right -> replies.bulk(right.text()));
+        });
     }
 
     /** With OPTIN, a client caches only after CLIENT CACHING, which is refused. */

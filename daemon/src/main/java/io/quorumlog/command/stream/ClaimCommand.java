@@ -89,7 +89,8 @@ public final class ClaimCommand implements Handler, LongRequest {
         while (arguments.acceptId(cursor)) {
             claim.candidates.add(cursor);
         }
-        claim.mayRenew = claim.minIdleMs <= 0 && !arguments.hasNext();
+        claim.takesAtOnce = claim.minIdleMs <= 0;
+        claim.mayRenew = claim.takesAtOnce && !arguments.hasNext();
         while (arguments.hasNext()) {
             if (arguments.accept(Keyword.FORCE)) {
                 claim.isForced = true;

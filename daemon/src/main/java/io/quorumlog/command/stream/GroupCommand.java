@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -40,6 +41,10 @@ public final class GroupCommand implements Handler {
                 Deletes a consumer. Its pending messages are delivered again only under a policy with REDELIVER.
             XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n] [ORDERBY field]] [MAXDELIVER n DEADLETTER key]]
                 Returns or replaces the policy for messages that are not acknowledged.
+            XGROUP PAUSE key group
+                Stops deliveries and claims. Consumers can still finish their pending messages.
+            XGROUP RESUME key group
+                Ends a pause.
             """;
 
     private static final String NO_STREAM =
@@ -180,9 +185,23 @@ public final class GroupCommand implements Handler {
                 yield result.integer(1)
                         .changed(Lookups.audited(streams.operations().destroyGroup(), request, call));
             }
+            case "PAUSE", "RESUME" -> setPaused(subcommand.equals("PAUSE"), request, call, result);
             case "CREATECONSUMER" -> createConsumer(request, streams, result);
             default -> deleteConsumer(request, call, result);
         };
+    }
+
+    private static Result setPaused(final boolean pauses, final Request request, final Call call, final Result result) {
+        if (call.streams().groups().row().isPaused() == pauses) {
+            return result.integer(0);
+        }
+        final String tooLow = call.levelError("XGROUP PAUSE", Level.VERSION_0_6);
+        if (tooLow != null) {
+            return result.error(tooLow);
+        }
+        call.wakeReaders(request.argumentBytes(KEY));
+        return result.integer(1)
+                .changed(Lookups.audited(call.streams().operations().setPaused(pauses), request, call));
     }
 
     private Result move(final Request request, final Call call, final Result result) {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class InfoCommand implements Handler {
     private static final int COMMON_FIELDS = 7;
     private static final long DEFAULT_COUNT = 10;
+    private static final long MAX_SCHEDULED = 100;
 
     private static final String HELP = """
             XINFO STREAM key [FULL [COUNT n]]
@@ -39,12 +40,23 @@ public final class InfoCommand implements Handler {
                 Counts the messages after an ID, which is the lag of a group that is reset to it.
             XINFO WAITING key [group [FULL]]
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
+                FULL also counts the group's messages by their state, and tells whether it is paused.
+            XINFO SCHEDULED key count
+                Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move.
             """;
 
-    /** The reply of XINFO WAITING. It is made while reads may wait, because they can evict each other from the caches. */
+    /** The reply of XINFO WAITING or SCHEDULED. It is made while reads may wait, because they can evict each other from the caches. */
     private @Nullable ReplyPlan waiting;
 
     private Map<Long, Long> backlogLags = Map.of();
+    private long scheduledCount;
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        if (Keyword.SCHEDULED.isAt(arguments.request(), 1)) {
+            scheduledCount = arguments.at(3).number("count", 1, MAX_SCHEDULED);
+        }
+    }
 
     @Override
     public Route route(final Request request) {
@@ -64,6 +76,8 @@ public final class InfoCommand implements Handler {
             backlogLags = GroupInfo.backlogLags(streams);
         } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             waiting = WaitingInfo.describe(request, streams, call.newPlan());
+        } else if (scheduledCount > 0 && Lookups.select(request, 2, streams)) {
+            waiting = WaitingInfo.scheduled(scheduledCount, streams, call.newPlan());
         }
         return true;
     }
@@ -87,7 +101,7 @@ public final class InfoCommand implements Handler {
         if (Keyword.CONFIG.isAt(request, 1)) {
             return ConfigCommand.describe(request, streams, plan, result);
         }
-        if (Keyword.WAITING.isAt(request, 1)) {
+        if (Keyword.WAITING.isAt(request, 1) || scheduledCount > 0) {
             if (request.argumentCount() > WaitingInfo.OPTION && !Keyword.FULL.isAt(request, WaitingInfo.OPTION)) {
                 return result.error(Subcommands.wrongOptions(request));
             }

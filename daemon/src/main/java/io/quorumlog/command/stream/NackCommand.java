@@ -16,12 +16,15 @@ import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.DeadLetter;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** XNACK. A request with many IDs runs in parts, and each dead letter is a part of its own. */
 public final class NackCommand implements Handler {
     private static final int IDS_PER_PART = 100;
     private static final int MODE = 3;
+    private static final int MAX_REASON_BYTES = 1024;
+    private static final long NO_DELAY = -1;
     private static final String INVALID_COUNT = "ERR numids must be a positive integer";
 
     /** The messages of this part that are pending, or are forced to be. */
@@ -33,6 +36,8 @@ public final class NackCommand implements Handler {
     private boolean isFatal;
     private boolean isForced;
     private long deliveries = -1;
+    private long delayMs = NO_DELAY;
+    private byte @Nullable [] reason;
     private int first;
     private int end;
     private int next;
@@ -56,6 +61,10 @@ public final class NackCommand implements Handler {
                 arguments.at(end);
             } else if (arguments.accept(Keyword.RETRYCOUNT, 1)) {
                 deliveries = arguments.atLeast(0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+            } else if (arguments.accept(Keyword.DELAY, 1)) {
+                delayMs = arguments.number("DELAY", 0, Groups.MAX_DELAY_MS);
+            } else if (arguments.accept(Keyword.REASON, 1)) {
+                reason = cut(arguments.request().argumentBytes(arguments.skip()));
             } else if (arguments.accept(Keyword.FORCE)) {
                 isForced = true;
             } else {
@@ -65,6 +74,15 @@ public final class NackCommand implements Handler {
         }
         arguments.require(first > 0, "ERR syntax error, expected IDS keyword");
         error = arguments.deferError();
+    }
+
+    /** It does not end inside a UTF-8 character, which a consumer could not decode. */
+    private static byte[] cut(final byte[] text) {
+        int length = Math.min(text.length, MAX_REASON_BYTES);
+        while (length < text.length && length > MAX_REASON_BYTES - 3 && (text[length] & 0xC0) == 0x80) {
+            length--;
+        }
+        return Arrays.copyOf(text, length);
     }
 
     @Override
@@ -82,52 +100,72 @@ public final class NackCommand implements Handler {
             rest.id();
             error = rest.error();
         }
-        error = error == null ? call.levelError("XNACK", Level.VERSION_0_4) : error;
-        final Policy policy = streams.groups().row().policy();
-        if (error == null
-                && isFatal
-                && deliveries < 0
-                && policy.maxDeliveries() == 0
-                && (policy.isOrdered() || policy.maxPending() == 1)) {
-            error =
-                    "ERR FATAL would hold up later messages for good, because the group's policy has no DEADLETTER; add one, or"
-                            + " acknowledge the message";
-        }
+        error = error == null ? refusal(call, streams.groups().row().policy()) : error;
         if (error == null) {
             choose(rest.at(Math.max(first, position)), call);
         }
         return true;
     }
 
+    private @Nullable String refusal(final Call call, final Policy policy) {
+        final String tooLow = delayMs == NO_DELAY
+                ? call.levelError("XNACK", Level.VERSION_0_4)
+                : call.levelError("XNACK with DELAY", Level.VERSION_0_6);
+        if (tooLow != null) {
+            return tooLow;
+        }
+        if (delayMs != NO_DELAY && policy.redeliverMs() == 0) {
+            return "ERR DELAY needs a group whose policy has REDELIVER, or nothing would deliver the message again; see XGROUP HELP";
+        }
+        return isFatal
+                        && deliveries < 0
+                        && policy.maxDeliveries() == 0
+                        && (policy.isOrdered() || policy.maxPending() == 1)
+                ? "ERR FATAL would hold up later messages for good, because the group's policy has no DEADLETTER; add one, or"
+                        + " acknowledge the message"
+                : null;
+    }
+
     private void choose(final ArgumentCursor rest, final Call call) {
         final Streams streams = call.streams();
-        final boolean isDeadLetter =
-                isFatal && deliveries < 0 && streams.groups().row().policy().maxDeliveries() > 0;
-        next = Math.min(end, rest.position() + (isDeadLetter ? 1 : IDS_PER_PART));
+        final GroupWriter writer = streams.groups().writer();
+        boolean isDeadLetter = false;
+        next = Math.min(end, rest.position() + IDS_PER_PART);
         while (rest.position() < next) {
             final StreamId id = rest.id();
-            final GroupWriter writer = streams.groups().writer();
-            if (writer.isPending(id)
-                    ? isForced || !streams.groups().row().isWaiting(writer.deliveredMs())
-                    : isForced && streams.tree().contains(id)) {
-                ids.add(id);
-                if (streams.groups().row().policy().isLimited()
-                        && !streams.tree().contains(id)) {
-                    deleted.add(id);
+            final boolean isPending = writer.isPending(id);
+            if (isPending
+                    ? !isForced && streams.groups().row().isWaiting(writer.deliveredMs())
+                    : !isForced || !streams.tree().contains(id)) {
+                continue;
+            }
+            if (isPending && movesAtOnce(streams.groups().row().policy(), writer.deliveries())) {
+                isDeadLetter = ids.size() == 0;
+                next = rest.position() - (isDeadLetter ? 0 : 1);
+                if (!isDeadLetter) {
+                    break;
                 }
             }
+            ids.add(id);
+            if (streams.groups().row().policy().isLimited() && !streams.tree().contains(id)) {
+                deleted.add(id);
+            }
         }
-        final long index =
-                isDeadLetter && ids.size() > 0 && streams.groups().writer().isPending(ids.get(0))
-                        ? streams.tree().indexOf(ids.get(0))
-                        : 0;
-        // Otherwise it is released, and the leader moves it when it can.
+        final long index = isDeadLetter ? streams.tree().indexOf(ids.get(0)) : 0;
+        // Otherwise it is released, and the leader moves it when it can, without a reason.
         if (index > 0
                 && index <= call.lastIndex()
                 && call.diskError(DiskUse.MOVES) == null
                 && streams.reader().prefetchMessage(index)) {
             deadLetterIndex = index;
         }
+    }
+
+    /** Whether the command itself makes a dead letter of a message that has had this many deliveries. */
+    private boolean movesAtOnce(final Policy policy, final long before) {
+        return policy.maxDeliveries() > 0
+                && deliveries < 0
+                && (isFatal || (reason != null && !isSilent && policy.isExhausted(before)));
     }
 
     @Override
@@ -143,7 +181,7 @@ public final class NackCommand implements Handler {
         }
         boolean isDone = ids.size() == 0;
         if (deadLetterIndex > 0) {
-            isDone = new DeadLetter(streams)
+            isDone = new DeadLetter(streams, reason)
                             .move(
                                     ids.get(0),
                                     deadLetterIndex,
@@ -172,22 +210,28 @@ public final class NackCommand implements Handler {
             if (writer.isPending(ids.get(i)) && groups.row().isWaiting(writer.deliveredMs())) {
                 continue; // It must keep waiting for its key.
             }
-            final long before = writer.isPending(ids.get(i)) ? writer.deliveries() : 0;
-            if (!isSilent
-                    && !isFatal
-                    && deliveries < 0
-                    && before > 0
-                    && !deleted.contains(ids.get(i))
-                    && groups.row().policy().delaysRetry(before)) {
-                writer.releaseAfterWait(ids.get(i), groups.nowMs(), before);
-                continue;
-            }
-            writer.release(
-                    ids.get(i),
-                    groups.nowMs(),
-                    deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0)));
+            release(ids.get(i), writer.isPending(ids.get(i)) ? writer.deliveries() : 0, groups);
         }
         writer.store();
         return true;
+    }
+
+    private void release(final StreamId id, final long before, final Groups groups) {
+        final Policy policy = groups.row().policy();
+        final long count =
+                deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0));
+        final boolean isRetried = count != Policy.FATAL && !policy.isExhausted(count) && !deleted.contains(id);
+        if (isRetried && delayMs > 0) {
+            groups.writer().releaseUntil(id, groups.nowMs() + delayMs, count);
+        } else if (isRetried
+                && delayMs == NO_DELAY
+                && !isSilent
+                && deliveries < 0
+                && before > 0
+                && policy.backoffMs() > 0) {
+            groups.writer().releaseAfterWait(id, groups.nowMs(), count);
+        } else {
+            groups.writer().release(id, groups.nowMs(), count);
+        }
     }
 }

@@ -68,7 +68,8 @@ final class PendingHistory {
             return Outcome.YIELD;
         }
         final boolean isSeenDue = consumer.selectForRead();
-        isUncounted |= !streams.hasRoom(false);
+        // A worker that polls its pending messages during a pause must not use up their attempts.
+        isUncounted |= !streams.hasRoom(false) || groups.row().isPaused();
         final IdList exhausted = new IdList();
         final IdList ids = nextPending(exhausted);
         if (exhausted.size() > 0) {

@@ -7,13 +7,15 @@ import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
+import io.quorumlog.stream.group.PendingCounts;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.queue.MessageKeys;
 import io.quorumlog.stream.queue.WaitingSurvey;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** XINFO WAITING, for the selected stream. */
+/** XINFO WAITING and XINFO SCHEDULED, for the selected stream. */
 final class WaitingInfo {
     /** The position of FULL, which adds the fields that version 0.5 lacks. */
     static final int OPTION = 4;
@@ -21,6 +23,7 @@ final class WaitingInfo {
     private static final int GROUP = 3;
     private static final int MAX_KEYS = 10;
     private static final int MAX_CANCELED = 64;
+    private static final int MAX_LISTED = 1000;
 
     private WaitingInfo() {}
 
@@ -32,6 +35,31 @@ final class WaitingInfo {
             group(streams, request.argumentCount() > OPTION, plan.replies);
         } else {
             return null;
+        }
+        return plan;
+    }
+
+    /** Lists the next scheduled messages in the order of moving. Those that can't move come last, without a time. */
+    static ReplyPlan scheduled(final long count, final Streams streams, final ReplyPlan plan) {
+        final ScheduleRows schedule = streams.schedules();
+        final List<ScheduleRows.Entry> found = new ArrayList<>();
+        ScheduleRows.Entry next = schedule.isOn() ? schedule.after(null) : null;
+        // The rows of canceled messages stay until the scheduler finds them.
+        for (int i = 0; i < MAX_LISTED && found.size() < count && next != null; i++) {
+            if (streams.tree().contains(next.id())) {
+                found.add(next);
+            }
+            next = schedule.after(next);
+        }
+        plan.replies.arrayHeader(found.size());
+        for (final ScheduleRows.Entry entry : found) {
+            plan.replies.arrayHeader(2);
+            plan.replies.id(entry.id());
+            if (entry.isHeld()) {
+                plan.replies.nullBulk();
+            } else {
+                plan.replies.integer(entry.timeMs());
+            }
         }
         return plan;
     }
@@ -60,8 +88,7 @@ final class WaitingInfo {
         final Groups groups = streams.groups();
         final List<KeyQueues.Queue> queues =
                 groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
-        final boolean hasLimits = isFull && groups.row().policy().isLimited();
-        replies.mapHeader(hasLimits ? 7 : 4);
+        replies.mapHeader(isFull ? 12 : 4);
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());
         replies.field("waiting", groups.row().waiting);
@@ -70,8 +97,14 @@ final class WaitingInfo {
         for (final KeyQueues.Queue queue : queues) {
             key(queue, streams, isFull, replies);
         }
-        if (hasLimits) {
-            replies.field("in-flight", groups.row().assigned());
+        if (isFull) {
+            final PendingCounts counts = new PendingCounts(groups);
+            replies.field("ready", groups.row().lag(streams.tree()) + counts.ready);
+            replies.field("retrying", counts.retrying);
+            replies.field("delayed-retries", counts.delayed);
+            replies.field("exhausted", counts.exhausted);
+            replies.field("paused-since", groups.row().pausedSinceMs());
+            replies.field("in-flight", counts.inFlight);
             replies.field("undelivered", groups.row().undelivered());
             replies.field("backlog-full", WaitingSurvey.isAtLimit(streams) ? 1 : 0);
         }

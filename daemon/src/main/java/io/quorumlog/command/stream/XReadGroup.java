@@ -304,7 +304,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private boolean hasNew() {
-        return streams.tree().hasAfter(groups.row().lastId());
+        return !groups.row().isPaused() && streams.tree().hasAfter(groups.row().lastId());
     }
 
     /** Returns false if the stream or the group was deleted after an earlier part. */
@@ -326,7 +326,8 @@ public final class XReadGroup extends StreamsRead {
             return redeliver(source, isSeenDue, planned);
         }
         final long room = isNoAck || streams.allowsLargeGroups() ? share : Math.min(share, streams.roomForPending());
-        final int most = (int) Math.min(room, groups.row().lag(streams.tree()));
+        final int most =
+                groups.row().isPaused() ? 0 : (int) Math.min(room, groups.row().lag(streams.tree()));
         if (most == 0 && !isSeenDue) {
             return Outcome.TAKEN;
         }

@@ -23,16 +23,28 @@ public enum DueOrder {
                 policy.redelivers(deliveredMs, deliveries) ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
             case TIMEOUT ->
                 PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : timeoutMs(groups, deliveredMs, deliveries);
-            case DEAD_LETTER -> isExhausted ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
+            // During a pause, only a consumer's XNACK ends a last delivery.
+            case DEAD_LETTER ->
+                isExhausted
+                                && (PendingCursor.isReleased(deliveredMs)
+                                        || !groups.row().isPaused())
+                        ? timeoutMs(groups, deliveredMs, deliveries)
+                        : Policy.NEVER;
         };
     }
 
     private static long idleSinceMs(final Groups groups, final long deliveredMs) {
+        if (PendingCursor.isDelayed(deliveredMs)) {
+            return groups.endOfDelay(deliveredMs);
+        }
         return groups.isInFuture(deliveredMs) && groups.row().policy().equals(Policy.OFF) ? 0 : deliveredMs;
     }
 
     /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */
     private static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
+        if (PendingCursor.isDelayed(deliveredMs)) {
+            return groups.endOfDelay(deliveredMs);
+        }
         if (PendingCursor.isReleased(deliveredMs)) {
             final long releasedMs = PendingCursor.releasedMs(deliveredMs);
             return releasedMs > groups.nowMs() ? 0 : releasedMs;

@@ -55,6 +55,9 @@ public final class GroupRow {
     /** Whether the last redelivery left no room for new messages, which therefore come first now. */
     public boolean prefersNew;
 
+    /** The Unix time in milliseconds, or 0 if the group is not paused. It needs level 8, and fills the field of prefersNew above its lowest bit. */
+    long pausedSinceMs;
+
     /** Under ORDERBY, the pending messages that are in the {@link KeyQueues}. */
     public long queued;
     /** Those of them that wait for another message with their key. */
@@ -136,7 +139,8 @@ public final class GroupRow {
         decodePolicy();
         removedPending = optional(13);
         countedUpTo.set(optional(14), optional(15));
-        prefersNew = optional(16) != 0;
+        prefersNew = (optional(16) & 1) != 0;
+        pausedSinceMs = optional(16) >>> 1;
         queued = optional(19);
         waiting = optional(20);
         unqueuedFrom.set(optional(21), optional(22));
@@ -259,6 +263,14 @@ public final class GroupRow {
         return policy;
     }
 
+    public boolean isPaused() {
+        return pausedSinceMs != 0;
+    }
+
+    public long pausedSinceMs() {
+        return pausedSinceMs;
+    }
+
     /** The messages that were trimmed or deleted before the group got them, since its creation or its last SETID. */
     public long removedUnread(final StreamRow stream, final long lag) {
         final long read = passed > 0 ? passed - 1 : entriesRead;
@@ -283,7 +295,7 @@ public final class GroupRow {
         key.setField(13, removedPending);
         key.setField(14, countedUpTo.ms());
         key.setField(15, countedUpTo.sequence());
-        key.setField(16, prefersNew ? 1 : 0);
+        key.setField(16, pausedSinceMs << 1 | (prefersNew ? 1 : 0));
         if (policy.isLimited() || undelivered > 0) {
             key.setField(17, policy.maxPending());
             key.setField(18, policy.isOrdered() ? 1 : 0);
@@ -295,6 +307,8 @@ public final class GroupRow {
             key.setField(24, undelivered);
             return LIMITED_LENGTH;
         }
-        return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() ? SHORT_LENGTH : VALUE_LENGTH;
+        return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() && !isPaused()
+                ? SHORT_LENGTH
+                : VALUE_LENGTH;
     }
 }

@@ -207,6 +207,7 @@ public final class GroupWriter {
         group.removedPending = 0;
         group.countedUpTo.set(0, 0);
         group.prefersNew = false;
+        group.pausedSinceMs = 0;
     }
 
     /** Starts to count the messages that are removed unread. */
@@ -226,6 +227,11 @@ public final class GroupWriter {
         group.policy = policy;
         due.forget();
         setName(GroupKey.DEAD_LETTER, deadLetterStream, policy.maxDeliveries() > 0);
+    }
+
+    public void setPaused(final boolean isPaused) {
+        group.pausedSinceMs = isPaused ? Math.max(1, clock.getAsLong()) : 0;
+        due.forget();
     }
 
     private void setName(final byte kind, final byte[] name, final boolean exists) {
@@ -457,6 +463,11 @@ public final class GroupWriter {
     /** Like {@link #release}, but the message first waits as long as a delivery that starts now. */
     public void releaseAfterWait(final StreamId id, final long nowMs, final long deliveries) {
         setPending(id, PendingCursor.RELEASED, nowMs, deliveries);
+    }
+
+    /** Like {@link #release}, but nobody gets the message before a time. */
+    public void releaseUntil(final StreamId id, final long dueMs, final long deliveries) {
+        setPending(id, PendingCursor.RELEASED, PendingCursor.DELAYED + dueMs, deliveries);
     }
 
     private void setPending(final StreamId id, final long owner, final long timeMs, final long deliveries) {

@@ -23,6 +23,9 @@ public final class Groups {
     /** A group may have this many pending messages until the table is full, and more while that harms no other. */
     public static final int GUARANTEED_PENDING = 100_000;
 
+    /** Of XNACK DELAY. */
+    public static final long MAX_DELAY_MS = 366 * 86_400_000L;
+
     /** A time that is further ahead than this comes from a clock that had jumped. */
     private static final long MAX_SKEW_MS = 60_000;
 
@@ -80,7 +83,7 @@ public final class Groups {
     /** The time since a delivery or a consumer's last request. One far in the future counts as older than any other. */
     public long idleMs(final long sinceMs) {
         if (PendingCursor.isReleased(sinceMs)) {
-            return Long.MAX_VALUE;
+            return isDelayed(sinceMs) ? 0 : Long.MAX_VALUE;
         }
         return isInFuture(sinceMs) ? wallMs : Math.max(0, wallMs - sinceMs);
     }
@@ -88,6 +91,17 @@ public final class Groups {
     /** The same for a delivery. Under a policy, one in the future is about to be set to the present. */
     public long idleMs(final long deliveredMs, final Policy policy) {
         return deliveredMs > wallMs && !policy.equals(Policy.OFF) ? 0 : idleMs(deliveredMs);
+    }
+
+    /** Whether a pending message still waits for the end of its XNACK DELAY. */
+    public boolean isDelayed(final long deliveredMs) {
+        return PendingCursor.isDelayed(deliveredMs) && endOfDelay(deliveredMs) > wallMs;
+    }
+
+    /** An end that no DELAY can give comes from a clock that had jumped, and has passed. */
+    long endOfDelay(final long deliveredMs) {
+        final long endMs = deliveredMs - PendingCursor.DELAYED;
+        return endMs - wallMs > MAX_DELAY_MS + MAX_SKEW_MS ? 0 : endMs;
     }
 
     public boolean isInFuture(final long timeMs) {

@@ -23,6 +23,9 @@ public final class PendingCursor {
 
     static final long FIRST_RELEASE = Long.MIN_VALUE / 2;
 
+    /** Is added to the time at which a message is due that was released with XNACK DELAY. It needs level 8. */
+    static final long DELAYED = Long.MIN_VALUE / 4;
+
     /** The time of a released message that waits in one of the {@link KeyQueues}. Without ORDERBY, it is due at once. */
     static final long WAITING = -1;
 
@@ -126,6 +129,10 @@ public final class PendingCursor {
 
     public static boolean isReleased(final long deliveredMs) {
         return deliveredMs < 0;
+    }
+
+    static boolean isDelayed(final long deliveredMs) {
+        return deliveredMs >= DELAYED && deliveredMs < WAITING;
     }
 
     static long releasedMs(final long deliveredMs) {

@@ -37,9 +37,4 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, long 
     public boolean reserves(final long deliveries) {
         return redeliverMs > 0 && isExhausted(increment(deliveries));
     }
-
-    /** Whether a message waits for its next delivery after XNACK FAIL. */
-    public boolean delaysRetry(final long deliveries) {
-        return backoffMs > 0 && !isExhausted(deliveries);
-    }
 }

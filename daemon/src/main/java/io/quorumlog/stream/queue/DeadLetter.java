@@ -6,6 +6,7 @@ import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.index.StreamId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -15,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds a pending message of the selected group to its dead-letter stream, and acknowledges it in the same atomic batch. */
 public final class DeadLetter {
-    private static final int ADDED_WORDS = 8;
 
     private final Streams streams;
     private final UnsafeBuffer source;
     private final UnsafeBuffer group;
     private final UnsafeBuffer target;
+    private final byte @Nullable [] reason;
 
-    public DeadLetter(final Streams streams) {
+    public DeadLetter(final Streams streams, final byte @Nullable [] reason) {
+        this.reason = reason;
         this.streams = streams;
         source = new UnsafeBuffer(streams.row().name());
         group = new UnsafeBuffer(streams.groups().row().name());
@@ -32,8 +34,9 @@ public final class DeadLetter {
     /** Returns null if it is done. The stream and the group stay selected. */
     public MessageCopy.@Nullable Obstacle move(final StreamId id, final long index, final long deliveries) {
         final int bytes = streams.groups().writer().acknowledgeBytes(1);
+        final List<Object> added = addedWords(id, deliveries);
         final MessageCopy.Obstacle obstacle = new MessageCopy(streams, target)
-                .with(addedFields(id, deliveries), ADDED_WORDS)
+                .with(encoded(added), added.size())
                 .add(id, index, bytes);
         streams.find(source);
         streams.groups().select(group);
@@ -47,10 +50,13 @@ public final class DeadLetter {
         return obstacle;
     }
 
-    private byte[] addedFields(final StreamId id, final long deliveries) {
-        final ExpandableArrayBuffer fields = new ExpandableArrayBuffer();
-        int length = 0;
-        for (final Object word : List.of(
+    /** The reason comes first, because the requeue of version 0.5 looks for the last four fields. */
+    private List<Object> addedWords(final StreamId id, final long deliveries) {
+        final List<Object> words = new ArrayList<>();
+        if (reason != null) {
+            words.addAll(List.of("dead-letter-reason", new UnsafeBuffer(reason)));
+        }
+        words.addAll(List.of(
                 "dead-letter-stream",
                 source,
                 "dead-letter-id",
@@ -58,7 +64,14 @@ public final class DeadLetter {
                 "dead-letter-group",
                 group,
                 "dead-letter-deliveries",
-                deliveries)) {
+                deliveries));
+        return words;
+    }
+
+    private static byte[] encoded(final List<Object> words) {
+        final ExpandableArrayBuffer fields = new ExpandableArrayBuffer();
+        int length = 0;
+        for (final Object word : words) {
             final UnsafeBuffer bytes = word instanceof UnsafeBuffer name
                     ? name
                     : new UnsafeBuffer(word.toString().getBytes(US_ASCII));

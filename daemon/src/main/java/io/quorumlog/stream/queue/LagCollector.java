@@ -192,6 +192,9 @@ public final class LagCollector implements BackgroundTask {
             if (group.waiting > 0 && streams.groups().select(group)) {
                 rowsLeft -= (int) (survey.add(streams, sliceNs) / ROWS_PER_COUNT);
             }
+            if (group.isPaused()) {
+                survey.addPaused(streams.row(), group);
+            }
             current.add(streams.row(), group, lag, oldestPendingMs());
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {

@@ -297,7 +297,7 @@ public final class PolicySweeper implements BackgroundTask {
             deleted.add(due.id());
             return streams.operations().dropRemoved(deleted.cursor()) > 0;
         }
-        final MessageCopy.Obstacle obstacle = new DeadLetter(streams).move(due.id(), index, due.deliveries());
+        final MessageCopy.Obstacle obstacle = new DeadLetter(streams, null).move(due.id(), index, due.deliveries());
         if (obstacle != null && obstacle != MessageCopy.Obstacle.NOT_ACCEPTED) {
             warn(due.id(), obstacle.text);
         }

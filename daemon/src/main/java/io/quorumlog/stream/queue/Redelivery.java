@@ -66,6 +66,9 @@ public final class Redelivery {
 
     /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
     public boolean plan(final int wanted, final boolean takesNew, final boolean mayBeLast) {
+        if (groups.row().isPaused()) {
+            return true;
+        }
         final StreamTree tree = streams.tree();
         if (policy.isLimited() && (planTrimmed(tree) || planUnqueued())) {
             return true;

@@ -6,6 +6,7 @@ import io.quorumlog.stream.WarningLimit;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
+import io.quorumlog.stream.index.StreamRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Sums up the messages that wait for their ORDERBY key, and warns of the keys that hold up a group. */
+/** Sums up the paused groups and the messages that wait for their ORDERBY key, and warns of the keys that hold up a group. */
 public final class WaitingSurvey {
     /** A key holds up a group that can look no further ahead if it has one of this many pending messages. */
     private static final int HOLDING_SHARE = 10;
@@ -29,6 +30,8 @@ public final class WaitingSurvey {
     private final Consumer<String> warnings;
     private long messages;
     private int heldUpGroups;
+    private final List<GroupLags.PausedGroup> longestPauses = new ArrayList<>();
+    private int pausedGroups;
 
     WaitingSurvey(final Consumer<String> warnings) {
         this.warnings = warnings;
@@ -78,6 +81,19 @@ public final class WaitingSurvey {
         return isAtLimit ? group.queued : 0;
     }
 
+    void addPaused(final StreamRow stream, final GroupRow group) {
+        final byte[] name = group.name();
+        pausedGroups++;
+        longestPauses.add(new GroupLags.PausedGroup(
+                GroupLags.text(stream.name(), stream.nameLength()),
+                GroupLags.text(name, name.length),
+                group.pausedSinceMs()));
+        longestPauses.sort(Comparator.comparingLong(GroupLags.PausedGroup::sinceMs));
+        if (longestPauses.size() > GroupLags.MAX_WAITING_LISTED) {
+            longestPauses.remove(GroupLags.MAX_WAITING_LISTED);
+        }
+    }
+
     private void warnOfMissingField(final GroupLags.WaitingGroup found, final Groups groups, final long nowNs) {
         if (groups.queues().first(KeyQueues.NO_KEY) != null
                 && groups.queues().next(KeyQueues.NO_KEY) != null
@@ -95,9 +111,15 @@ public final class WaitingSurvey {
 
     /** Returns the result, and starts again. */
     GroupLags.Waiting take() {
-        final GroupLags.Waiting result = worst.isEmpty()
+        final GroupLags.Waiting result = worst.isEmpty() && pausedGroups == 0
                 ? GroupLags.Waiting.NONE
-                : new GroupLags.Waiting(messages, heldUpGroups, List.copyOf(worst));
+                : new GroupLags.Waiting(
+                        messages,
+                        heldUpGroups,
+                        List.copyOf(worst),
+                        new GroupLags.Pauses(pausedGroups, List.copyOf(longestPauses)));
+        longestPauses.clear();
+        pausedGroups = 0;
         worst.clear();
         messages = 0;
         heldUpGroups = 0;
