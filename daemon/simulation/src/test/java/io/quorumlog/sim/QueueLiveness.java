@@ -12,6 +12,7 @@ import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.QueuesKeepTheirPromises;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Once faults end, no message waits forever, acknowledged ones are trimmed, and XACK wakes a blocked worker. */
 final class QueueLiveness {
@@ -43,8 +44,10 @@ final class QueueLiveness {
                 call("XGROUP CREATE " + QUEUE + " " + group + " 0 MKSTREAM");
             }
             call(SimQueueClient.policy(group, group == ORDERED));
+            call("XGROUP RESUME " + QUEUE + " " + group);
         }
         call(SimQueueClient.TRIM_ACKED);
+        simulation.pass(TimeUnit.MILLISECONDS.toNanos(SimQueueClient.MAX_DELAY_MS));
         GROUPS.forEach(this::drain);
         simulation.await(
                 "acknowledged messages are not trimmed", () -> rule.ids(QUEUE).size() <= KEPT);

@@ -13,10 +13,12 @@ import java.util.List;
 
 /**
  * Adds messages, and works on them in a group with ORDERBY and in one with MAXPENDING. As a worker, it
- * renews, hands over, fails and leaves. It also requeues messages, and sets the policies again.
+ * renews, hands over, fails, postpones and leaves. It also requeues messages, pauses the groups, and sets the policies again.
  */
 final class SimQueueClient {
     static final String TRIM_ACKED = "XCFGSET " + QUEUE + " TRIMACKED " + KEPT;
+
+    static final int MAX_DELAY_MS = 200;
 
     private static final int PIPELINE = 3;
     private static final int KEYS = 3;
@@ -72,6 +74,8 @@ final class SimQueueClient {
             call(policy(group, group == ORDERED));
         } else if (choice == 0 || (choice < 50 && !rule.hasSetting('a'))) {
             call(TRIM_ACKED);
+        } else if (rule.isPaused(group) ? random.percent(15) : choice == 99 && caller.isIdle()) {
+            call("XGROUP " + (rule.isPaused(group) ? "RESUME " : "PAUSE ") + where);
         } else if (choice < 3) {
             call(policy(group, group == ORDERED && random.percent(70)));
         } else if (choice < 30 && rule.ids(QUEUE).size() < MAX_BACKLOG) {
@@ -103,19 +107,35 @@ final class SimQueueClient {
 
     private void disturb(final char group, final String where) {
         final List<String> one = some(rule.pending(group), 1);
-        switch (random.below(9)) {
+        switch (random.below(11)) {
             case 0, 1 -> send("XDEL", QUEUE, QUEUE, random.percent(30) ? some(rule.ids(QUEUE), 1) : List.of(), "");
-            case 2 -> send("XNACK", group, where + " FAIL IDS 1", some(rule.ids(QUEUE), 1), " RETRYCOUNT 0 FORCE");
+            case 2 ->
+                some(rule.ids(QUEUE), 1).forEach(id -> {
+                    rule.onSent("XNACK", group, List.of(id));
+                    nack(group, "FAIL", id, " RETRYCOUNT 0 FORCE");
+                });
             case 3 ->
-                one.forEach(id -> call("XNACK " + where + (random.percent(50) ? " FATAL" : " FAIL") + " IDS 1 " + id));
+                one.forEach(id -> nack(
+                        group, random.percent(50) ? "FATAL" : "FAIL", id, random.percent(50) ? " REASON why" : ""));
+            case 8, 9 ->
+                one.forEach(id -> nack(
+                        group,
+                        random.percent(20) ? "SILENT" : "FAIL",
+                        id,
+                        " DELAY " + random.between(1, MAX_DELAY_MS)));
             case 4, 5 -> one.forEach(id -> call("XCLAIM " + where + " " + name + " 0 " + id));
             case 6 -> call("XAUTOCLAIM " + where + " " + name + " " + random.below(20) + " - COUNT 2");
             case 7 -> call("XGROUP DELCONSUMER " + where + " " + name);
             default -> {
-                call("XINFO WAITING " + where);
+                call("XINFO WAITING " + where + " FULL");
                 call("XTRIM " + DEAD_LETTERS + " MAXLEN 2");
             }
         }
+    }
+
+    private void nack(final char group, final String mode, final String id, final String options) {
+        rule.onNack(group, id);
+        call("XNACK " + QUEUE + " " + group + " " + mode + " IDS 1 " + id + options);
     }
 
     private List<String> some(final List<String> ids, final int most) {
@@ -138,6 +158,7 @@ final class SimQueueClient {
             if (reply instanceof Reply.Failure failure
                     && !SimGroupClient.isExpected(failure)
                     && !failure.code().equals("EXECABORT")
+                    && !failure.text().startsWith("ERR DELAY needs")
                     && !caller.redirect(failure)) {
                 throw new AssertionError(request + " is told " + failure.text());
             }

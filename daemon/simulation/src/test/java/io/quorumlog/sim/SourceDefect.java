@@ -1117,6 +1117,22 @@ enum SourceDefect implements KnownMistake {
             "command/stream/AddCommand.java",
             "if (scheduled == null) {",
             "if (scheduled == null || trim.isGiven()) {"),
+    CLAIM_THAT_IGNORES_A_DELAY(
+            "68",
+            "a claim takes a message before its DELAY has ended",
+            Mix.of(QUEUES),
+            Set.of("QueuesKeepTheirPromises"),
+            "stream/group/Groups.java",
+            "endOfDelay(deliveredMs) > wallMs",
+            "false"),
+    DELIVERY_DURING_A_PAUSE(
+            "68",
+            "a paused group delivers messages",
+            Mix.of(QUEUES),
+            Set.of("QueuesKeepTheirPromises"),
+            "stream/queue/Redelivery.java",
+            "groups.row().isPaused()",
+            "false"),
     DEAD_LETTER_THAT_RELEASES_NO_SUCCESSOR(
             "68",
             "a key stays blocked after its message was dead-lettered",

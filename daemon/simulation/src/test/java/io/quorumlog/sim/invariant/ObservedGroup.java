@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /**
  * A consumer group with a name of one letter, as the committed log describes it, decoded without the product's classes.
@@ -29,7 +29,9 @@ record ObservedGroup(
         long redeliverMs,
         long maxDeliveries,
         long removedPending,
-        Limits limits) {
+        Limits limits,
+        long pausedSinceMs,
+        Map<String, Long> delayedUntilMs) {
     /**
      * What MAXPENDING and ORDERBY add.
      *
@@ -50,6 +52,9 @@ record ObservedGroup(
 
     private static final int KIND_IN_KEY = 17;
 
+    /** Is added to the end of an XNACK DELAY. */
+    private static final long DELAYED = Long.MIN_VALUE / 4;
+
     static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
         return of(rows, 'g');
     }
@@ -64,8 +69,7 @@ record ObservedGroup(
         long redeliverMs = 0;
         long maxDeliveries = 0;
         long removedPending = 0;
-        final Set<String> waiting = new TreeSet<>();
-        final Map<String, Long> deliveredAtMs = new TreeMap<>();
+        final Map<String, Long> times = new TreeMap<>();
         final byte[] own = rows.keySet().stream()
                 .filter(key -> key[0] == 'g' && key.length == NAME_IN_KEY + 1 && key[NAME_IN_KEY] == group)
                 .findFirst()
@@ -97,7 +101,7 @@ record ObservedGroup(
                 names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
                 counts.put(name, count);
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {
-                addRun(value, names, pending, deliveries, waiting, deliveredAtMs);
+                addRun(value, names, pending, deliveries, times);
             }
         }
         counts.values().removeIf(count -> count == 0);
@@ -114,8 +118,21 @@ record ObservedGroup(
                         optional(ownValue, 17),
                         optional(ownValue, 18) != 0,
                         optional(ownValue, 19),
-                        waiting,
-                        deliveredAtMs));
+                        select(times, (id, timeMs) -> timeMs == -1, 0).keySet(),
+                        select(times, (id, timeMs) -> !RELEASED.equals(pending.get(id)), 0)),
+                optional(ownValue, 16) / 2,
+                select(times, (id, timeMs) -> timeMs >= DELAYED && timeMs < -1, DELAYED));
+    }
+
+    private static Map<String, Long> select(
+            final Map<String, Long> times, final BiPredicate<String, Long> isWanted, final long origin) {
+        final Map<String, Long> selected = new TreeMap<>();
+        times.forEach((id, timeMs) -> {
+            if (isWanted.test(id, timeMs)) {
+                selected.put(id, timeMs - origin);
+            }
+        });
+        return selected;
     }
 
     boolean hasPolicy() {
@@ -131,8 +148,7 @@ record ObservedGroup(
             final Map<Long, String> names,
             final Map<String, String> pending,
             final Map<String, Long> deliveries,
-            final Set<String> waiting,
-            final Map<String, Long> deliveredAtMs) {
+            final Map<String, Long> times) {
         final String consumer = names.getOrDefault(next(run), "nobody");
         final long timeMs = next(run);
         final long count = next(run);
@@ -144,11 +160,7 @@ record ObservedGroup(
             sequence = next(run) + (later == 0 ? sequence : 0);
             pending.put(ms + "-" + sequence, consumer);
             deliveries.put(ms + "-" + sequence, count);
-            if (timeMs == -1) {
-                waiting.add(ms + "-" + sequence);
-            } else if (!consumer.equals(RELEASED)) {
-                deliveredAtMs.put(ms + "-" + sequence, timeMs);
-            }
+            times.put(ms + "-" + sequence, timeMs);
         }
     }
 

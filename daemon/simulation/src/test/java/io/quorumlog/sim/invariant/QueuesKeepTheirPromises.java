@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * With the committed log as the witness: a key has one message that may be delivered, and first deliveries are in order. No new
- * message is delivered beyond MAXPENDING. TRIMACKED removes only what no group needs.
+ * message is delivered beyond MAXPENDING. TRIMACKED removes only what no group needs. A pause and a DELAY hold messages back.
  *
  * <p>A message's value is {@code text k key at direct}.
  */
@@ -33,8 +33,8 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     public static final int KEPT = 2;
 
     private static final int KEY_WORD = 2;
-    private static final int DEAD_ID_WORD = 8;
-    private static final int DEAD_GROUP_WORD = 10;
+    private static final int DEAD_ID_WORD = -5;
+    private static final int DEAD_GROUP_WORD = -3;
     private static final int NAME_IN_KEY = 7;
 
     /** A stream that was deleted and created again has another number. */
@@ -51,6 +51,9 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     private final Map<String, Message> queuedById = new HashMap<>();
     /** What clients have sent, and which dead letters exist: a kind, a stream or group, and an ID. */
     private final Set<List<Object>> excuses = new HashSet<>();
+
+    /** How many XNACK were sent, by group and ID. A second one may end a DELAY. */
+    private final Map<List<Object>, Integer> nacks = new HashMap<>();
 
     private State current;
     private boolean isUsed;
@@ -71,6 +74,11 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     /** The owner is the stream of XDEL, or the group of XACK and of a forced XNACK */
     public void onSent(final String command, final Object owner, final List<String> ids) {
         ids.forEach(id -> excuses.add(List.of(command, owner, id)));
+    }
+
+    /** To be called for each XNACK. */
+    public void onNack(final char group, final String id) {
+        nacks.merge(List.of(group, id), 1, Integer::sum);
     }
 
     private boolean was(final String command, final Object owner, final String id) {
@@ -95,6 +103,10 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
 
     public boolean exists(final char group) {
         return current.groups().get(group).number() != 0;
+    }
+
+    public boolean isPaused(final char group) {
+        return current.groups().get(group).pausedSinceMs() > 0;
     }
 
     public boolean hasPolicy(final char group) {
@@ -142,8 +154,10 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
         }
     }
 
+    /** A negative position counts from the end. */
     private static String word(final Message message, final int position) {
-        return message.value().split(" ", -1)[position];
+        final String[] words = message.value().split(" ", -1);
+        return words[position < 0 ? words.length + position : position];
     }
 
     private void onMessage(final Message message) {
@@ -209,6 +223,10 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 return id + " is neither pending nor acknowledged";
             }
         }
+        final String held = holdFault(name, before, after);
+        if (held != null) {
+            return held;
+        }
         final long limit = after.limits().maxPending();
         // A message that has timed out keeps its consumer, but is not in flight. Its delivery is older than the
         // policy's timeout.
@@ -222,6 +240,28 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
             return "a message is delivered beyond MAXPENDING";
         }
         return isQueued(after) ? orderFault(name, before, after) : null;
+    }
+
+    private String holdFault(final char name, final ObservedGroup before, final ObservedGroup after) {
+        final boolean isPaused = before.pausedSinceMs() > 0 && before.pausedSinceMs() == after.pausedSinceMs();
+        for (final Map.Entry<String, Long> delivery :
+                after.limits().deliveredAtMs().entrySet()) {
+            final String id = delivery.getKey();
+            if (isPaused
+                    && !(after.pending().get(id).equals(before.pending().get(id))
+                            && after.deliveries()
+                                    .get(id)
+                                    .equals(before.deliveries().get(id)))) {
+                return id + " is delivered during a pause";
+            }
+            // A message that joins the queue of its key can lose its delay to an earlier one.
+            if (delivery.getValue() < before.delayedUntilMs().getOrDefault(id, 0L)
+                    && nacks.get(List.of(name, id)) == 1
+                    && (name == LIMITED || (isQueued(before) && isQueued(after)))) {
+                return id + " is delivered before its DELAY has ended";
+            }
+        }
+        return null;
     }
 
     private static boolean isQueued(final ObservedGroup group) {
