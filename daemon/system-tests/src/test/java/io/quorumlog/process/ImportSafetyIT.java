@@ -80,6 +80,27 @@ final class ImportSafetyIT {
     }
 
     @Test
+    void streamThatWasEvictedWithoutATraceKeepsItsCopy() throws IOException {
+        source.call("EXPIRE", "a", 1000);
+        source.call("CONFIG", "SET", "maxmemory-policy", "volatile-random", "maxmemory", "1gb");
+        run(redis.url()).expect(0, "copied 2 new");
+        source.call("CONFIG", "SET", "maxmemory", 1);
+        source.call("CONFIG", "SET", "maxmemory", 0);
+        source.call("CONFIG", "RESETSTAT");
+        run(redis.url(), "--finish").expect(1, "of 'a', because a run saw maxmemory with a policy that evicts");
+        assertEquals(1L, target.call("XLEN", "a"));
+        run(redis.url(), "--finish", "--trust-source").expect(0, "copies of 1 streams");
+    }
+
+    @Test
+    void memoryLimitThatEvictsNothingNeedsNoTrust() throws IOException {
+        source.call("CONFIG", "SET", "maxmemory-policy", "noeviction", "maxmemory", "1gb");
+        run(redis.url()).expect(0, "copied 2 new");
+        source.call("DEL", "a");
+        run(redis.url(), "--finish").expect(0, "copies of 1 streams");
+    }
+
+    @Test
     void groupsOfTheTargetStay() throws IOException {
         run(redis.url()).expect(0, "copied 2 new");
         for (final List<String> group : List.of(List.of("a", "own"), List.of("a", "shared"), List.of("b", "own"))) {

@@ -32,6 +32,9 @@ final class CopyState implements AutoCloseable {
     private static final String FINISHED = "finished";
     private static final String ABSENT = "absent";
     private static final String SOURCE_RUN = "source-run";
+    /** A second value of SOURCE_RUN, which version 0.5 also takes for a loss. */
+    private static final String MAY_EVICT = "may-evict";
+
     private static final String SOURCE = "source";
     private static final String REPLICATION_ID = "replication-id";
     private static final String GROUP = "group";
@@ -178,12 +181,19 @@ final class CopyState implements AutoCloseable {
     void addSource(final Server source) {
         add(SOURCE, source.identity());
         add(SOURCE_RUN, source.runId());
+        if (source.mayEvict()) {
+            add(SOURCE_RUN, MAY_EVICT);
+        }
         source.replicationIds().forEach(id -> add(REPLICATION_ID, id));
     }
 
     /** Whether a restart, an eviction or a change of the source has happened since the first run. */
     boolean maySourceHaveLostData() {
         return values(SOURCE_RUN).size() > 1 || values(SOURCE).stream().anyMatch(each -> !each.equals(firstSource()));
+    }
+
+    boolean maySourceHaveEvicted() {
+        return values(SOURCE_RUN).contains(MAY_EVICT);
     }
 
     void addGroup(final String stream, final String group) {

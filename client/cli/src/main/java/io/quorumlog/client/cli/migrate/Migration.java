@@ -47,6 +47,7 @@ public final class Migration {
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
     private long deletedStreams;
+    private long delayedRetries;
     private final Findings lostSettings = new Findings();
     private long visited;
 
@@ -229,6 +230,10 @@ public final class Migration {
         final Set<String> configured = source.clusterId == null ? Set.of() : names;
         for (final String name : configured) {
             retry(() -> configure(PolicyCopy.policies(copier(name).source(), prefix)));
+            retry(() -> delayedRetries += PolicyCopy.delayedRetries(copier(name).source()));
+        }
+        if (delayedRetries > 0) {
+            summary.add("due at once: " + delayedRetries + " pending messages whose XNACK DELAY had not ended");
         }
         for (final String name : configured) {
             retry(() -> configure(PolicyCopy.queueSettings(copier(name).source(), prefix)));
@@ -266,9 +271,11 @@ public final class Migration {
                 && (state.maySourceHaveLostData() || source.deniesInfo())
                 && found != null
                 && (wanted == null || stream.hasExtraMessages(found.lastId()))) {
-            throw new StreamException(
-                    source.name + " may have lost messages of " + Server.shown(name)
-                            + " in a restart, a failover or an eviction; leave it out with --match to keep their copies, or add --trust-source to delete them");
+            throw new StreamException(source.name + " may have lost messages of " + Server.shown(name)
+                    + (state.maySourceHaveEvicted()
+                            ? ", because a run saw maxmemory with a policy that evicts keys"
+                            : " in a restart, a failover or an eviction")
+                    + "; leave it out with --match to keep their copies, or add --trust-source to delete them");
         }
         List<String> foreign = found == null
                 ? List.of()

@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.optional;
 import static io.quorumlog.client.streams.StreamReplies.value;
 
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class PolicyCopy {
                 : 0;
     }
 
-    /** Returns the commands that give the target the policies of the source's groups, and MAXAGE. */
+    /** Returns the commands that give the target the policies and pauses of the source's groups, and MAXAGE. */
     static List<List<Object>> policies(final RemoteStream source, final String prefix) throws IOException {
         final List<Reply> settings = settings(source);
         final List<List<Object>> commands = new ArrayList<>();
@@ -39,6 +40,9 @@ final class PolicyCopy {
             commands.add(List.of("XCFGSET", prefix + source.key(), "MAXAGE", maxAgeMs(settings)));
         }
         for (final RemoteStream.Group group : settings.isEmpty() ? List.<RemoteStream.Group>of() : source.groups(0)) {
+            if (state(source, group.name()).isPaused()) {
+                commands.add(List.of("XGROUP", "PAUSE", prefix + source.key(), group.name()));
+            }
             final List<Reply> policy = source.server().list("XINFO", "CONFIG", source.key(), group.name());
             final List<Object> words = new ArrayList<>();
             for (int i = 0; i < policy.size(); i += 2) {
@@ -56,6 +60,23 @@ final class PolicyCopy {
             }
         }
         return commands;
+    }
+
+    /** The number of pending messages that wait for the end of an XNACK DELAY. No command tells when that is. */
+    static long delayedRetries(final RemoteStream source) throws IOException {
+        long count = 0;
+        for (final String group : settings(source).isEmpty() ? List.<String>of() : source.groupNames()) {
+            count += state(source, group).delayedRetries();
+        }
+        return count;
+    }
+
+    /** Version 0.5 refuses FULL, and has neither pauses nor delays. */
+    private static GroupCounts state(final RemoteStream source, final String group) throws IOException {
+        final Reply reply = source.server().attempt("XINFO", "WAITING", source.key(), group, "FULL");
+        return GroupCounts.isRefused(reply)
+                ? GroupCounts.NONE
+                : GroupCounts.of(source.server().checked(reply, "XINFO"));
     }
 
     /** The same for TRIMACKED and SCHEDULE, which start to change the target at once. */

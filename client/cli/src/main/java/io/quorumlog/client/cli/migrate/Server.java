@@ -213,6 +213,11 @@ public final class Server implements AutoCloseable {
         return clusterId == null ? info.getOrDefault("run_id", UNKNOWN_RUN) + (evicted == 0 ? "" : "+" + evicted) : "";
     }
 
+    /** The count of evicted keys does not prove that there were none, because CONFIG RESETSTAT clears it. */
+    boolean mayEvict() {
+        return clusterId == null && figure("maxmemory") > 0 && !isRedisWith("maxmemory_policy", "noeviction");
+    }
+
     Set<String> streams(final String pattern) throws IOException {
         final Set<String> names = new HashSet<>();
         String cursor = "0";
