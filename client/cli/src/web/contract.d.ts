@@ -102,9 +102,20 @@ interface Group {
     pending: number;
     lag: number;
     ageMs: number;
-    deadLetters: number;
+    /** Null if the user may not read them. */
+    deadLetters: number | null;
+    mayHaveMoreDeadLetters: boolean;
+    ready: number;
+    inFlight: number;
+    retrying: number;
+    /** The scheduled messages that will move to its stream. */
+    delayed: number;
+    /** The pending messages that get no further attempt. */
+    exhausted: number;
+    /** 0 unless it is paused. */
+    pausedSinceMs: number;
     lastDeliveredId: string;
-    troubles: ('stuck' | 'behind' | 'dead-letters')[];
+    troubles: ('paused' | 'stuck' | 'behind' | 'dead-letters')[];
     oldest?: Delivery;
     /** The pending messages that wait for an earlier one with their key. */
     waiting: number;
@@ -127,7 +138,17 @@ interface WaitingKey {
     deliveries: number;
 }
 
+type Right = 'read' | 'add' | 'consume' | 'trim' | 'manage';
+
+interface QueuePage {
+    total: number;
+    isComplete: boolean;
+    staleMs: number;
+    queues: Group[];
+}
+
 interface GroupDetails extends Group {
+    rights: Right[];
     history: {at: number; lag: number; pending: number}[];
     members: {name: Bytes; pending: number; idleMs: number}[];
     deliveries: Delivery[];
@@ -135,6 +156,7 @@ interface GroupDetails extends Group {
 }
 
 interface GroupPage {
+    rights: Right[];
     total: number;
     groups: Group[];
     length: number;
@@ -142,7 +164,7 @@ interface GroupPage {
     expiresInMs?: number;
     idmp?: {seconds: number; size: number};
     trimAcked?: number;
-    schedule?: {field: Bytes; target: Bytes; nextMs: number; overdueMs: number; errors: number};
+    schedule?: {field: Bytes; target: Bytes; rightsOnTarget: Right[]; nextMs: number; overdueMs: number; errors: number};
 }
 
 interface StreamPage {
@@ -158,7 +180,8 @@ interface StreamPage {
 }
 
 interface Message {
-    isDeadLetter: boolean;
+    /** Only a dead letter has it. The rights are those on its stream. */
+    origin?: {stream: Bytes; group: Bytes; reason?: Bytes; rights: Right[]};
     id: string;
     /** Names and values in turn. */
     fields: Bytes[];
@@ -166,7 +189,14 @@ interface Message {
     moreFields: number;
 }
 
+interface ScheduledMessage extends Message {
+    /** Null if it cannot move. */
+    dueMs?: number | null;
+}
+
 interface MessagePage {
+    /** Whether they are scheduled messages in the order of moving. */
+    isByTime?: boolean;
     messages: Message[];
     /** The ID at which the next page starts. */
     next: string | null;

@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
@@ -374,7 +375,7 @@ final class ConsolePageIT {
         }
         final String stuck = firstMs + "-0";
         run("XGROUP CREATE orders billing 0");
-        run("XGROUP POLICY orders billing REDELIVER 3600000 MAXDELIVER 5 DEADLETTER failed");
+        run("XGROUP POLICY orders billing REDELIVER 240000 MAXDELIVER 5 DEADLETTER failed");
         run("XREADGROUP GROUP billing worker-1 COUNT 3 STREAMS orders >");
         run("XCLAIM orders billing worker-2 0 " + stuck + " IDLE 300000");
         run("XNACK orders billing FATAL IDS 1 " + (firstMs + 1000));
@@ -476,6 +477,75 @@ final class ConsolePageIT {
         enter("#confirm-input", "delete");
         assertThat(page.locator("#outcome")).containsText("The stream is deleted.");
         assertEquals(new Reply.Number(0), client.command("EXISTS", "audit"));
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void queueIsPausedAndItsJobsAreRetriedAndPurged() {
+        isFailureExpected = true;
+        for (final String group : List.of("mailer", "audit")) {
+            run("XGROUP CREATE emails " + group + " 0 MKSTREAM");
+            run("XGROUP POLICY emails " + group
+                    + " REDELIVER 600000 BACKOFF 3600000 MAXDELIVER 5 DEADLETTER emails:dead");
+        }
+        List.of("ada", "bob", "cy", "dee", "eve").forEach(name -> run("XADD emails * to " + name + "@example.com"));
+        final List<String> ids = StreamReplies.messages(client.command("XRANGE", "emails", "-", "+")).stream()
+                .map(job -> job.id().toString())
+                .toList();
+        run("XREADGROUP GROUP mailer worker-1 COUNT 3 STREAMS emails >");
+        run("XCLAIM emails mailer worker-1 0 " + ids.get(0) + " IDLE 300000 JUSTID");
+        run("XNACK emails mailer FAIL IDS 1 " + ids.get(1) + " DELAY 3600000");
+        client.command(
+                "XNACK", "emails", "mailer", "FATAL", "IDS", "1", ids.get(2), "REASON", "550 <b>no such mailbox</b>");
+        run("XCFGSET emails:later SCHEDULE at emails");
+        run("XADD emails:later 1 at 2099-01-02T12:00:00Z to last");
+        run("XADD emails:later 2 at 2098-01-02T12:00:00Z to first");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900).setTimezoneId("UTC"), JUDGE);
+
+        link("Queues").click();
+        final Locator queues = page.locator("#queue-list li");
+        assertThat(queues.filter(new Locator.FilterOptions().setHasText("mailer")))
+                .hasText("emails / mailerReady 2In flight 1Retrying 1Delayed 2Dead 11 dead letter in emails:dead.");
+        assertThat(queues.filter(new Locator.FilterOptions().setHasText("audit")))
+                .containsText("Dead 0");
+        inspect("queues");
+
+        link("mailer").click();
+        final Locator counts = page.locator(".counts");
+        button("Pause this group").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#group-state")).containsText("Paused since");
+        assertThat(page.locator(".policy")).containsText("Timeout10 minBackoffDoubles up to 60 minAttempts5");
+        inspect("paused-group");
+        assertTrue(client.command("XREADGROUP GROUP mailer c STREAMS emails >".split(" ")) instanceof Reply.Nothing);
+        button("Resume this group").click();
+        page.locator("#confirm-yes").click();
+        button("Retry now " + ids.get(1)).click();
+        assertThat(page.locator("#confirm-text")).containsText("may still finish it");
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).containsText("is due now");
+        run("XREADGROUP GROUP mailer worker-2 COUNT 1 STREAMS emails >");
+        button("Dead-letter " + ids.get(0)).click();
+        page.locator("#confirm-yes").click();
+        assertThat(counts).hasText("2 Ready1 In flight0 Retrying2 Delayed2 Dead");
+        button("Purge this group").click();
+        enter("#confirm-input", "purge");
+        assertThat(counts).hasText("0 Ready1 In flight0 Retrying2 Delayed2 Dead");
+
+        link("emails:dead").first().click();
+        assertThat(page.locator("#message-list")).containsText("Failed in emails / mailer: 550 <b>no such mailbox</b>");
+        inspect("dead-letters");
+        link("Streams").first().click();
+        link("emails:later").click();
+        assertThat(page.locator("#message-list li").first()).containsText("Due at 2098-01-02 12:00:00");
+        inspect("scheduled");
+        button("Run now 2-0").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#message-list li")).hasCount(1);
+        button("Cancel job 1-0").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#message-list")).containsText("There are no messages.");
+        assertEquals(new Reply.Number(6), client.command("XLEN", "emails"));
     }
 
     private static void run(final String command) {

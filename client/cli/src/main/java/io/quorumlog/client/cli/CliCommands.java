@@ -6,6 +6,7 @@ import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
 import io.quorumlog.client.cli.log.LogCommands;
 import io.quorumlog.client.cli.log.Start;
+import io.quorumlog.client.cli.queue.QueueCommand;
 import io.quorumlog.client.cli.stream.GroupCommands;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -18,6 +19,7 @@ import io.quorumlog.codec.command.CommandFlag;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +31,10 @@ public final class CliCommands {
 
     private static final String RAW = "--raw";
     private static final String JSON = "--json";
+
+    /** Version 0.5 lacks these options, so its scripts may use them as fields. */
+    private static final Set<String> ALLOWED_AS_FIELDS =
+            Set.of(Confirmation.YES, GroupCommands.TO, GroupCommands.GROUP);
 
     private static final List<CliCommand> ALL = List.of(
             command("append").restOfLine(1).runs(LogCommands::append),
@@ -76,10 +82,16 @@ public final class CliCommands {
                     .runs(StreamDispatch::waiting),
             command("seek").quotedAsStreams().formatAfter(3).runs(StreamDispatch::seek),
             command("requeue")
-                    .options(GroupCommands.ALL_GROUPS)
+                    .options(GroupCommands.ALL_GROUPS, GroupCommands.TO, GroupCommands.GROUP)
                     .quotedAsStreams()
                     .formatAfter(3)
                     .runs(StreamDispatch::requeue),
+            command("queue")
+                    .printsTable()
+                    .options(JSON)
+                    .quotedAsStreams()
+                    .formatAfter(2)
+                    .runs(QueueCommand::run),
             command("xpending").printsTable().options(JSON),
             command("xadd").runs(StreamDispatch::send),
             command("xrange")
@@ -148,10 +160,11 @@ public final class CliCommands {
         return row == null ? command(name) : row;
     }
 
-    /** Whether the word is an option of the client, or of one of its commands. */
+    /** Whether xadd refuses the word as a field, because it is an option of the client or of one of its commands. */
     public static boolean isOption(final String word) {
         return Options.isOption(word)
-                || ALL.stream().anyMatch(row -> row.options().contains(word));
+                || (!ALLOWED_AS_FIELDS.contains(word)
+                        && ALL.stream().anyMatch(row -> row.options().contains(word)));
     }
 
     private static void help(Session session, List<byte[]> words, ReplyPrinter printer) {

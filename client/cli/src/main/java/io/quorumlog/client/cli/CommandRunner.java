@@ -31,6 +31,7 @@ final class CommandRunner {
         session.setStop(stop);
         try {
             MisplacedOptions.check(typed);
+            session.slips().check(typed);
             final List<byte[]> words = DurationArguments.asNumbers(typed);
             Transaction open = session.transaction();
             if (open == null) {

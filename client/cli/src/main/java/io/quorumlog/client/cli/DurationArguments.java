@@ -15,29 +15,34 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class DurationArguments {
     private static final Set<String> BEFORE_MILLISECONDS =
-            Set.of("block", "claim", "redeliver", "backoff", "maxage", "idle");
+            Set.of("block", "claim", "redeliver", "backoff", "maxage", "idle", "delay");
 
     private DurationArguments() {}
 
     static List<byte[]> asNumbers(final List<byte[]> typed) {
         final List<byte[]> words = new ArrayList<>(typed);
-        switch (Words.command(words)) {
-            case "xadd" -> {}
-            case "expire" -> replace(words, 2, ChronoUnit.SECONDS);
-            case "pexpire" -> replace(words, 2, ChronoUnit.MILLIS);
-            case "xclaim", "xautoclaim" -> replace(words, 4, ChronoUnit.MILLIS);
-            default -> {
-                for (final int position : Keywords.positions(words)) {
-                    final String keyword = Keywords.at(words, position);
-                    if (BEFORE_MILLISECONDS.contains(keyword)) {
-                        replace(words, position + 1, ChronoUnit.MILLIS);
-                    } else if (keyword.equals("idmp-duration")) {
-                        replace(words, position + 1, ChronoUnit.SECONDS);
-                    }
-                }
-            }
-        }
+        inMilliseconds(typed).forEach(position -> replace(words, position, ChronoUnit.MILLIS));
+        (Words.command(typed).equals("expire") ? List.of(2) : after(Set.of("idmp-duration"), typed))
+                .forEach(position -> replace(words, position, ChronoUnit.SECONDS));
         return words;
+    }
+
+    /** The positions at which a plain number means milliseconds. They may lie after the last word. */
+    static List<Integer> inMilliseconds(final List<byte[]> words) {
+        return switch (Words.command(words)) {
+            case "pexpire" -> List.of(2);
+            case "xclaim", "xautoclaim" -> List.of(4);
+            default -> after(BEFORE_MILLISECONDS, words);
+        };
+    }
+
+    private static List<Integer> after(final Set<String> keywords, final List<byte[]> words) {
+        return Words.command(words).equals("xadd")
+                ? List.of()
+                : Keywords.positions(words).stream()
+                        .filter(position -> keywords.contains(Keywords.at(words, position)))
+                        .map(position -> position + 1)
+                        .toList();
     }
 
     private static void replace(final List<byte[]> words, final int position, final ChronoUnit unit) {

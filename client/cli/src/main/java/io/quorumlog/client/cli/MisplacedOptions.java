@@ -44,16 +44,19 @@ public final class MisplacedOptions {
     }
 
     /** Whether it starts with two dashes, or asks for help. */
-    private static boolean looksLikeOption(final byte[] word) {
+    public static boolean looksLikeOption(final byte[] word) {
         return word.length >= 2 && word[0] == '-' && (word[1] == '-' || (word[1] == 'h' && word.length == 2));
     }
 
     private static List<Integer> streams(final List<byte[]> words, final List<Integer> keywords) {
         final CliCommand row = CliCommands.of(Words.command(words));
+        if (row.name().matches("requeue|queue")) {
+            return List.of(); // They use NamedOptions.
+        }
         if (row.isQuotedAsStreams()) {
             // These commands of the client know their own options, which some take in the place of the stream.
             final boolean isOwn = row.options().contains(Keywords.at(words, 1));
-            return List.of(isOwn && (words.size() == 2 || row.name().equals("requeue")) ? 2 : 1);
+            return List.of(isOwn && words.size() == 2 ? 2 : 1);
         }
         final Command known = StreamDispatch.onNodes(row.name());
         final List<Integer> positions = new ArrayList<>();
@@ -74,7 +77,7 @@ public final class MisplacedOptions {
         return positions;
     }
 
-    private static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
+    public static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
         final String word = ReplyPrinter.escaped(words.get(position));
         final String advice = Options.isOption(word)
                 ? "put " + word + " before " + Words.command(words)

@@ -40,7 +40,7 @@ public record Options(
             : "scripts/client";
 
     /** The exit status for a wrong option. */
-    static final int WRONG = 2;
+    public static final int WRONG = 2;
 
     /** A letter that stands for a colon until help's lines are broken, so that no line ends within an address. */
     private static final char COLON = '\u02d0';

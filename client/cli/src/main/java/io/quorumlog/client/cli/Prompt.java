@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.cli.text.PayloadText;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -25,6 +26,7 @@ import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
 import org.jline.reader.Widget;
 import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Attributes;
@@ -225,6 +227,7 @@ final class Prompt {
             return false;
         }
         longestTyped = Math.max(longestTyped, typed.length());
+        session.confirmBy(question -> confirm(question, reader));
         for (String command : commands(typed, !isPastedBehind)) {
             List<byte[]> words = Filter.words(command.getBytes(StandardCharsets.UTF_8), session.isEscaped());
             if (words.isEmpty()) {
@@ -255,6 +258,17 @@ final class Prompt {
                         .map(line -> line.strip().split("[ \t]", 2)[0].toLowerCase(Locale.ROOT))
                         .allMatch(CliCommands.NAMES::contains);
         return areCommands ? lines : List.of(typed.endsWith("\n") ? typed.substring(0, typed.length() - 1) : typed);
+    }
+
+    private static boolean confirm(final String question, final LineReader reader) {
+        reader.setVariable(LineReader.DISABLE_HISTORY, true);
+        try {
+            return Confirmation.isYes(reader.readLine(question.replace("%", "%%") + " [y/N] "));
+        } catch (EndOfFileException | UserInterruptException e) {
+            return false;
+        } finally {
+            reader.setVariable(LineReader.DISABLE_HISTORY, false);
+        }
     }
 
     /** @return whether Ctrl-C ended it */

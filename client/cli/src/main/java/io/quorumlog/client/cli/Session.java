@@ -20,6 +20,7 @@ public final class Session {
     private final QuorumLogClient client;
     private final ErrorLines errors;
     private final Options options;
+    private final Slips slips = new Slips(this);
 
     /** A named writer's sequence number. */
     private long lineNumber;
@@ -120,6 +121,10 @@ public final class Session {
             throw new CommandFailure(
                     command(words) + " can't be used with --writer, because a resumed run could repeat it");
         }
+    }
+
+    Slips slips() {
+        return slips;
     }
 
     public Confirmation confirmation() {

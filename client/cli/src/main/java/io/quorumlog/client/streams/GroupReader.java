@@ -9,6 +9,7 @@ import static io.quorumlog.client.streams.StreamReplies.value;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,27 @@ public final class GroupReader {
             long maxPending,
             byte @Nullable [] orderBy) {
         public static final Policy OFF = new Policy(0, 0, 0, null, 0, null);
+
+        /** The MAXPENDING that ORDERBY implies. */
+        public static final long ORDERED_PENDING = 10_000;
+
+        /** The keywords and values of XGROUP POLICY that set it. */
+        public List<Object> options() {
+            final List<Object> words = new ArrayList<>();
+            words.addAll(redeliverMs == 0 ? List.of() : List.of("REDELIVER", redeliverMs));
+            words.addAll(backoffMs == 0 ? List.of() : List.of("BACKOFF", backoffMs));
+            words.addAll(maxPending == 0 ? List.of() : List.of("MAXPENDING", maxPending));
+            words.addAll(orderBy == null ? List.of() : List.of("ORDERBY", orderBy));
+            words.addAll(
+                    deadLetters == null ? List.of() : List.of("MAXDELIVER", maxDeliveries, "DEADLETTER", deadLetters));
+            return words;
+        }
+
+        /** Whether a delivery has taken longer than its timeout, which BACKOFF doubles with each attempt. */
+        public boolean hasTimedOut(final Pending pending) {
+            final double doubled = redeliverMs * Math.pow(2, Math.max(0, pending.deliveries() - 1));
+            return redeliverMs > 0 && pending.idleMs() >= Math.min(doubled, (double) Math.max(redeliverMs, backoffMs));
+        }
 
         public boolean isOff() {
             return redeliverMs == 0 && maxDeliveries == 0;
@@ -116,6 +138,11 @@ public final class GroupReader {
 
     public Policy policy(byte[] group) {
         return Policy.of(client.command(StreamReplies.words("XINFO", "CONFIG", stream, group)));
+    }
+
+    public GroupCounts counts(final Group group) {
+        final Reply reply = client.command(StreamReplies.words("XINFO", "WAITING", stream, group.name(), "FULL"));
+        return GroupCounts.isRefused(reply) ? GroupCounts.of(group) : GroupCounts.of(reply);
     }
 
     /** In the order of their IDs. */

@@ -3,7 +3,9 @@ package io.quorumlog.client.streams;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A page of stream names, in no particular order.
@@ -34,5 +36,19 @@ public record StreamNames(List<byte[]> names, String next) {
 
     static byte[] word(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A name for an error message. */
+    public static String quoted(final byte[] name) {
+        return "'" + new String(name, StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?") + "'";
+    }
+
+    /** Visits the streams that match. It sorts each page, so that a short list is sorted and a long one takes no memory. */
+    public static void forEach(final QuorumLogClient client, final byte[] pattern, final Consumer<byte[]> visitor) {
+        StreamNames page = null;
+        while (page == null || !page.isLast()) {
+            page = scan(client, page == null ? START : page.next(), pattern, MAX_COUNT);
+            page.names().stream().sorted(Arrays::compareUnsigned).forEach(visitor);
+        }
     }
 }

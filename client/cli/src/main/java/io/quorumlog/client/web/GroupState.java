@@ -1,6 +1,8 @@
 package io.quorumlog.client.web;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.streams.DeadLetterCounts;
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.Waiting;
@@ -22,7 +24,10 @@ final class GroupState {
     final long atMs = System.currentTimeMillis();
     GroupReader.Policy policy = GroupReader.Policy.OFF;
     Waiting.Group waiting = Waiting.Group.NONE;
-    long deadLetters;
+    GroupCounts counts;
+
+    /** Null if the user may not read the dead-letter stream. */
+    DeadLetterCounts.@Nullable Count deadLetters = DeadLetterCounts.Count.NONE;
 
     /** Of the oldest message that is pending or unread; 0 if that is unknown. */
     long ageMs;
@@ -33,6 +38,7 @@ final class GroupState {
     GroupState(byte[] stream, GroupReader.Group group) {
         this.stream = stream;
         this.group = group;
+        counts = GroupCounts.of(group);
     }
 
     void onOldestPending(GroupReader.Pending pending) {
@@ -53,30 +59,42 @@ final class GroupState {
     /** All that is wrong with it. */
     List<String> troubles() {
         final List<String> reasons = new ArrayList<>();
-        final boolean isStuck = oldest != null && (oldest.idleMs() >= OLD_MS || oldest.deliveries() >= MANY_DELIVERIES);
-        if (isStuck) {
-            reasons.add("stuck");
+        final boolean hasTimeout = policy.redeliverMs() > 0;
+        final boolean isStuck = oldest != null
+                && ((hasTimeout ? policy.hasTimedOut(oldest) : oldest.idleMs() >= OLD_MS)
+                        || oldest.deliveries() >= MANY_DELIVERIES);
+        // The age of a message that is stuck, or that has a timeout, is no reason of its own.
+        final boolean isBehind = group.lag() >= LARGE_LAG
+                || (isStuck || hasTimeout ? unreadAgeMs : ageMs) >= OLD_MS
+                || (group.lag() > 0 && group.consumers() == 0);
+        if (counts.isPaused()) {
+            reasons.add("paused");
+        } else {
+            reasons.addAll(isStuck ? List.of("stuck") : List.of());
+            reasons.addAll(isBehind ? List.of("behind") : List.of());
         }
-        // The age of a stuck message alone is no second reason.
-        if (group.lag() >= LARGE_LAG
-                || (isStuck ? unreadAgeMs : ageMs) >= OLD_MS
-                || (group.lag() > 0 && group.consumers() == 0)) {
-            reasons.add("behind");
-        }
-        if (deadLetters > 0) {
+        if (deadLetters != null && deadLetters.value() > 0) {
             reasons.add("dead-letters");
         }
         return reasons;
     }
 
-    void write(JsonGenerator json) throws IOException {
+    /** @param delayed the scheduled messages that will move to its stream */
+    void write(JsonGenerator json, long delayed) throws IOException {
         StreamJson.name(json, "stream", stream);
         StreamJson.name(json, "name", group.name());
         json.writeNumberField("consumers", group.consumers());
         json.writeNumberField("pending", group.pending());
         json.writeNumberField("lag", group.lag());
         json.writeNumberField("ageMs", ageMs);
-        json.writeNumberField("deadLetters", deadLetters);
+        json.writeObjectField("deadLetters", deadLetters == null ? null : deadLetters.value());
+        json.writeBooleanField("mayHaveMoreDeadLetters", deadLetters != null && !deadLetters.isExact());
+        json.writeNumberField("ready", counts.ready());
+        json.writeNumberField("inFlight", counts.inFlight());
+        json.writeNumberField("retrying", counts.retrying());
+        json.writeNumberField("delayed", delayed);
+        json.writeNumberField("exhausted", counts.exhausted());
+        json.writeNumberField("pausedSinceMs", counts.pausedSinceMs());
         json.writeArrayFieldStart("troubles");
         for (final String reason : troubles()) {
             json.writeString(reason);

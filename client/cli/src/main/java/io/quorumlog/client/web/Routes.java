@@ -50,7 +50,7 @@ final class Routes {
         this.history = new HistoryEvent(cluster);
         this.demo = demo;
         this.pages = new EntryPages(client);
-        this.streamPages = new StreamPages(client);
+        this.streamPages = new StreamPages(client, cluster::responding);
     }
 
     void serve(Request request) throws IOException {
@@ -75,6 +75,8 @@ final class Routes {
             case "GET /entries" -> entries(request);
             case "GET /search" -> search(request);
             case "GET /streams" -> streamPages.streams(request);
+            case "GET /queues" -> streamPages.queues(request);
+            case "GET /scheduled" -> streamPages.scheduled(request);
             case "GET /groups" -> streamPages.groups(request);
             case "GET /messages" -> streamPages.messages(request);
             case "GET /lag" -> streamPages.lag(request);
@@ -88,7 +90,15 @@ final class Routes {
                     "POST /create-group",
                     "POST /delete-group",
                     "POST /delete-message",
-                    "POST /delete-stream" -> StreamEdits.serve(request, client.get());
+                    "POST /delete-stream",
+                    "POST /pause",
+                    "POST /resume",
+                    "POST /purge",
+                    "POST /retry",
+                    "POST /dead-letter",
+                    "POST /run-scheduled",
+                    "POST /cancel-scheduled" ->
+                StreamEdits.serve(request, client.get(), () -> cluster.nodes(client.get()));
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

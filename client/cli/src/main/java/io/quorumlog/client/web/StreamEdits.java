@@ -4,15 +4,20 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.QueueActions;
+import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Serves the page's changes to streams. The nodes check the user's role. */
@@ -20,9 +25,10 @@ import org.jspecify.annotations.NullMarked;
 final class StreamEdits {
     private StreamEdits() {}
 
-    static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
+    static void serve(Request request, QuorumLogClient client, Supplier<ClusterNodes> nodes)
+            throws IOException, Refusal {
         try {
-            String outcome = run(request, new StreamActions(client).checkingOrigin());
+            String outcome = run(request, client, nodes);
             request.answer(json -> json.writeStringField("text", outcome));
         } catch (StreamException e) {
             String text = String.valueOf(e.getMessage());
@@ -30,7 +36,9 @@ final class StreamEdits {
         }
     }
 
-    private static String run(Request request, StreamActions actions) throws IOException, Refusal {
+    private static String run(Request request, QuorumLogClient client, Supplier<ClusterNodes> nodes)
+            throws IOException, Refusal {
+        final StreamActions actions = new StreamActions(client);
         byte[] stream = request.name("stream");
         return switch (request.path()) {
             case "/add" -> "Added as " + add(request, stream, actions) + ".";
@@ -38,8 +46,20 @@ final class StreamEdits {
                 actions.seek(stream, request.name("group"), request.id("id"));
                 yield "The group is reset.";
             }
-            case "/requeue" -> "Requeued as " + actions.requeue(stream, request.id("id"), false) + ".";
-            case "/requeue-all" -> requeueAll(stream, actions);
+            case "/requeue" -> {
+                final Requeue.Returned returned =
+                        new Requeue(client, stream, Requeue.Options.NONE).one(request.id("id"));
+                yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + ".";
+            }
+            case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
+            case "/run-scheduled" ->
+                "Moved as " + ScheduledRun.run(nodes.get(), client, stream, request.id("id")) + ".";
+            case "/cancel-scheduled" -> {
+                if (number(actions.change("XDEL", stream, request.id("id"))) == 0) {
+                    throw new Refusal(409, "it is no longer scheduled: it has moved, or was canceled");
+                }
+                yield "The message is canceled.";
+            }
             case "/create-group" -> {
                 actions.change("XGROUP", "CREATE", stream, request.name("group"), 0, "MKSTREAM");
                 yield "The group is created.";
@@ -70,6 +90,26 @@ final class StreamEdits {
                                 .size(),
                         "Claimed ",
                         request);
+            default -> changeQueue(request, new QueueActions(client, stream, request.name("group")));
+        };
+    }
+
+    private static String changeQueue(final Request request, final QueueActions queue) throws Refusal {
+        return switch (request.path()) {
+            case "/pause" -> queue.setPaused(true) ? "The group is paused." : "The group was paused already.";
+            case "/resume" -> queue.setPaused(false) ? "The group is resumed." : "The group was not paused.";
+            case "/purge" -> {
+                queue.purge();
+                yield "The ready and retrying jobs are dropped.";
+            }
+            case "/retry" -> {
+                queue.retryNow(request.id("id"));
+                yield request.id("id") + " is due now.";
+            }
+            case "/dead-letter" -> {
+                queue.deadLetterNow(request.id("id"));
+                yield request.id("id") + " moves to the dead-letter stream.";
+            }
             default -> throw new IllegalArgumentException(request.path());
         };
     }
@@ -81,10 +121,10 @@ final class StreamEdits {
         return "The " + what + " is deleted.";
     }
 
-    private static String requeueAll(final byte[] stream, final StreamActions actions) throws Refusal {
+    private static String requeueAll(final Requeue requeue) throws Refusal {
         final long[] requeued = {0};
         final StringBuilder reason = new StringBuilder();
-        final long left = actions.requeueAll(stream, false, (letter, id) -> requeued[0]++, reason::append);
+        final long left = requeue.all(returned -> requeued[0]++, reason::append);
         if (left > 0) {
             throw new Refusal(409, requeued[0] + " requeued, but " + left + " left: " + reason);
         }
@@ -96,7 +136,7 @@ final class StreamEdits {
             throw new Refusal(
                     409,
                     request.id("id") + " is no longer pending"
-                            + (verb.startsWith("Claimed") ? ", or ORDERBY holds it back" : ""));
+                            + (verb.startsWith("Claimed") ? ", or a pause, a delay or ORDERBY holds it back" : ""));
         }
         return verb + request.id("id") + ".";
     }

@@ -1,9 +1,9 @@
 package io.quorumlog.client.web;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
-import io.quorumlog.client.streams.StreamActions;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +15,7 @@ final class StreamJson {
     private static final int MAX_FIELDS = 256;
     private static final int BYTES_PER_MESSAGE = 64 * 1024;
     private static final int MIN_BYTES_PER_WORD = 256;
+    private static final int MAX_REASON_BYTES = 1024;
 
     interface Element<T> {
         void write(T item) throws IOException;
@@ -44,10 +45,25 @@ final class StreamJson {
         json.writeNumberField("deliveries", pending.deliveries());
     }
 
-    static void message(JsonGenerator json, Message message) throws IOException {
+    static void message(JsonGenerator json, Message message, StreamRights rights) throws IOException {
         List<byte[]> fields = message.fields();
         json.writeStringField("id", message.id().toString());
-        json.writeBooleanField("isDeadLetter", StreamActions.isDeadLetter(message));
+        final DeadLetter letter = DeadLetter.of(message);
+
+        if (letter != null) {
+            json.writeObjectFieldStart("origin");
+            json.writeFieldName("stream");
+            head(json, letter.stream(), MIN_BYTES_PER_WORD);
+            json.writeFieldName("group");
+            head(json, letter.group(), MIN_BYTES_PER_WORD);
+            rights.write(json, "rights", letter.stream());
+            final byte[] reason = letter.reason();
+            if (reason != null) {
+                json.writeFieldName("reason");
+                head(json, reason, MAX_REASON_BYTES);
+            }
+            json.writeEndObject();
+        }
         json.writeNumberField("moreFields", Math.max(0, fields.size() / 2 - MAX_FIELDS));
         json.writeArrayFieldStart("fields");
         int room = BYTES_PER_MESSAGE;

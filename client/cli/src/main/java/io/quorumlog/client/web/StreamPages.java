@@ -2,6 +2,7 @@ package io.quorumlog.client.web;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
+import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
@@ -9,6 +10,8 @@ import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,10 +37,12 @@ final class StreamPages {
     private static final int SEARCH_STEP = 240;
 
     private final Supplier<QuorumLogClient> client;
+    private final Supplier<List<String>> responding;
     private final LagHistory history = new LagHistory();
     private final StreamSurvey survey;
 
-    StreamPages(Supplier<QuorumLogClient> client) {
+    StreamPages(Supplier<QuorumLogClient> client, Supplier<List<String>> responding) {
+        this.responding = responding;
         this.client = client;
         survey = new StreamSurvey(client, history);
     }
@@ -99,7 +104,53 @@ final class StreamPages {
                     });
             json.writeNumberField("totalInTrouble", all.inTrouble().size());
             StreamJson.objects(
-                    json, "inTrouble", all.inTrouble().stream().limit(LENGTH).toList(), state -> state.write(json));
+                    json,
+                    "inTrouble",
+                    all.inTrouble().stream().limit(LENGTH).toList(),
+                    state -> state.write(json, all.delayedFor(state.stream)));
+        });
+    }
+
+    /** The groups of all streams whose names contain {@code text}. Those in trouble come first. */
+    void queues(final Request request) throws IOException, Refusal {
+        final long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
+        final Predicate<byte[]> filter = containing(request.text("text"));
+        answer(request, json -> {
+            final StreamSurvey.Result all = survey.advance();
+            final List<GroupState> matching = all.streams().stream()
+                    .filter(row -> filter.test(row.name))
+                    .flatMap(row -> row.groups.stream())
+                    .toList();
+            json.writeNumberField("total", matching.size());
+            json.writeBooleanField("isComplete", all.isComplete());
+            json.writeNumberField("staleMs", System.currentTimeMillis() - all.atMs());
+            StreamJson.objects(
+                    json,
+                    "queues",
+                    page(matching, state -> state.troubles().isEmpty() ? 0 : 1, offset),
+                    state -> state.write(json, all.delayedFor(state.stream)));
+        });
+    }
+
+    /** The next scheduled messages of {@code stream}, in the order of moving. */
+    void scheduled(final Request request) throws IOException, Refusal {
+        final byte[] name = request.name("stream");
+        answer(request, json -> {
+            final StreamReader stream = new StreamReader(client.get(), name);
+            final StreamRights rights = new StreamRights(client.get());
+            json.writeArrayFieldStart("messages");
+            for (final Reply entry : StreamReplies.array(
+                    client.get().command(StreamReplies.words("XINFO", "SCHEDULED", name, LENGTH)), 0)) {
+                final List<Reply> idAndTime = StreamReplies.array(entry, 2);
+                final Message message = stream.message(StreamReplies.id(idAndTime.get(0)));
+                if (message != null) {
+                    json.writeStartObject();
+                    StreamJson.message(json, message, rights);
+                    json.writeObjectField("dueMs", idAndTime.get(1) instanceof Reply.Number time ? time.value() : null);
+                    json.writeEndObject();
+                }
+            }
+            json.writeEndArray();
         });
     }
 
@@ -117,11 +168,12 @@ final class StreamPages {
         answer(request, json -> {
             List<GroupState> all = groupsOf(stream);
             List<GroupState> shown = page(all, state -> state.group.lag() + state.group.pending(), offset);
-            StreamSurvey.examine(client.get(), shown);
+            survey.examine(client.get(), shown);
             shown.forEach(history::record);
             json.writeNumberField("total", all.size());
             StreamSettingsJson.write(json, client.get(), stream);
-            StreamJson.objects(json, "groups", shown, state -> state.write(json));
+            final long delayed = survey.advance().delayedFor(stream);
+            StreamJson.objects(json, "groups", shown, state -> state.write(json, delayed));
         });
     }
 
@@ -136,8 +188,10 @@ final class StreamPages {
                     .filter(found -> Arrays.equals(found.group.name(), name))
                     .findFirst()
                     .orElseThrow(() -> new StreamException("there is no such group"));
-            StreamSurvey.examine(client.get(), List.of(state));
-            state.write(json);
+            survey.examine(client.get(), List.of(state));
+            state.write(json, survey.advance().delayedFor(stream));
+            final StreamRights rights = new StreamRights(client.get());
+            rights.write(json, "rights", stream);
             StreamJson.objects(json, "history", history.record(state), sample -> {
                 json.writeNumberField("at", sample.atMs());
                 json.writeNumberField("lag", sample.lag());
@@ -158,7 +212,7 @@ final class StreamPages {
                         Message message = new StreamReader(client.get(), stream).message(pending.id());
                         if (message != null) {
                             json.writeObjectFieldStart("message");
-                            StreamJson.message(json, message);
+                            StreamJson.message(json, message, rights);
                             json.writeEndObject();
                         }
                     });
@@ -196,7 +250,8 @@ final class StreamPages {
             }
             json.writeStringField(
                     "next", isFull(found) ? found.remove(found.size() - 1).id().toString() : next);
-            StreamJson.objects(json, "messages", found, message -> StreamJson.message(json, message));
+            final StreamRights rights = new StreamRights(client.get());
+            StreamJson.objects(json, "messages", found, message -> StreamJson.message(json, message, rights));
         });
     }
 
@@ -227,12 +282,19 @@ final class StreamPages {
     }
 
     /** The page polls, so a cluster without a leader or without streams is a state to show, not a failed request. */
-    private static void answer(Request request, JsonText.Fields fields) throws IOException {
+    private void answer(Request request, JsonText.Fields fields) throws IOException {
         byte[] body;
         try {
             body = JsonText.object(fields);
         } catch (QuorumLogException | StreamException e) {
-            body = JsonText.object(json -> json.writeStringField("problem", e.getMessage()));
+            // Without a majority, a node holds a read back for longer than the client waits.
+            final boolean lacksLeader =
+                    e instanceof UnavailableException && !responding.get().isEmpty();
+            body = JsonText.object(json -> json.writeStringField(
+                    "problem",
+                    lacksLeader
+                            ? "the nodes that respond reach no leader, which needs a majority of the members"
+                            : e.getMessage()));
         }
         request.answer(200, "application/json", body);
     }

@@ -19,6 +19,8 @@ final class StreamSettingsJson {
 
     static void write(final JsonGenerator json, final QuorumLogClient client, final byte[] stream) throws IOException {
         json.writeNumberField("length", number(client.command(words("XLEN", stream))));
+        final StreamRights rights = new StreamRights(client);
+        rights.write(json, "rights", stream);
         // The stream may not exist, or the cluster may be too old for settings.
         final List<Reply> settings =
                 client.command(words("XINFO", "CONFIG", stream)) instanceof Reply.Array map ? map.values() : List.of();
@@ -44,6 +46,7 @@ final class StreamSettingsJson {
             json.writeObjectFieldStart("schedule");
             StreamJson.name(json, "field", field.bytes());
             StreamJson.name(json, "target", target.bytes());
+            rights.write(json, "rightsOnTarget", target.bytes());
             json.writeNumberField("nextMs", schedule.nextMs());
             json.writeNumberField("overdueMs", schedule.isOverdue() ? schedule.overdueMs() : 0);
             json.writeNumberField("errors", schedule.errors());

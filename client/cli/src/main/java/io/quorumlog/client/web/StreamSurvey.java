@@ -5,9 +5,12 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.DeadLetterCounts;
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.client.streams.StreamSettings;
 import io.quorumlog.client.streams.Waiting;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Arrays;
@@ -22,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the figures of all streams and groups. It advances only while pages ask, and pauses longer the more streams there are. Thread-safe. */
 @NullMarked
@@ -31,12 +35,15 @@ final class StreamSurvey {
     /** Few enough that the replies fit into memory if each has a large message. */
     private static final int READS_AT_ONCE = 8;
 
+    private static final int DEAD_LETTERS_EXAMINED = 1000;
+
     /** A stream's figures. They do not change once it is in a {@link Result}. */
     static final class Row {
         final byte[] name;
         long length;
         List<GroupState> groups = List.of();
         Waiting.Schedule schedule = Waiting.Schedule.NONE;
+        byte @Nullable [] scheduleTarget;
 
         Row(byte[] name) {
             this.name = name;
@@ -59,10 +66,19 @@ final class StreamSurvey {
     }
 
     /** The streams by name, and the groups in trouble by age. It is incomplete during the first pass. */
-    record Result(List<Row> streams, List<GroupState> inTrouble, boolean isComplete, long atMs) {}
+    record Result(List<Row> streams, List<GroupState> inTrouble, boolean isComplete, long atMs) {
+        /** The scheduled messages that will move to a stream. */
+        long delayedFor(final byte[] target) {
+            return streams.stream()
+                    .filter(row -> Arrays.equals(row.scheduleTarget, target))
+                    .mapToLong(row -> row.length)
+                    .sum();
+        }
+    }
 
     private final Supplier<QuorumLogClient> client;
     private final LagHistory history;
+    private final DeadLetterCounts deadLetters = new DeadLetterCounts(DEAD_LETTERS_EXAMINED);
     private final ReentrantLock lock = new ReentrantLock();
     private final TreeMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
     private volatile Result result = new Result(List.of(), List.of(), false, 0);
@@ -119,6 +135,13 @@ final class StreamSurvey {
                     StreamNames.MAX_COUNT,
                     row -> words("XINFO", "WAITING", row.name),
                     (row, reply) -> row.schedule = Waiting.Schedule.of(reply));
+            ask(
+                    log,
+                    found.stream().filter(row -> row.schedule.messages() > 0).toList(),
+                    StreamNames.MAX_COUNT,
+                    row -> words("XINFO", "CONFIG", row.name),
+                    (row, reply) ->
+                            row.scheduleTarget = StreamSettings.of(reply).scheduleTarget());
             examine(log, found.stream().flatMap(row -> row.groups.stream()).toList());
             found.forEach(row -> rows.put(row.name, row));
             cursor = page.next();
@@ -149,39 +172,47 @@ final class StreamSurvey {
     }
 
     /** Adds what XINFO GROUPS does not say. */
-    static void examine(QuorumLogClient log, List<GroupState> groups) {
+    void examine(QuorumLogClient log, List<GroupState> groups) {
         ask(
                 log,
                 groups,
                 StreamNames.MAX_COUNT,
                 state -> words("XINFO", "CONFIG", state.stream, state.group.name()),
                 (state, reply) -> state.policy = GroupReader.Policy.of(reply));
-        final List<GroupState> limited = groups.stream()
-                .filter(state -> state.policy.maxPending() > 0 && state.group.pending() > 0)
-                .toList();
         ask(
                 log,
-                limited,
+                groups,
                 READS_AT_ONCE,
                 state -> words("XINFO", "WAITING", state.stream, state.group.name(), "FULL"),
-                (state, reply) -> state.waiting = Waiting.Group.of(reply));
+                (state, reply) -> {
+                    state.waiting = Waiting.Group.of(reply);
+                    state.counts = GroupCounts.of(reply);
+                });
         // Version 0.5 refuses FULL.
         ask(
                 log,
-                limited.stream()
-                        .filter(state -> state.waiting.equals(Waiting.Group.NONE))
+                groups.stream()
+                        .filter(state -> state.policy.maxPending() > 0 && state.waiting.equals(Waiting.Group.NONE))
                         .toList(),
                 READS_AT_ONCE,
                 state -> words("XINFO", "WAITING", state.stream, state.group.name()),
                 (state, reply) -> state.waiting = Waiting.Group.of(reply));
+        final List<GroupState> withDeadLetters = groups.stream()
+                .filter(state -> state.policy.deadLetters() != null)
+                .toList();
+        withDeadLetters.forEach(state -> state.deadLetters = null);
         ask(
                 log,
-                groups.stream()
-                        .filter(state -> state.policy.deadLetters() != null)
-                        .toList(),
+                withDeadLetters,
                 StreamNames.MAX_COUNT,
                 state -> words("XLEN", Objects.requireNonNull(state.policy.deadLetters())),
-                (state, reply) -> state.deadLetters = number(reply));
+                (state, reply) -> state.deadLetters = number(reply) == 0
+                        ? DeadLetterCounts.Count.NONE
+                        : deadLetters.of(
+                                log,
+                                Objects.requireNonNull(state.policy.deadLetters()),
+                                state.stream,
+                                state.group.name()));
         ask(
                 log,
                 groups.stream().filter(state -> state.group.pending() > 0).toList(),

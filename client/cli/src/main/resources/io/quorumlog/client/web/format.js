@@ -34,6 +34,9 @@ export function clock(millis, withMs = false) {
     return withMs ? `${day}.${String(time.getMilliseconds()).padStart(3, '0')}` : day;
 }
 
+/** The local date and time. @param {number} millis since 1970 */
+export const dateAndTime = millis => `${new Date(millis).toLocaleDateString('sv')} ${clock(millis)}`;
+
 /**
  * Which entries are missing. Indexes have gaps, so their number is unknown.
  *

@@ -2,19 +2,15 @@
 
 import {actionButton} from './actions.js';
 import {$, make} from './dom.js';
-import {clock, duration} from './format.js';
+import {duration, whole} from './format.js';
+import {groupActions, jobActions} from './group-actions.js';
 import {lagChart} from './lag-chart.js';
 import {counted, diagnosis, holder, keyInWords, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
-import {idOf} from './place.js';
 import {Poll} from './poll.js';
-import {nameOf, utf8} from './route.js';
+import {jobCounts, STATES} from './queues.js';
+import {nameOf} from './route.js';
 import {go, here} from './views.js';
-
-const END = '18446744073709551615-18446744073709551615';
-
-/** @param {string} typed */
-const positionOf = typed => typed.trim() === '$' ? END : idOf(typed.trim(), Date.now());
 
 export class GroupView {
     #source;
@@ -30,25 +26,10 @@ export class GroupView {
     open() {
         const {stream = '', group = ''} = here();
         if (this.#target.stream !== stream || this.#target.group !== group) {
-            ['group-state', 'group-chart', 'consumer-list', 'pending-list'].forEach(id => render(id));
+            ['group-actions', 'group-state', 'group-chart', 'consumer-list', 'pending-list'].forEach(id => render(id));
         }
         this.#target = {stream, group};
         render('group-title', link({view: 'streams'}, 'Streams'), new Text(' / '), streamLink(nameOf(stream)), new Text(' / '), named(nameOf(group)));
-        /** A time of day is resolved once, so that the reset goes where the preview said. @type {string | undefined} */
-        let position;
-        render('group-actions', this.#button({
-            verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
-            consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending, but $ skips those that wait for their ORDERBY key.',
-            check: typed => positionOf(typed) ? '' : 'Enter a time or an ID.',
-            preview: async typed => {
-                position = positionOf(typed);
-                return resetInWords(position ?? '', await this.#source.lag({stream, id: position}));
-            },
-            run: () => this.#source.change('seek', {stream, group, id: position}),
-        }), actionButton({
-            verb: 'Delete', subject: 'this group', label: 'Delete this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
-            run: () => this.#source.change('delete-group', {stream, group}),
-        }, isDone => isDone ? go({stream}) : this.#poll.now()));
         this.#poll.now();
     }
 
@@ -64,44 +45,49 @@ export class GroupView {
             return;
         }
         const {members, deliveries} = page;
-        render('group-state', diagnosis(page), make('p', {class: 'more'}, ...inWords(page.policy), ' ',
-            page.lag ? link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position') : ''),
+        this.#showActions(page);
+        render('group-state', make('ul', {class: 'counts'}, ...jobCounts(page).map((count, i) => make('li', {}, make('b', {}, count), ` ${STATES[i]}`))),
+        diagnosis(page), policyTable(page.policy),
+        page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
         page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
             ...page.keys.map(key => note(...keyInWords(key)))));
         render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
         render('consumer-list', members.length ? table(['Pending', 'Idle'], members.map(({name, pending, idleMs}) =>
             ({key: name, name: named(name), figures: [pending, duration(idleMs)]}))) : note('There are none.'), pager(page.consumers, 'consumers'));
-        render('pending-list', deliveries.length ? make('ol', {class: 'rows'}, ...deliveries.map(delivery => this.#row(delivery))) : note('There are none.'),
+        render('pending-list', deliveries.length ? make('ol', {class: 'rows'}, ...deliveries.map(delivery => this.#row(delivery, page))) : note('There are none.'),
             make('p', {class: 'foot'}, here().after ? link(this.#target, 'Oldest pending messages') : '',
                 page.hasMore ? link({...this.#target, after: deliveries.at(-1)?.id}, 'More pending messages') : ''));
     }
 
-    /** @param {Delivery} delivery */
-    #row(delivery) {
-        const {id} = delivery;
-        const target = {...this.#target, id};
-        return messageRow(id, delivery.message, [make('span', {}, ...holder(delivery)), this.#button({
-            verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, and this group does not get it again.',
-            run: () => this.#source.change('acknowledge', target),
-        }), !delivery.message ? '' : this.#button({
-            verb: 'Claim', subject: id, input: 'For which consumer', consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
-            run: typed => this.#source.change('claim', {...target, consumer: utf8(typed)}),
-        })]);
+    /** @param {GroupDetails} page */
+    #showActions({rights, pausedSinceMs}) {
+        const target = this.#target;
+        render('group-actions', ...rights.includes('manage') ? [...groupActions(this.#source, target, pausedSinceMs > 0).map(action => this.#button(action)), actionButton({
+            verb: 'Delete', subject: 'this group', label: 'Delete this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
+            run: () => this.#source.change('delete-group', target),
+        }, isDone => isDone ? go({stream: target.stream}) : this.#poll.now())] : []);
+    }
+
+    /** @param {Delivery} delivery @param {GroupDetails} page */
+    #row(delivery, {rights, policy}) {
+        const actions = rights.includes('consume') ? jobActions(this.#source, this.#target, delivery, policy) : [];
+        return messageRow(delivery.id, delivery.message, [make('span', {}, ...holder(delivery)), ...actions.map(action => this.#button(action))]);
     }
 }
 
-/** @type {(position: string, result: {lag: number} | Problem) => string} */
-function resetInWords(position, result) {
-    const at = /^\d{13}(-|$)/.test(position) && new Date(parseInt(position, 10));
-    const place = position === END ? 'the end' : at ? `${at.toLocaleDateString('sv')} ${clock(Number(at))} local time` : position === '0' ? 'the start' : `the ID ${position}`;
-    return `The group continues at ${place}. ${'problem' in result ? `Its lag there is unknown: ${result.problem}` : `Its lag will be ${counted(result.lag, 'message')}.`}`;
-}
+/** @param {number} ms */
+const exactly = ms => ms % 60_000 || ms > 3_600_000 ? `${ms / 1000} s` : `${ms / 60_000} min`;
 
 /** @param {Group['policy']} policy */
-function inWords({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy}) {
-    return [redeliverMs ? `Policy: redeliver after ${redeliverMs / 1000} s${backoffMs ? `, doubling up to ${backoffMs / 1000} s` : ''}.`
-        : 'No redelivery policy: a pending message waits until a consumer claims or acknowledges it.',
-    ...orderBy ? [' Messages with the same ', named(orderBy), ' are delivered one at a time.'] : [],
-    maxPending ? ` At most ${counted(maxPending, 'message')} may be in flight.` : '',
-    ...deadLetters ? [` After delivery ${maxDeliveries}, move it to `, streamLink(deadLetters), '.'] : []];
+function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy}) {
+    /** @type {[string, Node | string][]} */
+    const rows = [
+        ['Timeout', redeliverMs ? exactly(redeliverMs) : 'None, so a job stays with its worker until it is claimed'],
+        ['Backoff', backoffMs ? `Doubles up to ${exactly(backoffMs)}` : 'None'],
+        ['Attempts', maxDeliveries ? whole.format(maxDeliveries) : 'Unlimited'],
+        ['Dead letters', deadLetters ? streamLink(deadLetters) : 'None'],
+        ['Limit in flight', maxPending ? whole.format(maxPending) : 'None'],
+        ['Order by', orderBy ? named(orderBy) : 'None'],
+    ];
+    return make('dl', {class: 'policy'}, ...rows.flatMap(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]));
 }

@@ -1,12 +1,13 @@
 // The lists and links that the views of streams share.
 
 import {$, keepFocus, make, update} from './dom.js';
-import {duration, whole} from './format.js';
+import {dateAndTime, duration, whole} from './format.js';
 import {shownName} from './payload.js';
 import {urlOf} from './route.js';
 import {here} from './views.js';
 
 const PAGE_LENGTH = 20;
+const STALE_MS = 10_000;
 
 /** @type {(id: string, ...parts: (Node | false | null | undefined)[]) => void} */
 export const render = (id, ...parts) => keepFocus($(id), () => update($(id), parts.map(part => part || new Text())));
@@ -57,23 +58,29 @@ export function pager(total, what) {
         offset + PAGE_LENGTH < total ? page(offset + PAGE_LENGTH, 'More') : '');
 }
 
+/** @param {{isComplete: boolean, staleMs: number}} page */
+export const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_MS && note(`These figures are up to ${duration(staleMs)} old.`)
+    : note('Not all streams have been examined yet.');
+
 /** Who has a pending message. @param {Delivery} delivery */
 export function holder({consumer, idleMs, deliveries}) {
     const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
-    return idleMs < 0 ? [deliveries ? `released${times}` : 'not delivered yet'] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
+    return idleMs < 0 ? [deliveries ? `awaits its retry${times}` : 'awaits its first attempt'] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, policy, keys, undelivered, isAtMaxPending, isBacklogFull}) {
+export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull}) {
     const reasons = [
+        pausedSinceMs ? [`Paused since ${dateAndTime(pausedSinceMs)}.`] : [],
+        deadLetters === null && policy.deadLetters ? ['Its dead letters are unknown, because you may not read ', named(policy.deadLetters), '.'] : [],
         troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest), '.'] : [],
         troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
-        troubles.includes('dead-letters') && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
+        deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
         isAtMaxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all other messages.`] : [],
         isBacklogFull ? ['table-bytes has no room for more waiting messages, so later ones wait too.'] : [],
         keys.length ? keyInWords(keys[0]) : [],
     ];
-    return troubles.length ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
+    return troubles.length || deadLetters === null ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
 /** @param {WaitingKey} waitingKey */

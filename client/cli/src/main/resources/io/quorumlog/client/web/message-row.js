@@ -1,7 +1,7 @@
 // A message: one line, which opens to all its fields.
 
 import {make} from './dom.js';
-import {clock, whole} from './format.js';
+import {dateAndTime, whole} from './format.js';
 import {cutBytes, shown} from './payload.js';
 
 const PREVIEW_LENGTH = 300;
@@ -9,7 +9,7 @@ const PREVIEW_LENGTH = 300;
 /** Other IDs are counters. @param {string} id */
 function time(id) {
     const at = /^\d{13}-/.test(id) && new Date(parseInt(id, 10));
-    return at ? make('time', {datetime: at.toISOString()}, `${at.toLocaleDateString('sv')} ${clock(Number(at))}`) : make('span');
+    return at ? make('time', {datetime: at.toISOString()}, dateAndTime(Number(at))) : make('span');
 }
 
 /** @param {Bytes} bytes */

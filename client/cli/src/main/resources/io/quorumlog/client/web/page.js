@@ -17,6 +17,7 @@ import {memberView} from './ring-view.js';
 import {utf8} from './route.js';
 import {showHeldSpace} from './space.js';
 import {Story} from './story.js';
+import {Queues} from './queues.js';
 import {StreamView} from './stream.js';
 import {Streams} from './streams.js';
 import {showViews} from './views.js';
@@ -64,13 +65,14 @@ export class Page {
         this.#story = new Story(() => this.#watch(), (id, verb) => this.#members.act(id, verb));
         this.#curves = new Curves(number => this.#watch(number));
         const streams = new Streams(source);
+        const queues = new Queues(source);
         const stream = new StreamView(source);
         const group = new GroupView(source);
         composer('first-add', source, () => utf8($('first-stream', HTMLInputElement).value), () => {
             this.#cluster?.followers.forEach(m => this.#send(m.id, 'own'));
             streams.summary.now();
         });
-        showViews({cluster() {}, log() {}, streams: () => streams.open(), stream: () => stream.open(), group: () => group.open()});
+        showViews({cluster() {}, log() {}, queues: () => queues.open(), streams: () => streams.open(), stream: () => stream.open(), group: () => group.open()});
         setInterval(() => this.#batches(), BATCHES_MS);
         source.listen({
             hello: event => this.#onHello(event), broken: reason => this.#onBroken(reason), cluster: event => this.#onCluster(event),

@@ -214,6 +214,16 @@ export class Source {
         return this.#poll(`streams?${parameters(query)}`);
     }
 
+    /** @param {Route} query @returns {Promise<QueuePage | Problem>} */
+    queues(query) {
+        return this.#poll(`queues?${parameters(query)}`);
+    }
+
+    /** @param {Route} query @returns {Promise<{messages: ScheduledMessage[]} | Problem>} */
+    scheduled(query) {
+        return this.#poll(`scheduled?${parameters(query)}`);
+    }
+
     /** @param {Route} query @returns {Promise<GroupPage | Problem>} */
     groups(query) {
         return this.#poll(`groups?${parameters(query)}`);
@@ -235,7 +245,8 @@ export class Source {
     }
 
     /**
-     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'requeue-all' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
+     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'requeue-all' | 'pause' | 'resume' | 'purge' | 'retry'
+     *     | 'dead-letter' | 'run-scheduled' | 'cancel-scheduled' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
      * @param {Route} query
      * @param {string} [body]
      */

@@ -3,9 +3,10 @@
 import {actionButton} from './actions.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
-import {duration, whole} from './format.js';
+import {dateAndTime, duration, whole} from './format.js';
 import {age, counted, diagnosis, groupLink, link, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
+import {shown} from './payload.js';
 import {idOf} from './place.js';
 import {Poll} from './poll.js';
 import {nameOf, textOf, utf8} from './route.js';
@@ -23,11 +24,13 @@ export class StreamView {
     #stream;
     /** A page that is not live is read only once. @type {{url: string, page: MessagePage} | null} */
     #kept = null;
+    /** Null until it is read. @type {GroupPage | null} */
+    #settings = null;
 
     /** @param {import('./source.js').Source} source */
     constructor(source) {
         this.#source = source;
-        this.#groups = new Poll($('stream-view'), () => source.groups({stream: this.#stream, offset: here().offset}), showGroups);
+        this.#groups = new Poll($('stream-view'), () => source.groups({stream: this.#stream, offset: here().offset}), page => this.#showSettings(page));
         this.#messages = new Poll($('stream-view'), () => this.#load(), page => this.#show(page), LIVE_PAUSE_MS);
         composer('stream-add', source, () => this.#stream ?? '', () => this.#refresh());
         $('message-search').addEventListener('submit', event => {
@@ -42,16 +45,13 @@ export class StreamView {
     open() {
         const {stream = '', text = ''} = here();
         if (this.#stream !== stream) {
-            ['stream-state', 'group-list', 'message-list'].forEach(id => render(id));
+            this.#settings = null;
+            $('stream-add').hidden = true;
+            ['stream-actions', 'stream-state', 'group-create', 'group-list', 'message-list'].forEach(id => render(id));
         }
         this.#stream = stream;
         this.#typed.value = textOf(text);
         render('stream-title', link({view: 'streams'}, 'Streams'), new Text(' / '), named(nameOf(stream)));
-        render('group-create', this.#button({
-            verb: 'Create', subject: 'a group', label: 'Create a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
-            run: typed => this.#source.change('create-group', {stream, group: utf8(typed)}),
-        }));
-        this.#showActions(false);
         this.#refresh();
     }
 
@@ -60,13 +60,41 @@ export class StreamView {
         return actionButton(action, () => this.#refresh());
     }
 
+    /** @param {Right} right */
+    #may(right) {
+        return this.#settings?.rights.includes(right) ?? false;
+    }
+
+    /** A requeue deletes the dead letter, and adds to its stream or changes its group. @param {Message} message */
+    #mayRequeue({origin}) {
+        return !!origin && this.#may('trim') && origin.rights.includes('read') && (origin.rights.includes('add') || origin.rights.includes('consume'));
+    }
+
+    /** @param {GroupPage | Problem} page */
+    #showSettings(page) {
+        showGroups(page);
+        if ('problem' in page) {
+            return;
+        }
+        const changesList = !this.#settings || !this.#settings.schedule !== !page.schedule;
+        this.#settings = page;
+        $('stream-add').hidden = !this.#may('add');
+        render('group-create', this.#may('consume') && !page.schedule && this.#button({
+            verb: 'Create', subject: 'a group', label: 'Create a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
+            run: typed => this.#source.change('create-group', {stream: this.#stream, group: utf8(typed)}),
+        }));
+        if (changesList) {
+            this.#messages.now();
+        }
+    }
+
     /** @param {boolean} hasDeadLetters */
     #showActions(hasDeadLetters) {
         const stream = this.#stream ?? '';
         render('stream-actions', hasDeadLetters && this.#button({
             verb: 'Requeue', subject: 'all dead letters', label: 'Requeue all', run: () => this.#source.change('requeue-all', {stream}),
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
-        }), actionButton({
+        }), this.#may('manage') && actionButton({
             verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
             consequence: 'All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.',
             run: () => this.#source.change('delete-stream', {stream}),
@@ -85,6 +113,11 @@ export class StreamView {
             return this.#kept.page;
         }
         const {from, to, text = ''} = here();
+        // A node before version 0.6 can't list them by their time.
+        const scheduled = this.#settings?.schedule && !(from || to || text) ? await this.#source.scheduled({stream: this.#stream}) : null;
+        if (scheduled && !('problem' in scheduled)) {
+            return {...scheduled, next: null, isByTime: true};
+        }
         const query = {stream: this.#stream, from, to, text: textOf(text)};
         let page = await this.#source.messages(query);
         while (!('problem' in page) && page.next && !page.messages.length && url === location.search) {
@@ -103,7 +136,12 @@ export class StreamView {
         }
         const {stream, from, to, text} = here();
         const {messages, next} = page;
-        this.#showActions(messages.some(message => message.isDeadLetter));
+        this.#showActions(messages.some(message => this.#mayRequeue(message)));
+        if (page.isByTime) {
+            render('message-list', make('p', {class: 'foot'}, 'The next ones, in the order of moving.', link({stream, from: '0'}, 'All by ID')),
+                messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#scheduledRow(message))) : note('There are no messages.'));
+            return;
+        }
         const state = from ? `From ${from} onward, oldest first.`
             : text ? `${messages.length ? 'Messages with' : to ? 'No older message contains' : 'No message contains'} “${textOf(text)}”.`
                 : to ? `Up to ${to}, newest first.` : 'Live, newest first.';
@@ -118,13 +156,35 @@ export class StreamView {
     /** @param {Message} message */
     #row(message) {
         const target = {stream: this.#stream, id: message.id};
-        return messageRow(message.id, message, message.isDeadLetter ? [this.#button({
+        const {origin} = message;
+        const failure = origin ? [make('span', {}, 'Failed in ', named(origin.stream), ' / ', named(origin.group),
+            ...origin.reason ? [': ', make('bdi', {class: 'reason'}, shown(origin.reason, 'text'))] : [', without a reason'])] : [];
+        return messageRow(message.id, message, [...failure, ...this.#mayRequeue(message) ? [this.#button({
             verb: 'Requeue', subject: message.id, run: () => this.#source.change('requeue', target),
             consequence: 'Its group gets it again, and it is deleted here. No other group gets it.',
-        })] : [], make('p', {class: 'delivery'}, this.#button({
+        })] : [], ...this.#scheduleButtons(message)], this.#may('trim') && !this.#settings?.schedule ? make('p', {class: 'delivery'}, this.#button({
             verb: 'Delete', subject: message.id, run: () => this.#source.change('delete-message', target),
             consequence: 'No group gets it anymore, even if it is unread or pending.',
-        })));
+        })) : '');
+    }
+
+    /** @param {ScheduledMessage} message */
+    #scheduledRow(message) {
+        return messageRow(message.id, message, [make('span', {}, message.dueMs === null ? "Can't move, because of an invalid time or its size"
+            : `Due at ${dateAndTime(message.dueMs ?? 0)}`), ...this.#scheduleButtons(message)]);
+    }
+
+    /** @param {Message} message */
+    #scheduleButtons({id}) {
+        const target = {stream: this.#stream, id};
+        const schedule = this.#settings?.schedule;
+        return !schedule || !this.#may('trim') ? [] : [...schedule.rightsOnTarget.includes('add') ? [this.#button({
+            verb: 'Run now', subject: id, run: () => this.#source.change('run-scheduled', target),
+            consequence: 'It moves to the target stream now, and not again at its time.',
+        })] : [], this.#button({
+            verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
+            consequence: 'It is canceled, and never moves to the target stream.',
+        })];
     }
 }
 
@@ -135,7 +195,7 @@ function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
-        schedule && schedule.nextMs > 0 ? ` The next is due at ${new Date(schedule.nextMs).toLocaleString()}.` : '',
+        schedule && schedule.nextMs > 0 ? ` The next is due at ${dateAndTime(schedule.nextMs)}.` : '',
         expiresInMs === undefined ? '' : ` The stream expires in ${duration(expiresInMs)}.`,
         idmp ? ` IDMP remembers ${counted(idmp.size, 'ID')} per producer for ${whole.format(idmp.seconds)} s.` : '');
     return [state, !!schedule?.overdueMs && make('p', {class: 'diagnosis'}, `The next message is overdue by ${duration(schedule.overdueMs)}. The leader's log tells why.`),

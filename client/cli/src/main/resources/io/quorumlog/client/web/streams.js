@@ -2,13 +2,12 @@
 
 import {$, make, put} from './dom.js';
 import {duration, whole} from './format.js';
-import {age, counted, diagnosis, groupLink, link, note, pager, render, streamLink, table} from './lists.js';
+import {age, counted, diagnosis, groupLink, link, note, pager, progress, render, streamLink, table} from './lists.js';
 import {Poll} from './poll.js';
 import {textOf, utf8} from './route.js';
 import {go, here} from './views.js';
 
 const SUMMARY_ROWS = 4;
-const STALE_MS = 10_000;
 
 export class Streams {
     #filter = $('stream-filter', HTMLInputElement);
@@ -34,10 +33,6 @@ export class Streams {
 /** @param {Stream[]} streams */
 const rows = streams => streams.length > 0 && table(['Length', 'Lag', 'Pending', 'Age'], streams.map(({name, length, groups, lag, pending, ageMs}) =>
     ({key: name, name: streamLink(name), figures: [length, groups ? lag : '–', groups ? pending : '–', age(ageMs)]})));
-
-/** @param {StreamPage} page */
-const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_MS && note(`These figures are up to ${duration(staleMs)} old.`)
-    : note('Not all streams have been examined yet.');
 
 /** @param {StreamPage | Problem} page */
 function showList(page) {

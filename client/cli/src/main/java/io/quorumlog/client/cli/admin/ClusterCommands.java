@@ -26,25 +26,23 @@ public final class ClusterCommands {
     static final int MAX_MEMBER_ID = 65535;
 
     /** What the clients of other message brokers call our commands. */
-    private static final Map<String, String> SYNONYMS = Map.of(
-            "list",
-            "streams",
-            "ls",
-            "streams",
-            "delete",
-            "del",
-            "rm",
-            "del",
-            "create",
-            "xadd",
-            "publish",
-            "xadd",
-            "produce",
-            "xadd",
-            "consume",
-            "xreadgroup",
-            "subscribe",
-            "xtail");
+    private static final Map<String, String> SYNONYMS = Map.ofEntries(
+            Map.entry("list", "streams"),
+            Map.entry("ls", "streams"),
+            Map.entry("delete", "del"),
+            Map.entry("rm", "del"),
+            Map.entry("create", "xadd"),
+            Map.entry("publish", "xadd"),
+            Map.entry("produce", "xadd"),
+            Map.entry("consume", "xreadgroup"),
+            Map.entry("subscribe", "xtail"),
+            Map.entry("retry", "requeue"),
+            Map.entry("redrive", "requeue"),
+            Map.entry("dlq", "requeue"),
+            Map.entry("queues", "queue list"),
+            Map.entry("purge", "queue purge"),
+            Map.entry("pause", "queue pause"),
+            Map.entry("resume", "queue resume"));
 
     private ClusterCommands() {}
 

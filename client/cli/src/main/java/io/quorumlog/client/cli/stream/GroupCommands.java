@@ -5,18 +5,24 @@ import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.codec.text.TimeText;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** The commands with which an operator finds and frees a group's stuck messages. */
 @NullMarked
 public final class GroupCommands {
     public static final String ALL_GROUPS = "--all-groups";
+    public static final String TO = "--to";
+    public static final String GROUP = "--group";
 
     private static final int PAGE = 1000;
 
@@ -60,24 +66,30 @@ public final class GroupCommands {
     }
 
     /** Without IDs, it takes all that exist at the start, and reports at the end if it has left any. */
-    public void requeue(List<String> arguments, ErrorLines errors) {
-        boolean mayReachAllGroups = arguments.contains(ALL_GROUPS);
-        List<String> ids =
-                arguments.stream().filter(word -> !word.equals(ALL_GROUPS)).toList();
-        StreamActions actions = new StreamActions(client);
-        for (MessageId id : ids.stream().map(GroupCommands::id).toList()) {
-            printer.line(id + "\t" + actions.requeue(stream, id, mayReachAllGroups));
-        }
+    public void requeue(final List<String> ids, final Requeue.Options options, final ErrorLines errors) {
+        final Requeue requeue = new Requeue(client, stream, options);
+        final Set<String> targets = new HashSet<>();
+        final Consumer<Requeue.Returned> report = returned -> {
+            // Scripts read two columns from standard output.
+            if (targets.add(ReplyPrinter.escaped(returned.stream()))) {
+                printer.flush();
+                errors.line("requeuing to stream '" + ReplyPrinter.escaped(returned.stream()) + "'");
+            }
+            printer.line(returned.letter() + "\t" + returned.id());
+        };
+        ids.stream().map(GroupCommands::id).toList().forEach(id -> report.accept(requeue.one(id)));
         if (!ids.isEmpty()) {
             return;
         }
         if (new StreamReader(client, stream).info() == null) {
             throw new StreamException("there is no stream '" + ReplyPrinter.escaped(stream) + "'; try streams");
         }
-        final long left = actions.requeueAll(
-                stream, mayReachAllGroups, (letter, id) -> printer.line(letter + "\t" + id), errors::line);
+        final long left = requeue.all(report, errors::line);
         if (left > 0) {
             throw new StreamException("dead letters that remain: " + left);
+        }
+        if (targets.isEmpty()) {
+            errors.line("there are no dead letters to requeue" + (options.group() == null ? "" : " for that group"));
         }
     }
 

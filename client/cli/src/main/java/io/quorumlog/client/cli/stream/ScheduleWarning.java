@@ -2,9 +2,7 @@ package io.quorumlog.client.cli.stream;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.Words;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.resp.Reply;
-import java.nio.charset.StandardCharsets;
+import io.quorumlog.client.streams.StreamSettings;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,20 +24,10 @@ final class ScheduleWarning {
         return words.stream()
                 .skip(1)
                 .limit(streams)
-                .filter(stream -> hasSchedule(stream, client))
+                .filter(stream -> StreamSettings.of(client, stream).scheduleField() != null)
                 .map(stream -> "warning: the SCHEDULE of '" + Words.text(stream)
                         + "' ends with the stream, and later messages will not move until you set it again; to cancel messages"
                         + " and keep the setting, use xtrim")
                 .toList();
-    }
-
-    /** An error, such as for a missing stream or right, must not keep the command from running. */
-    private static boolean hasSchedule(final byte[] stream, final QuorumLogClient client) {
-        return client.command(ascii("XINFO"), ascii("CONFIG"), stream) instanceof Reply.Array settings
-                && StreamReplies.optional(StreamReplies.array(settings, 0), "schedule-field") != null;
-    }
-
-    private static byte[] ascii(final String word) {
-        return word.getBytes(StandardCharsets.US_ASCII);
     }
 }

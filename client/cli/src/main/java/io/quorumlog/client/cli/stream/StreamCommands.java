@@ -12,7 +12,6 @@ import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -34,15 +33,8 @@ final class StreamCommands {
         sayIfNone("streams");
     }
 
-    /** Sorts each page, so that a short list is sorted and a long one takes no memory. */
     void scan(byte[] pattern, Consumer<byte[]> visitor) {
-        StreamNames page = null;
-        while (page == null || !page.isLast()) {
-            page = StreamNames.scan(
-                    client, page == null ? StreamNames.START : page.next(), pattern, StreamNames.MAX_COUNT);
-            page.names().stream().sorted(Arrays::compareUnsigned).forEach(visitor);
-            printer.flush();
-        }
+        StreamNames.forEach(client, pattern, visitor.andThen(unused -> printer.flush()));
     }
 
     private void sayIfNone(String what) {
@@ -93,8 +85,12 @@ final class StreamCommands {
         sayIfNone("consumers");
     }
 
-    /** @param arguments those after the name: {@code [FROM TO] [count N]} or {@code --last N}. */
-    void range(byte[] name, List<String> arguments, boolean isReversed) {
+    /**
+     * Returns whether it has found a message.
+     *
+     * @param arguments those after the name: {@code [FROM TO] [count N]} or {@code --last N}.
+     */
+    boolean range(byte[] name, List<String> arguments, boolean isReversed) {
         List<String> rest = new ArrayList<>(arguments);
         Start start = isReversed ? null : Start.takeOption(rest);
         long count = takeCount(rest);
@@ -117,6 +113,7 @@ final class StreamCommands {
             printLast(stream, start.lastEntries(), count, print);
         }
         sayIfNone("messages");
+        return hasPrinted;
     }
 
     private static void printLast(StreamReader stream, long last, long count, Consumer<Message> print) {

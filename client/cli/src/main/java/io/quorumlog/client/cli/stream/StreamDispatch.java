@@ -10,18 +10,19 @@ import io.quorumlog.client.cli.Options;
 import io.quorumlog.client.cli.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Format;
+import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.resp.Reply;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -88,25 +89,29 @@ public final class StreamDispatch {
         group.seek(session.payload(words.get(2)), text(words.get(3)));
     }
 
-    public static void requeue(Session session, List<byte[]> words, ReplyPrinter printer) {
-        List<byte[]> ordered = withStreamFirst(words);
-        GroupCommands group = group(session, ordered, printer);
+    public static void requeue(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        final NamedOptions options = new NamedOptions(
+                words, Set.of(GroupCommands.ALL_GROUPS), Set.of(GroupCommands.TO, GroupCommands.GROUP));
+        final List<byte[]> others = options.others();
+        checkCount(words, !others.isEmpty());
         session.refuseForWriter(words);
-        group.requeue(texts(ordered.subList(2, ordered.size())), session.errors());
+        new GroupCommands(session.client(), printer, session.payload(others.get(0)))
+                .requeue(
+                        texts(others.subList(1, others.size())),
+                        new Requeue.Options(
+                                options.value(GroupCommands.TO)
+                                        .map(session::payload)
+                                        .orElse(null),
+                                options.value(GroupCommands.GROUP)
+                                        .map(session::payload)
+                                        .orElse(null),
+                                options.has(GroupCommands.ALL_GROUPS)),
+                        session.errors());
     }
 
     private static GroupCommands group(Session session, List<byte[]> words, ReplyPrinter printer) {
         checkCount(words, words.size() >= 2);
         return new GroupCommands(session.client(), printer, session.payload(words.get(1)));
-    }
-
-    /** Lets the option of requeue stand before the stream too. */
-    private static List<byte[]> withStreamFirst(List<byte[]> words) {
-        List<byte[]> ordered = new ArrayList<>(words);
-        if (words.size() > 2 && texts(words).get(1).equals(GroupCommands.ALL_GROUPS)) {
-            Collections.swap(ordered, 1, 2);
-        }
-        return ordered;
     }
 
     public static void read(Session session, List<byte[]> words, ReplyPrinter printer) {
@@ -118,8 +123,13 @@ public final class StreamDispatch {
             new StreamTail(new StreamReader(session.client(), name), printer, skips ? session.errors() : null)
                     .run(arguments, session.stop());
         } else {
-            new StreamCommands(session.client(), printer)
+            final boolean hasMessages = new StreamCommands(session.client(), printer)
                     .range(name, arguments, command(words).equals("xrevrange"));
+            if (!hasMessages
+                    && session.client().command(StreamReplies.words("EXISTS", name)) instanceof Reply.Number streams
+                    && streams.value() == 0) {
+                session.errors().line("warning: there is no stream '" + ReplyPrinter.escaped(name) + "'; try streams");
+            }
         }
     }
 
@@ -157,6 +167,9 @@ public final class StreamDispatch {
             if (!retries || !StreamWrites.isUncertain(reply) || !session.mayRepeat(repeats)) {
                 if (reply instanceof Reply.Number changed && changed.value() > 0) {
                     warnings.forEach(session.errors()::line);
+                }
+                if (reply instanceof Reply.Simple) {
+                    RetentionWarning.after(words, session);
                 }
                 return StreamWrites.checked(words, reply);
             }

@@ -3,6 +3,7 @@ package io.quorumlog.client.cli.text;
 import io.quorumlog.client.AccessException;
 import io.quorumlog.client.UncertainException;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,10 @@ public final class CommandFailure extends RuntimeException {
             "wrong number of arguments|invalid arguments|syntax error"
                     + "|Invalid stream ID|not an integer|not a message ID|unknown subcommand|Unbalanced|whole number|Missing GROUP",
             Pattern.CASE_INSENSITIVE);
+
+    /** The commands for streams, by those of the plain log that are easily taken for them. */
+    private static final Map<String, String> FOR_STREAMS =
+            Map.of("tail", "xtail STREAM", "read", "xrange STREAM", "trim", "xtrim STREAM maxlen N");
 
     private final int status;
 
@@ -39,6 +44,10 @@ public final class CommandFailure extends RuntimeException {
         final String text = inWords(e);
         if (text.startsWith("NOGROUP")) {
             return text + "; groups lists the groups, and xgroup create makes one";
+        }
+        final String meant = words.size() > 1 ? FOR_STREAMS.get(Words.command(words)) : null;
+        if (meant != null && Words.text(words.get(1)).matches("(?s)[^-$@0-9].*")) {
+            return text + "; " + Words.command(words) + " is for the plain log; for a stream, use " + meant;
         }
         return USAGE_ERROR.matcher(text).find() ? text + HelpText.usage(words) : text;
     }

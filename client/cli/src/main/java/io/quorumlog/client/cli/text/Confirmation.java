@@ -10,10 +10,25 @@ public interface Confirmation {
     String YES = "--yes";
 
     /** For a script, which can't be asked. */
-    Confirmation NOBODY = question -> false;
+    Confirmation NOBODY = new Confirmation() {
+        @Override
+        public boolean ask(final String question) {
+            return false;
+        }
+
+        @Override
+        public boolean isPossible() {
+            return false;
+        }
+    };
 
     /** Returns whether the answer is yes. */
     boolean ask(String question);
+
+    /** Whether a person is there to answer. */
+    default boolean isPossible() {
+        return true;
+    }
 
     static boolean isYes(final String answer) {
         return answer.strip().matches("(?i)y|yes");

@@ -15,6 +15,7 @@ public final class Keywords {
             Map.entry("schedule", 2),
             Map.entry("idmp", 2),
             Map.entry("noack", 0),
+            Map.entry("force", 0),
             Map.entry("fresh", 0),
             Map.entry("all", 0),
             Map.entry("nomkstream", 0),
@@ -34,6 +35,7 @@ public final class Keywords {
             case "xread", "xreadgroup" -> 1;
             case "read" -> at(words, 1).startsWith("--") ? 3 : 2;
             case "xadd", "xcfgset" -> 2;
+            case "xnack" -> 4;
             case "xgroup" -> at(words, 1).equals("policy") ? 4 : words.size();
             case "xpending" -> at(words, 3).equals("idle") ? 3 : words.size();
             default -> words.size();
@@ -51,6 +53,9 @@ public final class Keywords {
             final boolean isOff =
                     keyword.equals("schedule") && at(words, position + 1).equals("off");
             position += 1 + (isOff ? 1 : VALUES.getOrDefault(keyword, 1));
+            if (keyword.equals("ids")) {
+                position += (int) Math.min(words.size(), Math.max(0, Words.number(at(words, position - 1))));
+            }
             if (keyword.matches("maxlen|minid") && at(words, position - 1).matches("[~=]")) {
                 position++;
             }

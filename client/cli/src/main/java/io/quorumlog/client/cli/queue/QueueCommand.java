@@ -1,0 +1,100 @@
+package io.quorumlog.client.cli.queue;
+
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+import static io.quorumlog.client.cli.text.Words.checkCount;
+
+import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
+import io.quorumlog.client.cli.text.Keywords;
+import io.quorumlog.client.cli.text.NamedOptions;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.QueueActions;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** {@code queue}: reads its subcommand, and pauses, resumes or purges a queue. */
+public final class QueueCommand {
+    static final String GROUP = "--group";
+
+    private QueueCommand() {}
+
+    public static void run(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        final String subcommand = Keywords.at(words, 1);
+        switch (subcommand) {
+            case "list" -> {
+                final List<byte[]> others = new NamedOptions(words, Set.of(), Set.of()).others();
+                checkCount(words, others.size() <= 2);
+                new QueueList(session.client(), printer)
+                        .print(others.size() == 2 ? session.payload(others.get(1)) : new byte[] {'*'});
+            }
+            case "create" -> {
+                final NamedOptions options =
+                        new NamedOptions(words, Set.of(QueueCreation.TRIM_ACKED), QueueCreation.VALUED);
+                new QueueCreation(session, stream(session, words, options), options).run(printer);
+            }
+            case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
+            default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue");
+        }
+    }
+
+    private static byte[] stream(final Session session, final List<byte[]> words, final NamedOptions options) {
+        checkCount(words, options.others().size() == 2);
+        session.refuseForWriter(words);
+        return session.payload(options.others().get(1));
+    }
+
+    private static void change(
+            final String subcommand, final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        final NamedOptions options = new NamedOptions(
+                words, subcommand.equals("purge") ? Set.of(Confirmation.YES) : Set.of(), Set.of(GROUP));
+        final byte[] stream = stream(session, words, options);
+        final GroupReader reader = new GroupReader(session.client(), stream);
+        final List<GroupReader.Group> groups = Objects.requireNonNullElse(reader.groups(), List.of());
+        final byte[] name = groupName(session, stream, groups, options);
+        final GroupReader.Group group = groups.stream()
+                .filter(each -> Arrays.equals(each.name(), name))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("there is no queue '" + escaped(stream) + "'"
+                        + (options.has(GROUP) ? " with that group" : "") + "; try queue list"));
+        final String subject = "group '" + escaped(name) + "' of '" + escaped(stream) + "'";
+        final QueueActions actions = new QueueActions(session.client(), stream, name);
+        if (!subcommand.equals("purge")) {
+            final boolean pauses = subcommand.equals("pause");
+            printer.line(
+                    actions.setPaused(pauses)
+                            ? (pauses ? "paused " : "resumed ") + subject
+                            : subject + (pauses ? " was paused already" : " was not paused"));
+            return;
+        }
+        final GroupCounts counts = reader.counts(group);
+        final String jobs = counts.ready() + " ready and " + counts.retrying() + " retrying jobs of " + subject;
+        if (!options.has(Confirmation.YES) && !session.confirmation().ask("Drop the " + jobs + "?")) {
+            throw new CommandFailure("nothing was dropped; to drop the " + jobs + ", add " + Confirmation.YES);
+        }
+        actions.purge();
+        printer.line("purged " + subject + "; jobs in flight, delayed jobs and dead letters remain");
+    }
+
+    /** The named group, or else the stream's only one, or the default for a stream without any. */
+    static byte[] groupName(
+            final Session session,
+            final byte[] stream,
+            final List<GroupReader.Group> groups,
+            final NamedOptions options) {
+        if (groups.size() > 1 && !options.has(GROUP)) {
+            throw new CommandFailure("nothing was sent: '" + escaped(stream) + "' has " + groups.size()
+                    + " groups, so name one with " + GROUP + "; queue list shows them");
+        }
+        return options.value(GROUP)
+                .map(session::payload)
+                .orElseGet(() -> groups.isEmpty()
+                        ? "workers".getBytes(StandardCharsets.US_ASCII)
+                        : groups.get(0).name());
+    }
+}

@@ -1,0 +1,225 @@
+package io.quorumlog.client.cli.queue;
+
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.stream.RetentionWarning;
+import io.quorumlog.client.cli.stream.StreamWrites;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.NamedOptions;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.client.streams.StreamSettings;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.codec.text.TimeText;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code queue create}: sends what a queue still lacks in one transaction. A command that fails there would not stop the others, so it
+ * first checks what the nodes could refuse.
+ */
+final class QueueCreation {
+    static final String TRIM_ACKED = "--trim-acked";
+
+    private static final String TIMEOUT = "--timeout";
+    private static final String ATTEMPTS = "--attempts";
+    private static final String MAX_IN_FLIGHT = "--max-in-flight";
+    private static final String ORDER_BY = "--order-by";
+    private static final String DELAY_STREAM = "--delay-stream";
+
+    static final Set<String> VALUED =
+            Set.of(QueueCommand.GROUP, TIMEOUT, ATTEMPTS, MAX_IN_FLIGHT, ORDER_BY, DELAY_STREAM);
+
+    private static final long DEFAULT_TIMEOUT_MS = 30_000;
+    private static final long DEFAULT_BACKOFF_MS = 600_000;
+    private static final long DEFAULT_ATTEMPTS = 5;
+    private static final long MAX_ORDERED_IN_FLIGHT = 100_000;
+    private static final long MAX_TIMEOUT_DAYS = 36_500;
+    private static final String TIME_FIELD = "at";
+
+    private final Session session;
+    private final QuorumLogClient client;
+    private final byte[] stream;
+    private final NamedOptions options;
+    private final List<byte[][]> commands = new ArrayList<>();
+
+    QueueCreation(final Session session, final byte[] stream, final NamedOptions options) {
+        this.session = session;
+        this.stream = stream;
+        this.options = options;
+        client = session.client();
+    }
+
+    void run(final ReplyPrinter printer) {
+        final GroupReader reader = new GroupReader(client, stream);
+        final List<GroupReader.Group> groups = reader.groups();
+        final List<GroupReader.Group> known = groups == null ? List.of() : groups;
+        final byte[] group = QueueCommand.groupName(session, stream, known, options);
+        final boolean hasGroup = known.stream().anyMatch(each -> Arrays.equals(each.name(), group));
+        final StreamSettings settings = StreamSettings.of(client, stream);
+        require(
+                settings.scheduleTarget() == null,
+                "'" + escaped(stream) + "' is a stream for delayed jobs; create the queue on its target");
+        if (!hasGroup) {
+            commands.add(words("XGROUP", "CREATE", stream, group, 0, "MKSTREAM"));
+        }
+        planPolicy(group, hasGroup ? reader.policy(group) : GroupReader.Policy.OFF);
+        final boolean trims = settings.trimsAcknowledged() || groups == null || options.has(TRIM_ACKED);
+        if (trims && !settings.trimsAcknowledged()) {
+            commands.add(words("XCFGSET", stream, "TRIMACKED", 0));
+        }
+        options.value(DELAY_STREAM).map(session::payload).ifPresent(this::planSchedule);
+        if (commands.isEmpty()) {
+            session.errors().line("nothing was sent, because the queue has these settings already");
+            return;
+        }
+        send(printer);
+        if (!trims) {
+            session.errors().line("the stream existed, so it keeps finished jobs; to remove them, add " + TRIM_ACKED);
+        }
+        RetentionWarning.check(stream, session);
+    }
+
+    /** A group without a policy gets the defaults, and another one keeps what is not named. */
+    private void planPolicy(final byte[] group, final GroupReader.Policy old) {
+        final byte[] orderBy = options.value(ORDER_BY).map(session::payload).orElse(old.orderBy());
+        final long inFlight =
+                number(MAX_IN_FLIGHT, old.maxPending(), orderBy == null ? Integer.MAX_VALUE : MAX_ORDERED_IN_FLIGHT);
+        final boolean needsTimeout = old.isOff() || orderBy != null || inFlight > 0;
+        final long timeoutMs = options.value(TIMEOUT)
+                .map(QueueCreation::timeoutMs)
+                .orElse(old.redeliverMs() == 0 && needsTimeout ? DEFAULT_TIMEOUT_MS : old.redeliverMs());
+        final long backoffMs = old.isOff() ? DEFAULT_BACKOFF_MS : old.backoffMs();
+        final long attempts = number(ATTEMPTS, old.isOff() ? DEFAULT_ATTEMPTS : old.maxDeliveries(), Integer.MAX_VALUE);
+        final byte[] defaultDeadLetters =
+                (new String(stream, StandardCharsets.ISO_8859_1) + ":dead").getBytes(StandardCharsets.ISO_8859_1);
+        final byte[] deadLetters =
+                attempts == 0 ? null : Objects.requireNonNullElse(old.deadLetters(), defaultDeadLetters);
+        final GroupReader.Policy policy = new GroupReader.Policy(
+                timeoutMs,
+                backoffMs == 0 ? 0 : Math.max(backoffMs, timeoutMs),
+                attempts,
+                deadLetters,
+                inFlight,
+                orderBy);
+        if (Arrays.deepEquals(policy.options().toArray(), old.options().toArray())) {
+            return;
+        }
+        if (deadLetters != null && old.deadLetters() == null) {
+            require(
+                    !leadsTo(deadLetters, stream, new HashSet<>()),
+                    "the messages of '" + escaped(deadLetters)
+                            + "' lead back to the queue, so it can't take its dead letters");
+        }
+        commands.add(words(Stream.concat(Stream.of("XGROUP", "POLICY", stream, group), policy.options().stream())
+                .toArray()));
+    }
+
+    private void planSchedule(final byte[] later) {
+        final byte[] target = StreamSettings.of(client, later).scheduleTarget();
+        if (Arrays.equals(target, stream)) {
+            return;
+        }
+        final String name = "'" + escaped(later) + "'";
+        require(target == null, name + " has the delayed jobs of another stream");
+        final List<GroupReader.Group> groups = new GroupReader(client, later).groups();
+        final boolean isEmpty = StreamReplies.number(client.command(words("XLEN", later))) == 0;
+        require(
+                groups == null || (groups.isEmpty() && isEmpty),
+                name + " has groups or messages; choose a new stream for delayed jobs");
+        require(
+                !leadsTo(stream, later, new HashSet<>())
+                        && commands.stream().noneMatch(command -> Arrays.equals(command[command.length - 1], later)),
+                name + " is the queue, or gets its dead letters; choose a new stream for delayed jobs");
+        commands.add(words("XCFGSET", later, "SCHEDULE", TIME_FIELD, stream));
+    }
+
+    /** Whether dead letters or scheduled messages can get from one stream to another, as far as the user may see. */
+    private boolean leadsTo(final byte @Nullable [] from, final byte[] to, final Set<String> seen) {
+        if (from == null || Arrays.equals(from, to) || !seen.add(escaped(from))) {
+            return Arrays.equals(from, to);
+        }
+        final Reply groups = client.command(words("XINFO", "GROUPS", from));
+        return !(groups instanceof Reply.Failure)
+                && (leadsTo(StreamSettings.of(client, from).scheduleTarget(), to, seen)
+                        || GroupReader.groupsOf(groups).stream()
+                                .anyMatch(group -> leadsTo(
+                                        new GroupReader(client, from)
+                                                .policy(group.name())
+                                                .deadLetters(),
+                                        to,
+                                        seen)));
+    }
+
+    private void send(final ReplyPrinter printer) {
+        require(
+                commands.stream().flatMap(Arrays::stream).allMatch(word -> word.length <= MessageEntry.MAX_NAME_LENGTH),
+                "a name, also that of the dead-letter stream, can have at most " + MessageEntry.MAX_NAME_LENGTH
+                        + " bytes");
+        final long level = StreamReplies.number(
+                StreamReplies.array(client.command("LEVEL"), 1).get(0));
+        require(
+                level >= Level.VERSION_0_5,
+                "a queue needs feature level " + Level.VERSION_0_5 + ", and the cluster has level " + level);
+        final List<Reply> replies = StreamReplies.array(
+                StreamWrites.checked(List.of(words("exec")), client.transaction(commands)), commands.size());
+        commands.forEach(command ->
+                printer.line(Arrays.stream(command).map(QueueCreation::quoted).collect(Collectors.joining(" "))));
+        for (final Reply reply : replies) {
+            // Another run may have created the group meanwhile.
+            if (reply instanceof Reply.Failure failure && !failure.code().equals("BUSYGROUP")) {
+                throw new CommandFailure("one of these commands failed, and the others took effect: " + failure.text());
+            }
+        }
+    }
+
+    /** As redis-cli and this client read a word. */
+    private static String quoted(final byte[] word) {
+        final String text = escaped(word);
+        return text.matches("[^\\s\"'\\\\]+") ? text : '"' + text.replace("\"", "\\\"") + '"';
+    }
+
+    private long number(final String option, final long otherwise, final long most) {
+        final long number = options.value(option)
+                .map(word -> Words.number(Words.text(word)))
+                .orElse(otherwise);
+        if (number > most || (options.has(option) && number < 1)) {
+            throw new CommandFailure(
+                    "nothing was sent: " + option + " needs a number from 1 to " + most, Options.WRONG);
+        }
+        return number;
+    }
+
+    /** A bare 30 could be meant as seconds. */
+    private static long timeoutMs(final byte[] word) {
+        final Duration timeout = TimeText.duration(Words.text(word));
+        if (timeout == null || timeout.toDays() >= MAX_TIMEOUT_DAYS || timeout.toMillis() < 1) {
+            throw new CommandFailure(
+                    "nothing was sent: " + TIMEOUT + " needs a duration with a unit, such as 30s or 5m", Options.WRONG);
+        }
+        return timeout.toMillis();
+    }
+
+    private static void require(final boolean holds, final String otherwise) {
+        if (!holds) {
+            throw new CommandFailure("nothing was sent: " + otherwise);
+        }
+    }
+}

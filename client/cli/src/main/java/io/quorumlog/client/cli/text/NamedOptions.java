@@ -1,0 +1,57 @@
+package io.quorumlog.client.cli.text;
+
+import io.quorumlog.client.cli.MisplacedOptions;
+import io.quorumlog.client.cli.Options;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** The options of a command that may stand anywhere among its other arguments. */
+@NullMarked
+public final class NamedOptions {
+    private final Map<String, byte[]> values = new HashMap<>();
+    private final List<byte[]> others = new ArrayList<>();
+
+    /**
+     * @param words the command and its arguments
+     * @param flags the options without a value
+     * @param valued the options that are followed by a value
+     */
+    public NamedOptions(final List<byte[]> words, final Set<String> flags, final Set<String> valued) {
+        for (int position = 1; position < words.size(); position++) {
+            final String word = Words.text(words.get(position));
+            if (valued.contains(word)) {
+                position++;
+                if (position == words.size()
+                        || MisplacedOptions.looksLikeOption(words.get(position))
+                        || values.containsKey(word)) {
+                    throw new CommandFailure("nothing was sent: " + word + " needs one value", Options.WRONG);
+                }
+                values.put(word, words.get(position));
+            } else if (flags.contains(word)) {
+                values.put(word, words.get(position));
+            } else if (MisplacedOptions.looksLikeOption(words.get(position))) {
+                throw MisplacedOptions.refusal(words, position, "stream");
+            } else {
+                others.add(words.get(position));
+            }
+        }
+    }
+
+    /** The arguments that are no options. */
+    public List<byte[]> others() {
+        return others;
+    }
+
+    public boolean has(final String option) {
+        return values.containsKey(option);
+    }
+
+    public Optional<byte[]> value(final String option) {
+        return Optional.ofNullable(values.get(option));
+    }
+}

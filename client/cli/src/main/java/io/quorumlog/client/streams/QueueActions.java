@@ -1,0 +1,89 @@
+package io.quorumlog.client.streams;
+
+import static io.quorumlog.client.streams.StreamReplies.number;
+
+import io.quorumlog.client.QuorumLogClient;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What an operator does to the jobs of one group. Each method throws a {@link StreamException} if it is refused. */
+public final class QueueActions {
+    private static final int PAGE = 1000;
+
+    private final QuorumLogClient client;
+    private final StreamActions actions;
+    private final GroupReader reader;
+    private final byte[] stream;
+    private final byte[] group;
+
+    public QueueActions(final QuorumLogClient client, final byte[] stream, final byte[] group) {
+        this.client = client;
+        this.stream = stream;
+        this.group = group;
+        actions = new StreamActions(client);
+        reader = new GroupReader(client, stream);
+    }
+
+    /** Returns false if the group was in that state already. */
+    public boolean setPaused(final boolean isPaused) {
+        return number(actions.change("XGROUP", isPaused ? "PAUSE" : "RESUME", stream, group)) == 1;
+    }
+
+    /** Drops the jobs that no worker has. It removes no message, which another group may need. */
+    public void purge() {
+        final GroupReader.Policy policy = reader.policy(group);
+        final StreamInfo info = new StreamReader(client, stream).info();
+        if (info == null) {
+            return;
+        }
+        // With ENTRIESREAD, the skipped jobs are not reported as lost once they are trimmed.
+        actions.change("XGROUP", "SETID", stream, group, "$", "ENTRIESREAD", info.added());
+        List<GroupReader.Pending> page = reader.pendingAfter(group, MessageId.ZERO, PAGE);
+        while (!page.isEmpty()) {
+            final List<MessageId> ids = page.stream()
+                    .filter(job -> !job.id().isAfter(info.lastId()) && (job.idleMs() < 0 || policy.hasTimedOut(job)))
+                    .map(GroupReader.Pending::id)
+                    .toList();
+            if (!ids.isEmpty()) {
+                actions.change(Stream.concat(Stream.of("XACK", stream, group), ids.stream())
+                        .toArray());
+            }
+            page = page.size() < PAGE
+                    ? List.of()
+                    : reader.pendingAfter(group, page.get(PAGE - 1).id(), PAGE);
+        }
+    }
+
+    /** Makes a pending job due at once, with at least one attempt left. */
+    public void retryNow(final MessageId id) {
+        final GroupReader.Policy policy = reader.policy(group);
+        if (policy.redeliverMs() == 0) {
+            throw new StreamException("the group's policy has no REDELIVER, so nothing would deliver the job again");
+        }
+        final long most = policy.maxDeliveries() == 0 ? Integer.MAX_VALUE : policy.maxDeliveries() - 1;
+        release(id, "FAIL", "IDS", 1, id, "RETRYCOUNT", Math.min(pending(id).deliveries(), most));
+    }
+
+    public void deadLetterNow(final MessageId id) {
+        if (reader.policy(group).deadLetters() == null) {
+            throw new StreamException("the group's policy has no dead-letter stream");
+        }
+        release(id, "FATAL", "IDS", 1, id, "REASON", "An operator has moved it here.");
+    }
+
+    private GroupReader.Pending pending(final MessageId id) {
+        return reader.pendingAfter(group, id.previous(), 1).stream()
+                .filter(job -> job.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new StreamException(id + " is no longer pending"));
+    }
+
+    private void release(final MessageId id, final Object... arguments) {
+        if (number(actions.change(Stream.concat(Stream.of("XNACK", stream, group), Arrays.stream(arguments))
+                        .toArray()))
+                == 0) {
+            throw new StreamException(id + " is no longer pending, or waits for an earlier job with its key");
+        }
+    }
+}
