@@ -65,6 +65,17 @@ final class HealthyWaitTest {
         assertTrue(reader.ask().matches(":\\d+") && writer.ask().matches(":\\d+"));
     }
 
+    /** Heartbeats pass between the entries, and the log is never all committed. */
+    @Test
+    void writeWaitsBehindManyEntriesOnASlowLink() {
+        cluster.throttle(300);
+        leader.connect()
+                .send(Collections.nCopies(800, "APPEND " + "v".repeat(3000)).toArray(String[]::new));
+        cluster.run(5);
+
+        assertTrue(slowly(leader.client, "APPEND last").matches(":\\d+"));
+    }
+
     /** Heartbeats pass between the parts, and are answered. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

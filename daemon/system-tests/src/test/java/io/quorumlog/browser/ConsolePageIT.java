@@ -548,6 +548,19 @@ final class ConsolePageIT {
         assertEquals(new Reply.Number(6), client.command("XLEN", "emails"));
     }
 
+    @Test
+    void delayedJobHidesNoStuckOne() {
+        List.of(
+                        "XGROUP CREATE q g 0 MKSTREAM",
+                        "XGROUP POLICY q g REDELIVER 1",
+                        "XADD q 1 f v",
+                        "XADD q 2 f v",
+                        "XREADGROUP GROUP g c STREAMS q >",
+                        "XNACK q g FAIL IDS 1 1 DELAY 3600000")
+                .forEach(ConsolePageIT::run);
+        assertThat(page.locator("#trouble")).containsText("Message 2-0 is stuck");
+    }
+
     private static void run(final String command) {
         final Reply reply = client.command(command.split(" "));
         assertTrue(!(reply instanceof Reply.Failure), reply::toString);

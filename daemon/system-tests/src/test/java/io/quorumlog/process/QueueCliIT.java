@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.QueueActions;
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +119,62 @@ final class QueueCliIT {
         run("requeue pay:dead --to pay:retry --group billing").expect(0, "requeuing to stream 'pay:retry'");
         assertTrue(run("xrange pay:retry").output().matches("\\d+-0\tf\tv\n"));
         assertEquals(List.of(0L, 1L), List.of(call("XLEN pay"), call("XLEN pay:dead")));
+    }
+
+    @Test
+    void deadLettersWithTheSameIdsShareATargetAndKeepTheirOwners() throws IOException {
+        run(
+                        "queue create jobs --attempts 1",
+                        "xgroup create eu:jobs workers 0 mkstream",
+                        "xgroup policy jobs workers redeliver 1m maxdeliver 1 deadletter eu:dead",
+                        "xgroup policy eu:jobs workers redeliver 1m maxdeliver 1 deadletter eu:dead")
+                .expect(0, "");
+        for (final String dead : List.of("eu:dead", "other:dead")) {
+            call(
+                    "XADD " + dead + " 1 from " + dead
+                            + " dead-letter-stream jobs dead-letter-id 1700000000000-0 dead-letter-group workers dead-letter-deliveries 1");
+        }
+        run("queue list").expect(0, "eu:jobs\tworkers\t0\t0\t0\t0\t0\tactive\njobs\tworkers\t0\t0\t0\t0\t1\tactive");
+        run("requeue eu:dead --to eu:jobs", "requeue other:dead --to eu:jobs").expect(0, "");
+        assertEquals(2L, call("XLEN eu:jobs"));
+    }
+
+    @Test
+    void purgeKeepsWhatAWorkerReceivesAndWhatIsAboutToBeADeadLetter() throws IOException {
+        run(
+                        "queue create q --order-by k --attempts 9",
+                        "xadd q 1 k last",
+                        "xreadgroup group workers c streams q >",
+                        "queue pause q",
+                        "xclaim q workers c 0 1 idle 3600000 retrycount 9",
+                        "queue purge q --yes",
+                        "queue list")
+                .expect(0, "q\tworkers\t0\t0\t0\t0\t1\tpaused");
+        call("XGROUP RESUME q workers");
+        ProcessCluster.untilTrue("the dead letter", () -> call("XLEN q:dead").equals(1L));
+
+        try (RespClient worker = cluster.client(1);
+                QuorumLogClient operator = QuorumLogClient.builder()
+                        .servers(cluster.servers())
+                        .timeout(ProcessCluster.PATIENCE)
+                        .build()) {
+            final String[] ids =
+                    IntStream.range(2, 302).mapToObj(Integer::toString).toArray(String[]::new);
+            Arrays.stream(ids).forEach(id -> worker.call("XADD", "q", id, "k", id));
+            worker.call("XREADGROUP", "GROUP", "workers", "c", "STREAMS", "q", ">");
+            call("XNACK q workers SILENT IDS 300 " + String.join(" ", ids));
+            final CompletableFuture<Void> purge = CompletableFuture.runAsync(new QueueActions(
+                    operator, "q".getBytes(StandardCharsets.UTF_8), "workers".getBytes(StandardCharsets.UTF_8))::purge);
+            long received = 0;
+            while (!purge.isDone()) {
+                received += worker.call("XREADGROUP", "GROUP", "workers", "c", "COUNT", 1, "STREAMS", "q", ">")
+                                instanceof List
+                        ? 1
+                        : 0;
+            }
+            purge.join();
+            assertEquals(received, ((List<?>) call("XPENDING q workers")).get(0));
+        }
     }
 
     @Test

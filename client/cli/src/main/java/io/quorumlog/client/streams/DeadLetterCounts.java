@@ -3,6 +3,7 @@ package io.quorumlog.client.streams;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,18 +44,28 @@ public final class DeadLetterCounts {
         }
         final Origin wanted = new Origin(text(stream), text(group));
         final long count = tally(client, deadLetters, info).counts().entrySet().stream()
-                .filter(each -> isOf(each.getKey(), wanted, text(deadLetters)))
+                .filter(each -> each.getKey().equals(wanted) || isRenamed(each.getKey(), wanted, client, deadLetters))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         return new Count(count, info.length() <= mostExamined);
     }
 
     /** An import with a prefix renames both streams, but not the one that a dead letter names. */
-    private static boolean isOf(final Origin named, final Origin group, final String deadLetters) {
+    private static boolean isRenamed(
+            final Origin named, final Origin group, final QuorumLogClient client, final byte[] deadLetters) {
         final int prefix = group.stream().length() - named.stream().length();
-        return named.group().equals(group.group())
-                && group.stream().endsWith(named.stream())
-                && deadLetters.startsWith(group.stream().substring(0, prefix));
+        if (!named.group().equals(group.group())
+                || !group.stream().endsWith(named.stream())
+                || !text(deadLetters).startsWith(group.stream().substring(0, prefix))) {
+            return false;
+        }
+        final Reply policy = client.command(StreamReplies.words(
+                "XINFO",
+                "CONFIG",
+                named.stream().getBytes(StandardCharsets.ISO_8859_1),
+                named.group().getBytes(StandardCharsets.ISO_8859_1)));
+        return policy instanceof Reply.Failure
+                || !Arrays.equals(GroupReader.Policy.of(policy).deadLetters(), deadLetters);
     }
 
     private Tally tally(final QuorumLogClient client, final byte[] deadLetters, final StreamInfo info) {

@@ -63,6 +63,11 @@ public final class GroupReader {
             return words;
         }
 
+        /** Whether a message gets no further delivery. XNACK FATAL sets the highest count. */
+        public boolean isExhausted(final Pending pending) {
+            return pending.deliveries() >= (maxDeliveries == 0 ? Long.MAX_VALUE : maxDeliveries);
+        }
+
         /** Whether a delivery has taken longer than its timeout, which BACKOFF doubles with each attempt. */
         public boolean hasTimedOut(final Pending pending) {
             final double doubled = redeliverMs * Math.pow(2, Math.max(0, pending.deliveries() - 1));

@@ -3,6 +3,7 @@ package io.quorumlog.client.streams;
 import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.QuorumLogException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,8 +31,24 @@ public final class QueueActions {
         return number(actions.change("XGROUP", isPaused ? "PAUSE" : "RESUME", stream, group)) == 1;
     }
 
-    /** Drops the jobs that no worker has. It removes no message, which another group may need. */
+    /**
+     * Drops the jobs that wait for an attempt. It removes no message, which another group may need. The group is paused meanwhile, or
+     * a worker could receive a job just before it is dropped, and its key would be free too early.
+     */
     public void purge() {
+        final boolean wasActive = setPaused(true);
+        try {
+            dropWaiting();
+        } catch (StreamException | QuorumLogException e) {
+            throw new StreamException(
+                    e.getMessage() + "; the purge is incomplete, and the group is paused until you resume it");
+        }
+        if (wasActive) {
+            setPaused(false);
+        }
+    }
+
+    private void dropWaiting() {
         final GroupReader.Policy policy = reader.policy(group);
         final StreamInfo info = new StreamReader(client, stream).info();
         if (info == null) {
@@ -42,7 +59,7 @@ public final class QueueActions {
         List<GroupReader.Pending> page = reader.pendingAfter(group, MessageId.ZERO, PAGE);
         while (!page.isEmpty()) {
             final List<MessageId> ids = page.stream()
-                    .filter(job -> !job.id().isAfter(info.lastId()) && (job.idleMs() < 0 || policy.hasTimedOut(job)))
+                    .filter(job -> !policy.isExhausted(job) && (job.idleMs() < 0 || policy.hasTimedOut(job)))
                     .map(GroupReader.Pending::id)
                     .toList();
             if (!ids.isEmpty()) {

@@ -9,6 +9,7 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -177,8 +178,11 @@ public final class Requeue {
                             + " groups of the stream would get that; use requeue --to with a retry stream that only its group reads, or allow"
                             + " it with requeue --all-groups");
         }
+        // Dead letters of two streams can have the same IDs, and share a target.
+        final String idempotentId =
+                id + "/" + letter.id() + "/" + HexFormat.of().formatHex(deadLetters);
         final List<Object> add =
-                new ArrayList<>(List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", id + "/" + letter.id(), "*"));
+                new ArrayList<>(List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", idempotentId, "*"));
         add.addAll(letter.fields());
         return StreamReplies.id(actions.change(add.toArray()));
     }

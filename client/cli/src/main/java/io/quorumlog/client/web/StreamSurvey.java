@@ -36,6 +36,7 @@ final class StreamSurvey {
     private static final int READS_AT_ONCE = 8;
 
     private static final int DEAD_LETTERS_EXAMINED = 1000;
+    private static final int IDLE_JOBS_EXAMINED = 100;
 
     /** A stream's figures. They do not change once it is in a {@link Result}. */
     static final class Row {
@@ -220,6 +221,28 @@ final class StreamSurvey {
                 state -> words("XPENDING", state.stream, state.group.name(), "-", "+", 1),
                 (state, reply) ->
                         array(reply, 0).forEach(first -> state.onOldestPending(GroupReader.Pending.of(first))));
+        // The oldest job may only wait for its retry, while a later one is stuck.
+        ask(
+                log,
+                groups.stream()
+                        .filter(state -> state.counts.retrying() > state.counts.delayedRetries()
+                                && state.policy.redeliverMs() > 0)
+                        .toList(),
+                StreamNames.MAX_COUNT,
+                state -> words(
+                        "XPENDING",
+                        state.stream,
+                        state.group.name(),
+                        "IDLE",
+                        state.policy.redeliverMs(),
+                        "-",
+                        "+",
+                        IDLE_JOBS_EXAMINED),
+                (state, reply) -> array(reply, 0).stream()
+                        .map(GroupReader.Pending::of)
+                        .filter(state.policy::hasTimedOut)
+                        .findFirst()
+                        .ifPresent(state::onOldestPending));
         ask(
                 log,
                 groups.stream().filter(state -> state.group.lag() > 0).toList(),

@@ -76,11 +76,12 @@ export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, dea
         troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest), '.'] : [],
         troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
         deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
+        !deadLetters && mayHaveMoreDeadLetters ? ['It may have older dead letters, which queue list counts in the CLI.'] : [],
         isAtMaxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all other messages.`] : [],
         isBacklogFull ? ['table-bytes has no room for more waiting messages, so later ones wait too.'] : [],
         keys.length ? keyInWords(keys[0]) : [],
     ];
-    return troubles.length || deadLetters === null ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
+    return troubles.length || deadLetters === null || mayHaveMoreDeadLetters ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
 /** @param {WaitingKey} waitingKey */
