@@ -67,7 +67,9 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     public @Nullable CommandError changeDenial(final Handler handler, final Request request) {
         final RemoteClient remote = context.remote();
         String denial = changeDenial(handler, request, rights());
-        if (denial == null && remote != null && remote.mayOnlyRepeat()) {
+        // A transaction has one flag for all its commands, so there this node's rights decide, if it has any for the
+        // user.
+        if (denial == null && remote != null && remote.mayOnlyRepeat() && (rights() == null || !isInTransaction())) {
             denial = changeDenial(handler, request, List.of());
         }
         return denial == null ? null : CommandError.aborting(denial);

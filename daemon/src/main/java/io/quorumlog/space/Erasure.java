@@ -42,7 +42,8 @@ final class Erasure {
                     + (log.lastClientIndexAtMost(raft.commitIndex()) + 1) + " if you no longer need them";
         }
         if (damage.heldIndex() < index) {
-            return "a message can't be copied because of " + damage.keptFor() + "; delete it first";
+            return "a message can't be copied because of " + damage.keptFor()
+                    + "; don't read it, but delete it with XDEL, or its stream with DEL";
         }
         final Capacity full = capacity.memberWithoutRoomForAFile();
         return full == null || index <= log.releasedBefore()

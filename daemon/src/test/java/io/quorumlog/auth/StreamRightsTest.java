@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The role {@code streams}: every row of the command table, with every right, directly, in a transaction and through a follower. */
 class StreamRightsTest {
@@ -237,6 +238,27 @@ class StreamRightsTest {
         assertEquals(":0", leader.ask("EXISTS other"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transactionMayRepeatOneSettingAndChangeAnother(final boolean isAtLeader) {
+        leader.ask("XGROUP CREATE s g 0 MKSTREAM", "XGROUP POLICY s g REDELIVER 5000", "XADD own 1 f v");
+        final ReplicaClient client = logIn(isAtLeader ? leader : follower, "consume=s manage=own");
+
+        assertTrue(client.ask("MULTI", "XGROUP POLICY s g REDELIVER 5000", "XCFGSET own TRIMACKED 7", "EXEC")
+                .endsWith("*2 +OK +OK"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "add=s, *1 $3 add",
+        "consume=s trim=s manage=t, *3 $4 read $7 consume $4 trim",
+        "read=t, *0",
+        "append, *5 $4 read $3 add $7 consume $4 trim $6 manage"
+    })
+    void connectionIsToldItsRightsOnAStream(final String rights, final String reply) {
+        assertEquals(reply, logIn(follower, rights).ask("CLIENT RIGHTS s"));
+    }
+
     @Test
     void listsHaveOnlyWhatTheUserMayRead() {
         leader.ask("XADD a 1 f v", "XADD b 1 f v", "XADD c 1 f v");
@@ -281,6 +303,15 @@ class StreamRightsTest {
         assertEquals("$3 1-0", leader.ask("XADD s 1 f hidden"));
         cluster.run(30);
         assertFalse(tail.replies().contains("hidden"));
+    }
+
+    @Test
+    void routineDeletionsDoNotHideOneThatEmptiesAStream() {
+        final ReplicaClient client = logIn(leader, "manage=*");
+        client.ask("XADD orders 1 f v", "XADD orders 2 f v");
+        IntStream.rangeClosed(1, 30).forEach(id -> client.ask("XADD s " + id + " f v", "XDEL s " + id));
+        client.ask("XDEL orders 1 2");
+        assertTrue(leader.environment.audits().toString().contains("XDEL orders 1 2"));
     }
 
     @Test

@@ -18,7 +18,9 @@ public record StreamRule(StreamRight right, UnsafeBuffer pattern) {
 
     /** Syntax of other tools, which a glob takes for ordinary characters, with what to write instead. */
     private static final List<Map.Entry<Pattern, String>> FOREIGN_SYNTAX = List.of(
-            Map.entry(Pattern.compile("^!"), "! does not negate a pattern; list the streams that the user may use"),
+            Map.entry(
+                    Pattern.compile("^[!-]"),
+                    "a leading ! or - does not negate a pattern; list the streams that the user may use"),
             Map.entry(Pattern.compile("\\[!"), "[! does not negate a set; write [^ for that"),
             Map.entry(Pattern.compile(";"), "; does not separate rights; write a space between them"),
             Map.entry(Pattern.compile("\\|"), "| does not mean or; repeat the right for each pattern"),

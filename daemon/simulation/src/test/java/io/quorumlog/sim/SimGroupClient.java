@@ -197,6 +197,7 @@ final class SimGroupClient {
     static boolean isExpected(final Reply.Failure failure) {
         return failure.code().endsWith("GROUP")
                 || failure.text().equals("ERR no such key")
+                || failure.text().matches("ERR (not executed: )?transactions are not supported.*")
                 || failure.text().startsWith("ERR The XGROUP subcommand requires the key")
                 || failure.text().startsWith("ERR the cluster is at feature level");
     }

@@ -65,9 +65,7 @@ public final class DeleteCommand implements Handler {
         } else {
             deleteWithBacklogs(request, from, call, result);
         }
-        if (call.streams().row().length() < length) {
-            call.auditRemoval(request, request.argumentCount());
-        }
+        Lookups.auditTrim(length - call.streams().row().length(), length, request, request.argumentCount(), call);
         return result;
     }
 

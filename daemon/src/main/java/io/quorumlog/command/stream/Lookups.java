@@ -50,7 +50,7 @@ final class Lookups {
         return isAccepted;
     }
 
-    /** Logs an accepted trim, with the arguments before {@code to}. One that removes half of a stream is no routine. */
+    /** Logs an accepted trim or deletion, with the arguments before {@code to}. One that removes half of a stream is no routine. */
     static void auditTrim(final long removed, final long length, final Request request, final int to, final Call call) {
         if (removed > 1 && 2 * removed >= length) {
             call.audit(request, 1, to);

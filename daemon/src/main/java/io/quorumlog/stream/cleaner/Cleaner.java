@@ -113,7 +113,7 @@ public final class Cleaner implements BackgroundTask {
         try {
             return mover.move(target);
         } catch (DamagedLogException e) {
-            damage.hold(e, streams.row());
+            damage.hold(e, streams.row(), mover.reading);
             return false;
         }
     }

@@ -4,6 +4,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import java.util.function.Consumer;
 
@@ -19,7 +20,7 @@ public final class DamageGuard {
     private final Consumer<DamagedLogException> listener;
     private boolean isReported;
     private long heldIndex = -1;
-    private String heldStream = "";
+    private String held = "";
 
     /** The listener gets only the first damage, as from the scrubber. */
     public DamageGuard(final Raft raft, final ReplicaLog log, final Consumer<DamagedLogException> listener) {
@@ -36,8 +37,12 @@ public final class DamageGuard {
         }
     }
 
-    /** The stream's messages can't be moved, so the files from its oldest one on must stay. */
-    void hold(final DamagedLogException damage, final StreamRow stream) {
+    /**
+     * The stream's messages can't be moved, so the files from its oldest one on must stay.
+     *
+     * @param message the damaged one; zero if the damage is in the stream's index
+     */
+    void hold(final DamagedLogException damage, final StreamRow stream, final StreamId message) {
         if (raft.membership().voters() >= FEWEST_VOTERS_THAT_REPAIR) {
             throw damage;
         }
@@ -45,7 +50,8 @@ public final class DamageGuard {
         final long index = Math.max(stream.oldestIndex, log.neededFrom());
         if (index <= heldIndex()) {
             heldIndex = index;
-            heldStream = GroupLags.text(stream.name(), stream.nameLength());
+            held = (message.isZero() ? "the index" : "message " + message) + " of stream "
+                    + GroupLags.text(stream.name(), stream.nameLength());
         }
     }
 
@@ -56,6 +62,6 @@ public final class DamageGuard {
 
     /** The same in the words of STATUS; empty if there is none. */
     public String keptFor() {
-        return heldIndex() == Long.MAX_VALUE ? "" : "damage at entry " + heldIndex + " of stream " + heldStream;
+        return heldIndex() == Long.MAX_VALUE ? "" : "damage in " + held;
     }
 }

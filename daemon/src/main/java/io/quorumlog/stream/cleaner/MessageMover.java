@@ -13,6 +13,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.OldestMessage;
 import io.quorumlog.stream.index.Pointers;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamIndex;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
@@ -41,6 +42,9 @@ final class MessageMover {
 
     private long lastRead;
 
+    /** The message that a move is reading, or zero. After damage, it is the one that an operator must delete. */
+    final StreamId reading = new StreamId();
+
     MessageMover(final ReplicaLog log, final Proposer proposer, final Streams streams, final StreamReader reader) {
         this.log = log;
         this.proposer = proposer;
@@ -59,6 +63,7 @@ final class MessageMover {
      * @return false if no live message is below {@code target}, or the oldest one is too large to be replicated
      */
     boolean move(final long target) {
+        reading.set(0, 0);
         if (stream.length == 0 || stream.oldestIndex >= target) {
             return false;
         }
@@ -150,6 +155,7 @@ final class MessageMover {
     }
 
     private boolean copy(final Pointers list, final int slot, final int depth) {
+        reading.set(list.ms(slot), list.sequence(slot));
         final LogRecord entry = reader.message(list.index(slot), true);
         final MessageCursor message = reader.cursor();
         message.find(entry, list.ms(slot), list.sequence(slot));

@@ -7,6 +7,7 @@ import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MissingMessages;
 import io.quorumlog.stream.index.OldestMessage;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.ReplicatedTable;
@@ -153,7 +154,7 @@ public final class StreamSweeper implements BackgroundTask {
             try {
                 stream.oldestIndex = oldestMessage.search(stream);
             } catch (DamagedLogException e) {
-                damage.hold(e, stream);
+                damage.hold(e, stream, new StreamId());
                 oldestInPass = Math.min(oldestInPass, log.neededFrom());
                 return true;
             }

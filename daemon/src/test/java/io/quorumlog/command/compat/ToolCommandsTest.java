@@ -31,7 +31,7 @@ class ToolCommandsTest {
         member.idle(1);
 
         final String line =
-                "id=200001 addr=client name=worker age=4 idle=1 flags=b db=0 cmd=xread user=default resp=3 sub=0 psub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0";
+                "id=200001 addr=client name=worker age=4 idle=1 flags=b db=0 cmd=xread user=default resp=3 sub=0 psub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 password=none";
         assertEquals("$" + (line.length() + 1) + " " + line, member.ask("CLIENT LIST ID 200001"));
         assertEquals(2, member.ask("CLIENT LIST TYPE normal").lines().count());
         assertEquals("$0", member.ask("CLIENT LIST TYPE pubsub"));

@@ -66,8 +66,8 @@ class GroupCommandsTest {
                 member.ask("XREADGROUP GROUP h a STREAMS s >"));
         assertTrue(member.ask("XREADGROUP GROUP g a STREAMS s $")
                 .startsWith("-ERR The $ ID is meaningless in the context of XREADGROUP"));
-        assertTrue(member.ask("XGROUP HELP").startsWith("*12 +XGROUP CREATE"));
-        assertTrue(member.ask("XINFO HELP").startsWith("*12 +XINFO STREAM"));
+        assertTrue(member.ask("XGROUP HELP").startsWith("*16 +XGROUP CREATE"));
+        assertTrue(member.ask("XINFO HELP").startsWith("*15 +XINFO STREAM"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.quorumlog.stream.cleaner;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,9 +29,10 @@ class BackgroundDamageTest {
     private static void fill(final Function<String[], String> ask, final int messages) {
         for (int id = 1; id <= messages; id++) {
             final int number = id;
-            ask.apply(IntStream.range(0, STREAMS)
+            final String replies = ask.apply(IntStream.range(0, STREAMS)
                     .mapToObj(stream -> "XADD s" + stream + " " + number + " f value" + stream + "." + number + ".")
                     .toArray(String[]::new));
+            assertFalse(replies.startsWith("-") || replies.contains(" -"), replies);
         }
     }
 
@@ -80,7 +82,7 @@ class BackgroundDamageTest {
         member.idle(20);
 
         assertEquals(1, reports(member.notices));
-        assertTrue(keptFor(member).matches("damage at entry \\d+ of stream s5"), keptFor(member));
+        assertTrue(keptFor(member).matches("damage in message \\d+-\\d+ of stream s5"), keptFor(member));
         final long last = member.log.lastIndex();
         member.idle(60);
         assertEquals(last, member.log.lastIndex(), "copies would free nothing");

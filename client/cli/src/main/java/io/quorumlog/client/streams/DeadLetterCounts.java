@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the dead letters of each group, because groups can share a dead-letter stream. Thread-safe. */
 public final class DeadLetterCounts {
-    /** @param isExact false if older dead letters were not examined */
+    /** A count, which is not exact if older dead letters were not examined. */
     public record Count(long value, boolean isExact) {
         public static final Count NONE = new Count(0, true);
     }
@@ -26,7 +26,7 @@ public final class DeadLetterCounts {
     private final long mostExamined;
     private final Map<String, Tally> tallies = new ConcurrentHashMap<>();
 
-    /** @param mostExamined how many of a stream's newest dead letters it reads */
+    /** It reads at most this many of a stream's newest dead letters. */
     public DeadLetterCounts(final long mostExamined) {
         this.mostExamined = mostExamined;
     }

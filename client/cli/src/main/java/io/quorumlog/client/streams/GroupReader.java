@@ -70,7 +70,7 @@ public final class GroupReader {
 
         /** Whether a delivery has taken longer than its timeout, which BACKOFF doubles with each attempt. */
         public boolean hasTimedOut(final Pending pending) {
-            final double doubled = redeliverMs * Math.pow(2, Math.max(0, pending.deliveries() - 1));
+            final double doubled = redeliverMs * Math.pow(2, (double) Math.max(0, pending.deliveries() - 1));
             return redeliverMs > 0 && pending.idleMs() >= Math.min(doubled, (double) Math.max(redeliverMs, backoffMs));
         }
 

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Returns the dead letters of one stream to their groups, and only then deletes them. It throws a {@link StreamException} if it may not. */
 public final class Requeue {
     /**
+     * What the operator has asked for.
+     *
      * @param target the stream that gets the dead letters; null for the one that each names
      * @param group unless it is null, only this group's dead letters are wanted
      * @param mayReachAllGroups whether it may add a copy to a stream that has several groups

@@ -249,7 +249,9 @@ class ClientMainTest {
                 command("append"),
                 "wrong number of arguments for 'append'; usage: append PAYLOAD; example: append hello world");
         assertFails(command("appendif", "01", "x"), "last '01': plain decimal digits expected");
-        assertFails(command("tail", "x\n"), "from 'x\\n': plain decimal digits expected");
+        assertFails(
+                command("tail", "x\n"),
+                "from 'x\\n': plain decimal digits expected; tail is for the plain log; for a stream, use xtail STREAM");
         assertFails(command("transfer", "99999"), "id 99999: must be from 1 to 65535");
         assertEquals("", output());
         node.knowsNoLeader();
@@ -616,7 +618,9 @@ class ClientMainTest {
         assertEquals(0, command("trim", "1"));
         assertEquals("3\n", output());
         assertFails(command("trim"), "wrong number of arguments for 'trim'; usage: trim INDEX; example: trim 1000");
-        assertFails(command("trim", "x"), "index 'x': plain decimal digits expected");
+        assertFails(
+                command("trim", "x"),
+                "index 'x': plain decimal digits expected; trim is for the plain log; for a stream, use xtrim STREAM maxlen N");
         node.script((words, session) -> {
             boolean isTrim = words.get(0).equals("TRIM");
             if (isTrim) {

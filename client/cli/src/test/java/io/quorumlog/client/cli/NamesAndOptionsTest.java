@@ -121,7 +121,7 @@ class NamesAndOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "xadd t * a --json, xadd t * a --json",
-        "xadd t * --own b, xadd t * --own b",
+        "xnack s g fail ids 2 1 2 reason delay delay 5s, xnack s g fail ids 2 1 2 reason delay delay 5000",
         "xadd t * a -- --servers x, xadd t * a --servers x",
         "xadd t * maxage 7d, xadd t * maxage 7d",
         "xcfgset s maxage 7d idmp-duration 2m, xcfgset s maxage 604800000 idmp-duration 120",
@@ -135,6 +135,20 @@ class NamesAndOptionsTest {
         answer(Pattern.quote(sent), ":7\r\n");
 
         assertEquals(new Result(0, "7\n", ""), run(typed));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--own", "--to", "--yes"})
+    void fieldThatVersion05AcceptedIsSentWithAWarning(final String field) {
+        answer(Pattern.quote("xadd t * " + field + " b"), ":7\r\n");
+
+        assertEquals(
+                new Result(
+                        0,
+                        "7\n",
+                        "client: warning: xadd has no option " + field
+                                + ", and stores a field with this name; to delay a job, see help queue create\n"),
+                run("xadd t * " + field + " b"));
     }
 
     @Test

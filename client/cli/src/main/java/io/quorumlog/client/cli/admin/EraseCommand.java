@@ -23,11 +23,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * {@code erase}: has every member delete the files that hold what the log contained at the start. It repeats the same commands until
  * each member reports that, so it continues through a failover.
  */
+@NullMarked
 final class EraseCommand {
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -115,10 +117,11 @@ final class EraseCommand {
         final Map<Integer, Long> first = new HashMap<>();
         final Map<Integer, Long> stored = new HashMap<>();
         long progressNs = System.nanoTime();
-        long shownTenths = 0;
+        long shownTenths = -1;
         while (true) {
             final Map<Integer, Long> before = Map.copyOf(stored);
             if (step(stored)) {
+                errors.line("erasing: 100%");
                 return;
             }
             stored.forEach(first::putIfAbsent);

@@ -2,9 +2,11 @@ package io.quorumlog.client.cli.text;
 
 import java.io.IOException;
 import java.io.InputStream;
+import org.jspecify.annotations.NullMarked;
 
 /** Asks the person at the terminal before a command destroys something. */
 @FunctionalInterface
+@NullMarked
 public interface Confirmation {
     /** The option that answers the question in advance. */
     String YES = "--yes";
