@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -49,6 +50,22 @@ class GroupFailoverTest {
         cluster.connect(cluster.members);
         cluster.run(100);
         return successor;
+    }
+
+    /** A worker saves a commit this way, so its acknowledgment must not wait for the next job. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void acknowledgmentIsCommittedAlthoughTheReadBehindItBlocks(final boolean isAtLeader) {
+        cluster.awaitAllFollow();
+        leader.ask("XADD s 1 f v", READ);
+        cluster.members.forEach(member -> member.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        final ReplicaClient worker =
+                (isAtLeader ? leader : cluster.except(leader).get(0)).connect();
+        worker.send("XACK s g 1", BLOCKING_READ);
+        cluster.run(50);
+        assertEquals(":1", worker.replies());
+
+        assertEquals("*0", kill().ask("XPENDING s g - + 9"));
     }
 
     private void prepare() {
