@@ -35,6 +35,9 @@ public record NoEnvironment(
         Compaction initialCompaction,
         boolean isReadOnly)
         implements ReplicaHost, ReplicaListener {
+    /** Stands for the rate limit of routine removals. */
+    private static final int MOST_BEFORE_REMOVAL = 25;
+
     public NoEnvironment(
             final boolean connected,
             final DiskSpace diskSpace,
@@ -200,7 +203,7 @@ public record NoEnvironment(
 
     @Override
     public boolean mayAudit(final AuditKind kind, final String client) {
-        return true;
+        return kind != AuditKind.REMOVAL || audits.size() < MOST_BEFORE_REMOVAL;
     }
 
     @Override

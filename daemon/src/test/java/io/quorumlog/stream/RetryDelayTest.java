@@ -94,6 +94,24 @@ class RetryDelayTest extends QueueFixture {
         assertEquals(List.of(1), read());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clockThatIsSetBackMakesADelayNeitherShortNorEndless(final boolean restarts) {
+        start("a", POLICY);
+        read();
+        member.clockJumpMs += WEEK_MS;
+        member.idle(1);
+        member.ask("XNACK s g SILENT IDS 1 1 DELAY 5000");
+        member.clockJumpMs -= WEEK_MS;
+        if (restarts) {
+            member.restart();
+        }
+        member.idle(3);
+        assertEquals(List.of(), read());
+        member.idle(7);
+        assertEquals(List.of(1), read());
+    }
+
     @Test
     void anotherNackEndsADelay() {
         start("a", POLICY);

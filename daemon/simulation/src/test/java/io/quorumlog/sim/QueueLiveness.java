@@ -47,7 +47,7 @@ final class QueueLiveness {
             call("XGROUP RESUME " + QUEUE + " " + group);
         }
         call(SimQueueClient.TRIM_ACKED);
-        simulation.pass(TimeUnit.MILLISECONDS.toNanos(SimQueueClient.MAX_DELAY_MS));
+        simulation.pass(TimeUnit.MILLISECONDS.toNanos(2L * SimQueueClient.MAX_DELAY_MS));
         GROUPS.forEach(this::drain);
         simulation.await(
                 "acknowledged messages are not trimmed", () -> rule.ids(QUEUE).size() <= KEPT);

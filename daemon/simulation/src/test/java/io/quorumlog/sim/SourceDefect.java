@@ -1123,7 +1123,7 @@ enum SourceDefect implements KnownMistake {
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
             "stream/group/Groups.java",
-            "endOfDelay(deliveredMs) > wallMs",
+            "PendingCursor.endOfDelay(deliveredMs) > wallMs",
             "false"),
     DELIVERY_DURING_A_PAUSE(
             "68",

@@ -25,6 +25,10 @@ public final class NackCommand implements Handler {
     private static final int MODE = 3;
     private static final int MAX_REASON_BYTES = 1024;
     private static final long NO_DELAY = -1;
+
+    /** A Unix time that is sent by mistake is above this. */
+    private static final long MAX_DELAY_MS = 366 * 86_400_000L;
+
     private static final String INVALID_COUNT = "ERR numids must be a positive integer";
 
     /** The messages of this part that are pending, or are forced to be. */
@@ -62,7 +66,7 @@ public final class NackCommand implements Handler {
             } else if (arguments.accept(Keyword.RETRYCOUNT, 1)) {
                 deliveries = arguments.atLeast(0, "ERR Invalid RETRYCOUNT value, must be >= 0");
             } else if (arguments.accept(Keyword.DELAY, 1)) {
-                delayMs = arguments.number("DELAY", 0, Groups.MAX_DELAY_MS);
+                delayMs = arguments.number("DELAY", 0, MAX_DELAY_MS);
             } else if (arguments.accept(Keyword.REASON, 1)) {
                 reason = cut(arguments.request().argumentBytes(arguments.skip()));
             } else if (arguments.accept(Keyword.FORCE)) {
@@ -222,7 +226,7 @@ public final class NackCommand implements Handler {
                 deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0));
         final boolean isRetried = count != Policy.FATAL && !policy.isExhausted(count) && !deleted.contains(id);
         if (isRetried && delayMs > 0) {
-            groups.writer().releaseUntil(id, groups.nowMs() + delayMs, count);
+            groups.writer().releaseAfterDelay(id, delayMs, count);
         } else if (isRetried
                 && delayMs == NO_DELAY
                 && !isSilent

@@ -35,7 +35,7 @@ public enum DueOrder {
 
     private static long idleSinceMs(final Groups groups, final long deliveredMs) {
         if (PendingCursor.isDelayed(deliveredMs)) {
-            return groups.endOfDelay(deliveredMs);
+            return PendingCursor.endOfDelay(deliveredMs);
         }
         return groups.isInFuture(deliveredMs) && groups.row().policy().equals(Policy.OFF) ? 0 : deliveredMs;
     }
@@ -43,7 +43,7 @@ public enum DueOrder {
     /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */
     private static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
         if (PendingCursor.isDelayed(deliveredMs)) {
-            return groups.endOfDelay(deliveredMs);
+            return PendingCursor.endOfDelay(deliveredMs);
         }
         if (PendingCursor.isReleased(deliveredMs)) {
             final long releasedMs = PendingCursor.releasedMs(deliveredMs);

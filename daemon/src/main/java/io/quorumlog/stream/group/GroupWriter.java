@@ -465,9 +465,9 @@ public final class GroupWriter {
         setPending(id, PendingCursor.RELEASED, nowMs, deliveries);
     }
 
-    /** Like {@link #release}, but nobody gets the message before a time. */
-    public void releaseUntil(final StreamId id, final long dueMs, final long deliveries) {
-        setPending(id, PendingCursor.RELEASED, PendingCursor.DELAYED + dueMs, deliveries);
+    /** Like {@link #release}, but nobody gets the message before a delay has passed. */
+    public void releaseAfterDelay(final StreamId id, final long delayMs, final long deliveries) {
+        setPending(id, PendingCursor.RELEASED, PendingCursor.delayed(clock.getAsLong(), delayMs), deliveries);
     }
 
     private void setPending(final StreamId id, final long owner, final long timeMs, final long deliveries) {

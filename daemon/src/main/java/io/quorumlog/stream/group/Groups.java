@@ -23,9 +23,6 @@ public final class Groups {
     /** A group may have this many pending messages until the table is full, and more while that harms no other. */
     public static final int GUARANTEED_PENDING = 100_000;
 
-    /** Of XNACK DELAY. */
-    public static final long MAX_DELAY_MS = 366 * 86_400_000L;
-
     /** A time that is further ahead than this comes from a clock that had jumped. */
     private static final long MAX_SKEW_MS = 60_000;
 
@@ -95,13 +92,7 @@ public final class Groups {
 
     /** Whether a pending message still waits for the end of its XNACK DELAY. */
     public boolean isDelayed(final long deliveredMs) {
-        return PendingCursor.isDelayed(deliveredMs) && endOfDelay(deliveredMs) > wallMs;
-    }
-
-    /** An end that no DELAY can give comes from a clock that had jumped, and has passed. */
-    long endOfDelay(final long deliveredMs) {
-        final long endMs = deliveredMs - PendingCursor.DELAYED;
-        return endMs - wallMs > MAX_DELAY_MS + MAX_SKEW_MS ? 0 : endMs;
+        return PendingCursor.isDelayed(deliveredMs) && PendingCursor.endOfDelay(deliveredMs) > wallMs;
     }
 
     public boolean isInFuture(final long timeMs) {

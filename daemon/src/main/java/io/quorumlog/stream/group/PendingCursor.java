@@ -23,8 +23,11 @@ public final class PendingCursor {
 
     static final long FIRST_RELEASE = Long.MIN_VALUE / 2;
 
-    /** Is added to the time at which a message is due that was released with XNACK DELAY. It needs level 8. */
-    static final long DELAYED = Long.MIN_VALUE / 4;
+    /** The lowest time of a message that was released with XNACK DELAY. That needs level 8. */
+    private static final long DELAYED = Long.MIN_VALUE / 4;
+
+    /** Such a time holds the end of the delay, and below it the number of bits of its length. */
+    private static final int DELAY_LENGTH_BITS = 6;
 
     /** The time of a released message that waits in one of the {@link KeyQueues}. Without ORDERBY, it is due at once. */
     static final long WAITING = -1;
@@ -129,6 +132,23 @@ public final class PendingCursor {
 
     public static boolean isReleased(final long deliveredMs) {
         return deliveredMs < 0;
+    }
+
+    static long delayed(final long nowMs, final long delayMs) {
+        return DELAYED + (((nowMs + delayMs) << DELAY_LENGTH_BITS) | (Long.SIZE - Long.numberOfLeadingZeros(delayMs)));
+    }
+
+    static long endOfDelay(final long deliveredMs) {
+        return (deliveredMs - DELAYED) >> DELAY_LENGTH_BITS;
+    }
+
+    /** The same time, unless a clock that was ahead has given it. A delivery then starts now, and a delay lasts at most twice its length. */
+    public static long correctedFor(final long nowMs, final long deliveredMs) {
+        if (!isDelayed(deliveredMs)) {
+            return Math.min(nowMs, deliveredMs);
+        }
+        final long longestMs = (1L << (deliveredMs & ((1 << DELAY_LENGTH_BITS) - 1))) - 1;
+        return Math.min(deliveredMs, delayed(nowMs, longestMs));
     }
 
     static boolean isDelayed(final long deliveredMs) {

@@ -131,19 +131,24 @@ public final class DeliveryTimeWriter implements BackgroundTask {
     private boolean resetFutureTimes() {
         final PendingCursor pending = groups.pending();
         boolean has = pending.seekRun(nextId, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
-        while (has && pending.deliveredMs() <= groups.nowMs() && rowsLeft-- > 0) {
+        while (has && pending.deliveredMs() == corrected(pending) && rowsLeft-- > 0) {
             has = pending.nextRun();
         }
         if (!has) {
             return true;
         }
         nextId.set(pending.id());
-        if (pending.deliveredMs() > groups.nowMs()
+        final long timeMs = corrected(pending);
+        if (pending.deliveredMs() != timeMs
                 && groups.writer().reserve(groups.writer().changeBytes(1))) {
-            groups.writer().setTimeOfRun(nextId, groups.nowMs());
+            groups.writer().setTimeOfRun(nextId, timeMs);
             hasChangedTimes = true;
             rowsLeft -= ROWS_PER_CHANGE;
         }
         return false;
+    }
+
+    private long corrected(final PendingCursor pending) {
+        return PendingCursor.correctedFor(groups.nowMs(), pending.deliveredMs());
     }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A consumer group with a name of one letter, as the committed log describes it, decoded without the product's classes.
@@ -52,7 +53,7 @@ record ObservedGroup(
 
     private static final int KIND_IN_KEY = 17;
 
-    /** Is added to the end of an XNACK DELAY. */
+    /** Is added to the end of an XNACK DELAY, which stands above six further bits. */
     private static final long DELAYED = Long.MIN_VALUE / 4;
 
     static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
@@ -118,18 +119,19 @@ record ObservedGroup(
                         optional(ownValue, 17),
                         optional(ownValue, 18) != 0,
                         optional(ownValue, 19),
-                        select(times, (id, timeMs) -> timeMs == -1, 0).keySet(),
-                        select(times, (id, timeMs) -> !RELEASED.equals(pending.get(id)), 0)),
+                        select(times, (id, timeMs) -> timeMs == -1, LongUnaryOperator.identity())
+                                .keySet(),
+                        select(times, (id, timeMs) -> !RELEASED.equals(pending.get(id)), LongUnaryOperator.identity())),
                 optional(ownValue, 16) / 2,
-                select(times, (id, timeMs) -> timeMs >= DELAYED && timeMs < -1, DELAYED));
+                select(times, (id, timeMs) -> timeMs >= DELAYED && timeMs < -1, timeMs -> (timeMs - DELAYED) / 64));
     }
 
     private static Map<String, Long> select(
-            final Map<String, Long> times, final BiPredicate<String, Long> isWanted, final long origin) {
+            final Map<String, Long> times, final BiPredicate<String, Long> isWanted, final LongUnaryOperator decode) {
         final Map<String, Long> selected = new TreeMap<>();
         times.forEach((id, timeMs) -> {
             if (isWanted.test(id, timeMs)) {
-                selected.put(id, timeMs - origin);
+                selected.put(id, decode.applyAsLong(timeMs));
             }
         });
         return selected;
