@@ -51,6 +51,7 @@ final class StreamRightsIT {
         client("groups\nwaiting\nmembers\nstatus\n").expect(0, "orders\tg\t");
         client("", "xrange", "secret").expect(1, "read=secret");
         try (RespClient admin = cluster.client(1)) {
+            admin.call("XGROUP", "POLICY", "orders", "g", "MAXDELIVER", 1, "DEADLETTER", "dead");
             admin.call(
                     "XADD",
                     "dead",

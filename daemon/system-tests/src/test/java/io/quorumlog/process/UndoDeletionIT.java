@@ -106,7 +106,9 @@ final class UndoDeletionIT {
                     "XGROUP CREATE jobs g 0",
                     "XGROUP POLICY jobs g REDELIVER 3600000 ORDERBY k",
                     "XCFGSET jobs TRIMACKED 0",
-                    "XREADGROUP GROUP g c STREAMS jobs >")) {
+                    "XREADGROUP GROUP g c STREAMS jobs >",
+                    "XNACK jobs g FAIL IDS 1 3 DELAY 3600000",
+                    "XGROUP PAUSE jobs g")) {
                 assertFalse(client.call((Object[]) command.split(" ", -1)) instanceof RespClient.Failure, command);
             }
             ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
@@ -122,12 +124,18 @@ final class UndoDeletionIT {
                             "--prefix",
                             "r:",
                             "--finish")
-                    .expect(0, "3 pending messages");
+                    .expect(0, "due at once: 1 pending messages");
 
             assertTrue(client.call("XINFO", "CONFIG", "r:later")
                     .toString()
                     .contains("schedule-field, at, schedule-target, r:jobs"));
             assertTrue(client.call("XINFO", "CONFIG", "r:jobs", "g").toString().contains("orderby, k"));
+            assertEquals(3L, ((List<?>) client.call("XPENDING", "r:jobs", "g")).get(0));
+            assertEquals(1L, client.call("XGROUP", "RESUME", "r:jobs", "g"));
+            assertEquals(
+                    "[[r:jobs, [[3-0, [k, b]]]]]",
+                    client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">")
+                            .toString());
             assertNull(client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">"), "2-0 waits for 1-0");
             ToolRun.client(cluster, "", "waiting", "r:jobs").expect(0, "\ta\t");
             client.call("XACK", "r:jobs", "g", "1-0");

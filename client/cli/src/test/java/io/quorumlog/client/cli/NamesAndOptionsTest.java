@@ -138,6 +138,28 @@ class NamesAndOptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, n, false", "true, '', false", "true, y, true", "false, n, true"})
+    void onlyAPersonIsAskedBeforeABareDurationRemovesMessages(
+            final boolean isTerminal, final String typed, final boolean isSent) {
+        answer("xcfgset s maxage 7", "+OK\r\n");
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        final int status = new ClientMain(
+                        new ByteArrayInputStream((typed + "\n").getBytes(UTF_8)),
+                        out,
+                        new ByteArrayOutputStream(),
+                        isTerminal,
+                        Map.of(),
+                        user -> null)
+                .run(("--servers " + node.address() + " --timeout 60 xcfgset s maxage 7").split(" ", -1));
+
+        assertEquals(isSent ? 0 : 1, status);
+        assertEquals(
+                (isTerminal ? "Remove the messages of 's' after 7 ms? [y/N] " : "") + (isSent ? "OK\n" : ""),
+                out.toString(UTF_8));
+    }
+
+    @ParameterizedTest
     @CsvSource({"--own", "--to", "--yes"})
     void fieldThatVersion05AcceptedIsSentWithAWarning(final String field) {
         answer(Pattern.quote("xadd t * " + field + " b"), ":7\r\n");
