@@ -819,8 +819,8 @@ enum SourceDefect implements KnownMistake {
             Mix.of(FAST_FAILOVERS, STREAMS),
             Set.of("Liveness"),
             "stream/cleaner/Cleaner.java",
-            "!mover.move(target)",
-            "true"),
+            "mover.move(target)",
+            "false"),
     ALL_THAT_SHOWS_COPIES(
             "56",
             "ALL returns a moved message again",
