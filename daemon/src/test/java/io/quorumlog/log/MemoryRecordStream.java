@@ -389,7 +389,7 @@ public final class MemoryRecordStream implements RecordStream {
         for (int i = 0; i < files.size(); i++) {
             final File file = files.get(i);
             copy.begin(file.number);
-            copy.current.bytes.putBytes(0, file.bytes, 0, fileBytes);
+            copy.current.bytes.putBytes(0, file.bytes, 0, file.bytes.capacity());
             copy.current.end = file.end;
         }
         copy.flushedBefore = flushedBefore;
