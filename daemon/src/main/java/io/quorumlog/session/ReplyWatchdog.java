@@ -45,6 +45,7 @@ public final class ReplyWatchdog {
 
     // The measures at the previous tick.
     private long commitIndex;
+    private boolean hadUncommittedEntries;
     private long term;
     private long confirmedRead;
     private long tableProgress;
@@ -104,6 +105,7 @@ public final class ReplyWatchdog {
         confirmationTicks = isReplicating || consensus.confirmedRead() != confirmedRead ? 0 : confirmationTicks + 1;
         tableTicks = ports.streams().tableProgress() != tableProgress ? 0 : tableTicks + 1;
         commitIndex = ports.log().commitIndex();
+        hadUncommittedEntries = hasUncommittedEntries();
         term = consensus.term();
         confirmedRead = consensus.confirmedRead();
         tableProgress = ports.streams().tableProgress();
@@ -182,7 +184,9 @@ public final class ReplyWatchdog {
 
     /** Whether this leader has uncommitted entries, and their replication has made no progress for too long. */
     public boolean areCommitsStalled() {
+        // The ticks also count while the log is all committed, so a new entry must first be measured.
         return replicationTicks > PATIENCE_TICKS
+                && hadUncommittedEntries
                 && hasUncommittedEntries()
                 && ports.log().commitIndex() == commitIndex
                 && consensus.term() == term;

@@ -3,6 +3,7 @@ package io.quorumlog.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.SingleMember;
@@ -63,6 +64,22 @@ final class HealthyWaitTest {
         assertTrue(slowly(leader.client, "APPEND " + "x".repeat(600_000)).matches(":\\d+"));
 
         assertTrue(reader.ask().matches(":\\d+") && writer.ask().matches(":\\d+"));
+    }
+
+    /** Reads keep the watchdog running, while nothing is there to commit. */
+    @Test
+    void forwardedWriteAfterAQuietTimeIsNoStall() {
+        cluster.members.forEach(each -> each.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        final ScriptedCluster.Member follower = cluster.except(leader).get(0);
+        follower.ask("XADD s 1 f v");
+        cluster.delayFrames(5);
+        for (int i = 0; i < 15 * TIMEOUT_MS / 5; i++) {
+            leader.connect().send("LAST");
+            cluster.run(5);
+        }
+
+        assertEquals("$3 2-0", follower.ask("XADD s 2 f v"));
+        assertNothingEnded();
     }
 
     /** Heartbeats pass between the entries, and the log is never all committed. */
