@@ -10,6 +10,7 @@ import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.tls.TlsFiles;
@@ -349,7 +350,7 @@ public final class Server implements AutoCloseable {
 
     /** A name for a message. */
     static String shown(String name) {
-        return "'" + new String(name.getBytes(ISO_8859_1), UTF_8).replaceAll("\\p{Cc}", "?") + "'";
+        return StreamNames.quoted(name.getBytes(ISO_8859_1));
     }
 
     /** The next command connects again. */
