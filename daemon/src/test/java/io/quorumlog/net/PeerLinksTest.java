@@ -432,7 +432,7 @@ class PeerLinksTest {
         final Socket socket = connectAs(node, 1);
         node.awaitEvents("up 1");
 
-        nowNs.addAndGet(NetSettings.KEEP_ALIVE_NS - PeerLink.KEEP_ALIVE_EARLY_NS - 1);
+        nowNs.addAndGet(NetSettings.KEEP_ALIVE_NS / 5 * 4 - 1);
         takeATurn(node);
         assertEquals(0, socket.getInputStream().available());
         nowNs.addAndGet(1);
@@ -777,6 +777,32 @@ class PeerLinksTest {
         final TestNode node = acceptor();
         final Socket leader = connectAs(node, 1);
         node.awaitEvents("up 1");
+        beginLargeFrame(node, leader);
+    }
+
+    /** The leader steps down after an election timeout of its own, which may be shorter than the usual interval. */
+    @Test
+    void memberThatReceivesALargeFrameSendsFourKeepAlivesPerElectionTimeout() throws IOException {
+        final AtomicLong nowNs = new AtomicLong(1);
+        final TestNode node =
+                closed(new TestNode(2, 0, nowNs::get, TestNode.ELECTION_TIMEOUT_NS, TestNode.nobody(1)));
+        final Socket leader = connectAs(node, 1);
+        node.awaitEvents("up 1");
+        nowNs.addAndGet(TestNode.ELECTION_TIMEOUT_NS / 4);
+        takeATurn(node);
+        assertEquals(0, leader.getInputStream().available(), "an idle connection needs none yet");
+
+        beginLargeFrame(node, leader);
+
+        for (int i = 0; i < 4; i++) {
+            assertEquals(MessageKind.KEEP_ALIVE, nextKind(leader));
+            takeATurn(node);
+            assertEquals(0, leader.getInputStream().available());
+            nowNs.addAndGet(TestNode.ELECTION_TIMEOUT_NS / 4);
+        }
+    }
+
+    private static void beginLargeFrame(final TestNode node, final Socket leader) throws IOException {
         final UnsafeBuffer whole = new UnsafeBuffer(new byte[AppendEntries.LENGTH + 500_000]);
         new AppendEntries().wrapAndEncode(whole, 0, 1, 9).entryBytes(500_000);
         final byte[] frame = new byte[PeerMessage.HEADER_LENGTH];

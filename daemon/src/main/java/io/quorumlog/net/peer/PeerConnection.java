@@ -12,6 +12,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.net.io.Chunk;
 import io.quorumlog.net.io.Connection;
 import io.quorumlog.net.io.NetLimits;
+import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.PeekedChannel;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsHandshaker;
@@ -37,6 +38,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private static final long PROMPT_REFUSAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int KEEP_ALIVES_PER_TIMEOUT = 4;
 
     private enum Stage {
         CONNECTING,
@@ -140,6 +142,20 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     long lastSentNs() {
         return lastSentNs;
+    }
+
+    /**
+     * While a large frame arrives, the leader hears nothing else from this member, and it steps down after an election
+     * timeout of silence.
+     */
+    long keepAliveIntervalNs() {
+        if (!hasPartOfAFrame()) {
+            return NetSettings.KEEP_ALIVE_NS;
+        }
+        final long timeoutNs = theirElectionTimeoutMs > 0
+                ? TimeUnit.MILLISECONDS.toNanos(theirElectionTimeoutMs)
+                : links.electionTimeoutNs();
+        return Math.min(NetSettings.KEEP_ALIVE_NS, timeoutNs / KEEP_ALIVES_PER_TIMEOUT);
     }
 
     /** Returns the peer's setting, or 0 if it did not report it. */

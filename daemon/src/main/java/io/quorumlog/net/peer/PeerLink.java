@@ -33,8 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** A keep-alive is sent up to this much early if the loop is awake anyway, which saves a wake-up. */
-    public static final long KEEP_ALIVE_EARLY_NS = NetSettings.KEEP_ALIVE_NS / 5;
 
     /** An address at which the peer may listen. */
     private record Target(String address, int port, HostResolver lookup) {}
@@ -167,7 +165,8 @@ public final class PeerLink {
         if (current != null) {
             if (nowNs - current.lastReceivedNs() >= links.silenceNs()) {
                 current.close("silent for " + (nowNs - current.lastReceivedNs()) / 1_000_000 + " ms");
-            } else if (nowNs - current.lastSentNs() >= NetSettings.KEEP_ALIVE_NS - KEEP_ALIVE_EARLY_NS) {
+            } else if (nowNs - current.lastSentNs() >= current.keepAliveIntervalNs() / 5 * 4) {
+                // Sending it a little early, while the loop is awake anyway, saves a wake-up.
                 current.sendKeepAlive(nowNs);
             }
         } else if (attempt != null) {
@@ -202,7 +201,7 @@ public final class PeerLink {
     long waitNs(final long nowNs) {
         if (current != null) {
             final long silence = current.lastReceivedNs() + links.silenceNs() - nowNs;
-            final long keepAlive = current.lastSentNs() + NetSettings.KEEP_ALIVE_NS - nowNs;
+            final long keepAlive = current.lastSentNs() + current.keepAliveIntervalNs() - nowNs;
             return Math.max(0, Math.min(silence, keepAlive));
         }
         if (attempt != null) {

@@ -536,6 +536,10 @@ public final class PeerLinks implements PeerTransport {
         return maxOutputBytes;
     }
 
+    long electionTimeoutNs() {
+        return settings.electionTimeoutNs();
+    }
+
     long silenceNs() {
         return settings.silenceNs();
     }
