@@ -64,12 +64,17 @@ final class SlowLinkIT {
                 .toList());
     }
 
-    /** The transfer takes a hundred election timeouts. One message is one frame, and heartbeats pass between the parts of many. */
+    /**
+     * The transfer takes twenty election timeouts, twice as long as a request waits without progress. One message is one frame, and
+     * heartbeats pass between the parts of many.
+     */
     @ParameterizedTest
     @CsvSource({"1, 16340, 4", "160, 64, 3"})
     void largestTransactionGetsItsReplyOverALinkThatNeedsHalfAMinute(
             final int messages, final int kib, final int mbits) {
         cluster.setting("max-entry-bytes", 16 << 20);
+        // The link queues packets for up to 500 ms, and a new JVM on a shared core needs as long to copy the message.
+        cluster.setting("election-timeout-ms", 1500);
         final int leader = cluster.startAll();
         cluster.awaitAllFollow();
         final long term = cluster.term();
