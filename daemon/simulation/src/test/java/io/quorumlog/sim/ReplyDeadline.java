@@ -36,6 +36,8 @@ final class ReplyDeadline {
     private long checkedNs;
     private long commitIndex;
     private Request unconfirmed;
+    private Request probedLate;
+    private long freshRead;
 
     /** An entry that the leader had at some time, to see how long it takes until this node has it committed. */
     private long sampledIndex;
@@ -78,6 +80,7 @@ final class ReplyDeadline {
         }
         followBacklog();
         followConfirmation(oldest, context);
+        followLateProbe(oldest, context);
         final long sinceNs =
                 Math.max(Math.max(oldest.sentNs(), progressNs), Math.max(node.waitsSinceNs(), lastStartOnHungDiskNs()));
         final boolean awaitsDisk =
@@ -101,6 +104,18 @@ final class ReplyDeadline {
             unconfirmed = oldest;
         } else if (unconfirmed == oldest) {
             unconfirmed = null;
+            onProgress();
+        }
+    }
+
+    /** A follower that is catching up can reach the index of a read that it asked for long ago. That allows one second wait. */
+    private void followLateProbe(final Request oldest, final CommandContext context) {
+        final long previous = freshRead;
+        freshRead = context.node().ports().consensus().freshRead();
+        final boolean isBehind =
+                isSampled && simulation.queue().nowNs() - sampledNs > simulation.plan().electionTimeoutNs;
+        if (freshRead != previous && isBehind && probedLate != oldest) {
+            probedLate = oldest;
             onProgress();
         }
     }
