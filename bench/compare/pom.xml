@@ -11,12 +11,14 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- Only in the profile compare. It shares the package of bench, which has all code that needs no other system's client. -->
+  <!-- Only in the profile compare. It shares the packages of bench, which has all code that needs no other system's client. -->
   <artifactId>quorumlog-compare</artifactId>
   <name>quorumlog compare</name>
 
   <properties>
     <kafka.version>4.4.0</kafka.version>
+    <amqp-client.version>5.38.0</amqp-client.version>
+    <jnats.version>2.26.2</jnats.version>
   </properties>
 
   <dependencies>
@@ -39,6 +41,16 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.rabbitmq</groupId>
+      <artifactId>amqp-client</artifactId>
+      <version>${amqp-client.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+      <version>${jnats.version}</version>
     </dependency>
   </dependencies>
 

@@ -22,7 +22,7 @@ public final class Statistics {
     }
 
     /** Formats the median and the ends of its interval, each with the given format. */
-    static String summary(final String format, final DoubleStream values) {
+    public static String summary(final String format, final DoubleStream values) {
         final double[] sorted = values.sorted().toArray();
         final int outside = outsideOfInterval(sorted.length);
         return String.format(
@@ -45,7 +45,7 @@ public final class Statistics {
     }
 
     /** Summarizes the ratios between values of the same round. */
-    static String ratio(final List<Double> dividends, final List<Double> divisors) {
+    public static String ratio(final List<Double> dividends, final List<Double> divisors) {
         return summary(
                 "%.2f", IntStream.range(0, dividends.size()).mapToDouble(i -> dividends.get(i) / divisors.get(i)));
     }

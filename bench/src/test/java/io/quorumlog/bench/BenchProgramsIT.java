@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients, groups, paired, report, streams and tail really run, if only briefly, and leave nothing behind. */
+/** The commands catch-up, clients, groups, jobs, paired, report, streams and tail really run, if only briefly, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
     /** It comes with redis-cli, and is the server under another name. */
@@ -26,6 +26,22 @@ final class BenchProgramsIT extends BenchScript {
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
                 outcome.output().matches("(?s).* 500 while .* in .* s: [1-9]\\d* MB/s.*meanwhile: .*"),
+                outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    void jobsAreFinishedInEveryRow(@TempDir final Path programs) throws IOException {
+        assumeTrue(Files.isExecutable(REDIS), "Redis is not installed");
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
+
+        final Outcome outcome = run("jobs", "--redis=" + server, "--rounds=1", "--seconds=0.2", "--warm-up=0");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output()
+                        .matches("(?s).*Every job was finished.*--- \\|\\n(\\|[^|]+\\| \\d[^\\n]*\\n){8}\\n"
+                                + ".*divided by \\| redis-server .*one at a time \\| \\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
