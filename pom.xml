@@ -69,9 +69,9 @@
     <tls-channel.version>0.10.1</tls-channel.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jffi.version>1.4.7</jffi.version>
-    <jline.version>4.7.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
@@ -79,8 +79,9 @@
 
     <!-- Test libraries -->
     <archunit.version>1.5.1</archunit.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- The same as that of the Kubernetes model, which decides the version of the Jackson annotations. -->
     <jackson-databind.version>3.2.3</jackson-databind.version>
     <jedis.version>8.0.2</jedis.version>
     <junit.version>6.1.3</junit.version>
@@ -88,7 +89,7 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
     <playwright.version>1.64.0</playwright.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
 
     <!-- Plugins. From 3.7 on, exec and Surefire want Maven 3.9, and 3.8 is what Debian has. -->
     <assembly-plugin.version>3.8.0</assembly-plugin.version>

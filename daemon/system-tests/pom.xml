@@ -246,9 +246,6 @@
                 <artifactItem><groupId>net.openhft</groupId><artifactId>compiler</artifactId><version>2026.2</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>posix</artifactId><version>2026.2</version></artifactItem>
                 <artifactItem><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>2.6.1</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.84</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.84</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>1.84</version></artifactItem>
                 <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>4.7.0</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></artifactItem>
@@ -278,9 +275,6 @@
                 <artifactItem><groupId>net.openhft</groupId><artifactId>compiler</artifactId><version>2026.2</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>posix</artifactId><version>2026.2</version></artifactItem>
                 <artifactItem><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>2.6.1</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.84</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.84</version></artifactItem>
-                <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>1.84</version></artifactItem>
                 <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>4.7.0</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></artifactItem>
