@@ -711,20 +711,12 @@
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <version>${cyclonedx-plugin.version}</version>
             <inherited>false</inherited>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeAggregateBom</goal>
-                </goals>
-                <configuration>
-                  <outputFormat>json</outputFormat>
-                  <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <excludeArtifactId>quorumlog-seeds,quorumlog-fake-node,quorumlog-dist</excludeArtifactId>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <excludeArtifactId>quorumlog-seeds,quorumlog-fake-node,quorumlog-dist</excludeArtifactId>
+            </configuration>
           </plugin>
         </plugins>
       </build>
