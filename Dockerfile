@@ -1,5 +1,5 @@
-# Build: a runnable jar.
-FROM maven:3.9-eclipse-temurin-25 AS build
+# Build: a runnable jar. It is the same for every platform, so Maven never runs under emulation.
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /build
 # The poms alone first: what they need is downloaded once, and not again for each change of a source.
 COPY pom.xml ./
@@ -26,7 +26,7 @@ RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl daemon -am
 COPY scripts/run-java daemon/src/main/docker/healthcheck programs/
 RUN chmod 755 programs/*
 
-# The web console is an image of its own: a node needs none of it.
+# The CLI, with its web console, is an image of its own: a node needs none of it.
 FROM build AS build-console
 COPY client/src/main client/src/main
 COPY client/processes/src/main client/processes/src/main

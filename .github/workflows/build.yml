@@ -81,14 +81,19 @@ jobs:
             echo "::error::the tag $GITHUB_REF_NAME is not the version in pom.xml"
             exit 1
           fi
-      - name: Publish the image
+      - uses: docker/setup-qemu-action@v3
+        with:
+          platforms: arm64
+      - uses: docker/setup-buildx-action@v3
+      - name: Publish the images of the node and the CLI
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
-          docker build --tag "$image" .
+          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          version=${GITHUB_REF_NAME#v}
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$image"
+          docker buildx build --platform linux/amd64,linux/arm64 --push --tag "$image:$version" .
+          docker buildx build --platform linux/amd64,linux/arm64 --push --tag "$image-client:$version" --target console .
       - name: Publish the files
         env:
           GH_TOKEN: ${{ github.token }}
