@@ -29,7 +29,7 @@ public record ValueCompletion(Value value) implements Completion {
     @Override
     public void succeed(final PendingReplies slot, final CommandContext context) {
         value.write(context.replies(), slot.firstDetail(), slot.secondDetail());
-        if (value == Value.ADDED_ID) {
+        if (Value.isAddedMessage(value)) {
             context.node().traffic().countMessages(1);
         }
     }

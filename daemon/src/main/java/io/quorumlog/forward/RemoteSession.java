@@ -279,7 +279,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
         } else {
             result.writeTo(context.replies());
         }
-        if (result.value() == Value.ADDED_ID) {
+        if (Value.isAddedMessage(result.value())) {
             context.node().traffic().countMessages(1);
         }
         if (result.changes() > 0 && !result.isRepeatable()) {

@@ -16,7 +16,7 @@ public final class Errors {
     /** The unsupported Redis commands that an application is likely to send. */
     private static final Set<String> OF_OTHER_TYPES = Set.of(
             ("GET SET SETEX SETNX MGET MSET INCR INCRBY DECR HGET HSET HMGET HMSET HGETALL HDEL LPUSH RPUSH LPOP RPOP BLPOP"
-                            + " BRPOP LRANGE LLEN SADD SREM SMEMBERS ZADD ZCOUNT ZRANGE ZRANGEBYSCORE ZPOPMIN EVAL EVALSHA"
+                            + " BRPOP LRANGE LLEN SADD SREM SMEMBERS ZRANGE ZRANGEBYSCORE ZPOPMIN EVAL EVALSHA"
                             + " PSETEX GETSET GETDEL GETEX STRLEN DECRBY HSETNX HINCRBY HEXISTS HKEYS HLEN HSCAN LINDEX LMOVE"
                             + " BLMOVE LREM LTRIM SCARD SISMEMBER SPOP SSCAN ZCARD ZINCRBY ZREM ZREVRANGE ZSCAN ZSCORE"
                             + " SETBIT GETBIT PFADD GEOADD FCALL PUBLISH SPUBLISH PUBSUB RENAME")
@@ -96,7 +96,7 @@ public final class Errors {
                     + " words is too large; the limits are " + RespLimits.MAX_STREAM_ARGUMENTS + " words and "
                     + maxRequestBytes + " bytes";
         }
-        if (command == Command.XADD) {
+        if (command == Command.XADD || command == Command.ZADD) {
             return "TOOBIG a message of " + argumentBytes(request) + " bytes exceeds max-entry-bytes=" + maxEntryBytes;
         }
         final int payload = command.payloadArgument();

@@ -1,5 +1,7 @@
 package io.quorumlog.request;
 
+import org.jspecify.annotations.Nullable;
+
 /** A reply that fits in two numbers, so that it needs no allocation. */
 public enum Value implements Result.Pending {
     OK,
@@ -7,7 +9,14 @@ public enum Value implements Result.Pending {
     EMPTY_ARRAY,
     INTEGER,
     /** The ID of a message that the request has added. */
-    ADDED_ID;
+    ADDED_ID,
+    /** The number 1, for a message that the request has added. */
+    ADDED_ONE;
+
+    /** Whether a {@link Result#value} reports a new message. */
+    public static boolean isAddedMessage(final @Nullable Object value) {
+        return value == ADDED_ID || value == ADDED_ONE;
+    }
 
     public void write(final Replies replies, final long first, final long second) {
         switch (this) {
@@ -16,6 +25,7 @@ public enum Value implements Result.Pending {
             case EMPTY_ARRAY -> replies.arrayHeader(0);
             case INTEGER -> replies.integer(first);
             case ADDED_ID -> replies.id(first, second);
+            case ADDED_ONE -> replies.integer(1);
         }
     }
 }

@@ -34,6 +34,7 @@ import io.quorumlog.command.stream.PendingCommand;
 import io.quorumlog.command.stream.RangeCommand;
 import io.quorumlog.command.stream.ScanCommand;
 import io.quorumlog.command.stream.SetIdCommand;
+import io.quorumlog.command.stream.SymfonyCommands;
 import io.quorumlog.command.stream.TrimCommand;
 import io.quorumlog.command.stream.XRead;
 import io.quorumlog.command.stream.XReadGroup;
@@ -82,6 +83,8 @@ final class Handlers {
             case BACKUP -> new BackupCommand();
             case ERASE -> new EraseCommand();
             case XADD -> add;
+            case ZADD -> SymfonyCommands::zadd;
+            case ZCOUNT -> SymfonyCommands::zcount;
             case XACK -> acknowledge;
             case XTRIM -> trim;
             case XDEL -> deleteMessages;

@@ -365,7 +365,7 @@ final class TransactionRun {
         } else {
             result.writeTo(replies.replies);
         }
-        messages += result.value() == Value.ADDED_ID ? 1 : 0;
+        messages += Value.isAddedMessage(result.value()) ? 1 : 0;
         final String audit = result.audit();
         if (audit != null) {
             batch.unlessDiscarded(() -> context.audit(audit));

@@ -71,6 +71,8 @@ class StreamRightsTest {
         RCM XINFO LAG S 0
         M   XCFGSET S IDMP-DURATION 5
         AM  XCFGSET own2 MAXAGE 0 SCHEDULE at S
+        AM  ZADD S NX 1900000000000 job
+        RCM ZCOUNT S 0 1900000000000
         RCM EXISTS own S
         RCM WATCH own S
         RCM TYPE S
@@ -138,14 +140,16 @@ class StreamRightsTest {
         leader.ask(
                 "XGROUP CREATE own g 0 MKSTREAM",
                 "XGROUP CREATE ours:1 g 0 MKSTREAM",
+                "XCFGSET ours:later SCHEDULE at own",
                 "XGROUP CREATE theirs g 0 MKSTREAM",
                 "XADD theirs 1 f v");
         final String theirs = leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs");
         for (final String line : REQUESTS.lines().toList()) {
             final String request = line.substring(4);
             final Command command = commandOf(line);
-            for (final String stream : List.of("ours:1", "theirs", "missing")) {
-                final boolean isAllowed = stream.equals("ours:1")
+            final String ours = command == Command.ZADD || command == Command.ZCOUNT ? "ours:later" : "ours:1";
+            for (final String stream : List.of(ours, "theirs", "missing")) {
+                final boolean isAllowed = stream.equals(ours)
                         && line.substring(0, 4).contains(right.name().substring(0, 1));
                 final String sent = request.replaceAll("\\bS\\b", stream);
                 // A follower serves reads and WATCH by itself.

@@ -79,6 +79,14 @@ class QueueOnFullDiskTest {
         assertFalse(leader.ask("XADD later * at +1s" + PAYLOAD).startsWith("-"));
     }
 
+    @Test
+    void fullDiskRefusesZaddButNotTheZcountOfWorkers() {
+        leader.ask("XCFGSET later SCHEDULE at jobs");
+        final int count = fill(i -> "ZADD later NX 1900000000000 " + "v".repeat(23_000));
+        assertTrue(count > 0);
+        assertEquals(":" + count + " :0", leader.ask("XLEN later", "ZCOUNT later 0 " + cluster.wallMs()));
+    }
+
     /** Their rows take more than a step of the cleaner copies. */
     @Test
     void scheduleOfSmallScatteredMessagesEmpties() {

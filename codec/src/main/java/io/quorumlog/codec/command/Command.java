@@ -305,6 +305,12 @@ public enum Command {
     WAIT(writesNothing(2, 2).forStreamUsers().flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
     WAITAOF(writesNothing(3, 3).forStreamUsers().flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS, QUEUED_IN_MULTI)),
     XCFGSET(changesStreams(1, ANY, FIRST, UPDATES)),
+    // Their handlers check the number of arguments, so that the error explains the one supported form.
+    ZADD(changesStreams(1, ANY, FIRST, MESSAGES)
+            .right(StreamRight.ADD)
+            .flags(BOUNDED_WORK)
+            .without(ENDS_BATCH)),
+    ZCOUNT(readsStreams(1, ANY, FIRST)),
     UNLINK(changesStreams(1, ANY, ALL, DELETIONS).flags(STARTS_BATCH)),
     EXISTS(readsStreams(1, ANY, ALL)),
     TYPE(readsStreams(1, 1, FIRST)),

@@ -147,7 +147,18 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         final boolean exists = Lookups.select(request, 1, streams);
         final Schedule schedule = exists ? streams.schedules().settings() : null;
         final ScheduledMessage scheduled =
-                schedule == null ? null : new ScheduledMessage(request, firstField, schedule, streams.nowMs());
+                schedule == null ? null : ScheduledMessage.of(request, firstField, schedule, streams.nowMs());
+        return add(exists, scheduled, call, result);
+    }
+
+    /** Adds to the selected stream, as an XADD with the ID * and no options does. */
+    static Result addScheduled(final ScheduledMessage message, final Call call, final Result result) {
+        return new AddCommand().add(true, message, call, result);
+    }
+
+    private Result add(
+            final boolean exists, final @Nullable ScheduledMessage scheduled, final Call call, final Result result) {
+        final Streams streams = call.streams();
         final int length =
                 streams.writer().fieldsOffset() + (scheduled == null ? fieldsLength() : scheduled.fieldsLength());
         final int maxLength = streams.writer().maxMessageBytes();

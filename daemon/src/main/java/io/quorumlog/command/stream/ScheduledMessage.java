@@ -11,49 +11,58 @@ import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.ScheduledTime;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The message of an XADD to the selected stream, which has a SCHEDULE. Its time is stored as Unix milliseconds, and it trims nothing. */
+/** A new message for the selected stream, which has a SCHEDULE. Its time is stored as Unix milliseconds, and it trims nothing. */
 final class ScheduledMessage implements StreamOperations.NewMessage {
-    private final Request request;
-    private final int firstField;
+    /** The fields and their values, by position. A word is valid until the next call. */
+    private final IntFunction<DirectBuffer> words;
+
+    private final int wordCount;
     private final Schedule schedule;
     private final ScheduledTime time;
-    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
-    /** The position of the time among the arguments. */
+    /** The position of the time among the words. */
     private int timeAt;
 
-    ScheduledMessage(final Request request, final int firstField, final Schedule schedule, final long nowMs) {
-        this.request = request;
-        this.firstField = firstField;
+    ScheduledMessage(
+            final IntFunction<DirectBuffer> words, final int wordCount, final Schedule schedule, final long nowMs) {
+        this.words = words;
+        this.wordCount = wordCount;
         this.schedule = schedule;
         int found = 0;
-        for (int at = firstField; at < request.argumentCount(); at += 2) {
-            if (argument(at).compareTo(schedule.field()) == 0) {
+        for (int at = 0; at < wordCount; at += 2) {
+            if (words.apply(at).compareTo(schedule.field()) == 0) {
                 found++;
                 timeAt = at + 1;
             }
         }
         time = switch (found) {
             case 0 -> ScheduledTime.MISSING;
-            case 1 -> ScheduledTime.sent(argument(timeAt), nowMs);
+            case 1 -> ScheduledTime.sent(words.apply(timeAt), nowMs);
             default -> ScheduledTime.REPEATED;
         };
     }
 
-    private DirectBuffer argument(final int at) {
-        view.wrap(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
-        return view;
+    /** The message of an XADD. */
+    static ScheduledMessage of(final Request request, final int firstField, final Schedule schedule, final long nowMs) {
+        final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+        final IntFunction<DirectBuffer> words = at -> {
+            view.wrap(
+                    request.buffer(), request.argumentOffset(firstField + at), request.argumentLength(firstField + at));
+            return view;
+        };
+        return new ScheduledMessage(words, request.argumentCount() - firstField, schedule, nowMs);
     }
 
     private DirectBuffer storedWord(final int at) {
         return at == timeAt && time.isConverted()
                 ? new UnsafeBuffer(Long.toString(time.ms()).getBytes(US_ASCII))
-                : argument(at);
+                : words.apply(at);
     }
 
     /** It aborts a transaction, whose XACK would otherwise lose the job. Null if the time is valid. */
@@ -70,8 +79,8 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
     }
 
     int fieldsLength() {
-        int length = ReplyWriter.headerLength(request.argumentCount() - firstField);
-        for (int at = firstField; at < request.argumentCount(); at++) {
+        int length = ReplyWriter.headerLength(wordCount);
+        for (int at = 0; at < wordCount; at++) {
             length += ReplyWriter.bulkLength(storedWord(at).capacity());
         }
         return length;
@@ -94,8 +103,8 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
 
     @Override
     public void writeFields(final MutableDirectBuffer message, final int offset) {
-        int to = offset + ReplyWriter.arrayHeader(message, offset, request.argumentCount() - firstField);
-        for (int at = firstField; at < request.argumentCount(); at++) {
+        int to = offset + ReplyWriter.arrayHeader(message, offset, wordCount);
+        for (int at = 0; at < wordCount; at++) {
             final DirectBuffer word = storedWord(at);
             to += ReplyWriter.bulk(message, to, word, 0, word.capacity());
         }
