@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 public final class SlowLine implements AutoCloseable {
     private static final int PIECE_BYTES = 2_000;
     private static final int BUFFER_BYTES = 8_192;
+    /** A thread that wakes up late makes up for this much, so that a busy machine does not lower the rate. */
+    private static final long CATCH_UP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ServerSocket server;
     private final String host;
@@ -38,7 +40,7 @@ public final class SlowLine implements AutoCloseable {
         void carry(int bytes) throws InterruptedException {
             long untilNs;
             synchronized (this) {
-                freeNs = Math.max(freeNs, System.nanoTime()) + (long) (bytes * nsPerByte);
+                freeNs = Math.max(freeNs, System.nanoTime() - CATCH_UP_NS) + (long) (bytes * nsPerByte);
                 untilNs = freeNs;
             }
             TimeUnit.NANOSECONDS.sleep(untilNs - System.nanoTime());
