@@ -381,6 +381,19 @@ class StreamRightsTest {
                 Stream.concat(logged.stream(), Stream.of("XADD s MAXLEN 1 22")).toList(), leader.environment.audits());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void warningOfUnreadMessagesNamesTheUserWhoSkippedThem(final boolean isAtLeader) {
+        final ReplicaClient client = logIn(isAtLeader ? leader : cluster.except(leader).get(0), "manage=jobs");
+        leader.ask("XADD jobs 1 f v", "XCFGSET jobs TRIMACKED 0");
+
+        assertEquals("+OK", client.ask("XGROUP CREATE jobs g $"));
+        cluster.run(1000);
+
+        final String notices = leader.environment.notices().toString();
+        assertTrue(notices.contains("that no group received, because user 'app' at"), notices);
+    }
+
     @Test
     void failedLoginIsLoggedWithoutWhatMayBeAPassword() {
         final ReplicaClient client = logIn(leader, "add=s");

@@ -83,6 +83,44 @@ final class BackupHoldTest {
     }
 
     @Test
+    void backupThatNeverFinishesLeavesTheHoldOfTheLastOne() {
+        member.ask("COMPACTION on");
+        write();
+        final long backup = backUp();
+        write();
+        member.ask("BACKUP START " + member.log.lastIndex());
+
+        passHours(1);
+
+        assertTrue(member.log.firstIndex() <= backup);
+    }
+
+    @Test
+    void finishedBackupReleasesWhatItHeldWhileItRan() {
+        member.ask("COMPACTION on", "BACKUP START 0");
+        write();
+        final long backup = backUp();
+
+        write();
+
+        assertTrue(member.log.firstIndex() > 1 && member.log.firstIndex() <= backup);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {47, 49})
+    void holdEndsIfAWrongClockHasDatedItMoreThan48HoursAhead(final int hours) {
+        member.ask("COMPACTION on");
+        write();
+        final long backup = backUp();
+        member.clockJumpMs -= TimeUnit.HOURS.toMillis(hours);
+
+        write();
+        member.idle(60);
+
+        assertEquals(hours < 48, member.log.firstIndex() <= backup);
+    }
+
+    @Test
     void changesOfTheTableAloneAreKeptToo() {
         member.ask("XGROUP CREATE a g 0 MKSTREAM");
         write();
