@@ -66,8 +66,14 @@
       <includes>
         <include>LICENSE</include>
         <include>SECURITY.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
       </includes>
+      <excludes>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>**/target/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/../../docs/monitoring</directory>

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive, unpacked elsewhere and used as its pages say, by somebody who is not root. */
 @Timeout(120)
@@ -154,22 +153,26 @@ final class ArchiveIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", "SECURITY.md"})
-    void relativeLinksResolveInsideTheArchive(final String page) throws IOException {
-        final Matcher link = RELATIVE_LINK.matcher(Files.readString(home.resolve(page)));
+    @Test
+    void relativeLinksResolveInsideTheArchive() throws IOException {
         final List<String> broken = new ArrayList<>();
         boolean hasLinks = false;
-        while (link.find()) {
-            hasLinks = true;
-            final Path target = home.resolve(link.group(1)).normalize();
-            if (!target.startsWith(home) || !Files.exists(target)) {
-                broken.add(link.group(1));
+        try (Stream<Path> files = Files.walk(home)) {
+            for (final Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                final Matcher link = RELATIVE_LINK.matcher(Files.readString(page));
+                while (link.find()) {
+                    hasLinks = true;
+                    final Path target = page.resolveSibling(link.group(1)).normalize();
+                    if (!target.startsWith(home) || !Files.exists(target)) {
+                        broken.add(home.relativize(page) + ": " + link.group(1));
+                    }
+                }
             }
         }
 
-        assertTrue(hasLinks, page + " has no relative links");
-        assertEquals(List.of(), broken, page);
+        assertTrue(hasLinks, "the pages have no relative links");
+        assertEquals(List.of(), broken);
     }
 
     @Test
