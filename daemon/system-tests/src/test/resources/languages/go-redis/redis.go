@@ -33,32 +33,27 @@ var Nil error
 type Options struct {
 	Addr, Username, Password string
 	TLSConfig                *tls.Config
+	Protocol, MaxRetries     int
+	DialerRetries            int
+	ReadTimeout              time.Duration
 }
 
 func (*Client) Close() error { return nil }
 
 func NewClient(*Options) *Client { return nil }
 
-type XReadGroupArgs struct {
-	Group, Consumer string
-	Streams         []string
-	Count           int64
-	Block           time.Duration
+type Error interface {
+	error
+	RedisError()
 }
 
-type XMessage struct {
-	ID     string
-	Values map[string]any
+type Cmder interface{ Err() error }
+
+type Pipeliner interface {
+	Do(ctx context.Context, args ...any) *Cmd
+	Exec(ctx context.Context) ([]Cmder, error)
 }
 
-type XStream struct{ Messages []XMessage }
+func (*Client) Pipeline() Pipeliner { return nil }
 
-type XStreamSliceCmd struct{}
-
-func (*XStreamSliceCmd) Result() ([]XStream, error) { return nil, nil }
-
-func (*Client) XReadGroup(context.Context, *XReadGroupArgs) *XStreamSliceCmd { return nil }
-
-func (*Client) XAck(ctx context.Context, stream, group string, ids ...string) *Cmd { return nil }
-
-func (*Cmd) Err() error { return nil }
+func (*Cmd) Val() any { return nil }

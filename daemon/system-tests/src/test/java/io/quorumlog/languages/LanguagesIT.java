@@ -132,9 +132,7 @@ final class LanguagesIT {
         Files.writeString(
                 directory.resolve("program.go"),
                 LanguagesPage.programs("Go", CLUSTER).get(0));
-        Files.writeString(
-                Files.createDirectories(directory.resolve("worker")).resolve("worker.go"),
-                Files.readString(Version.ROOT.resolve("docs/examples/streams/worker.go")));
+        Files.delete(JobApplication.GO.copy(directory, source -> source).resolve("go.mod"));
         for (final String file : List.of("go.mod", "go-redis/go.mod", "go-redis/redis.go")) {
             Files.createDirectories(directory.resolve(file).getParent());
             try (InputStream source = LanguagesIT.class.getResourceAsStream("/languages/" + file)) {
@@ -142,8 +140,7 @@ final class LanguagesIT {
             }
         }
 
-        for (final List<String> command :
-                List.of(List.of("gofmt", "-d", "program.go", "worker"), List.of("go", "vet", "./..."))) {
+        for (final List<String> command : List.of(List.of("gofmt", "-d", "."), List.of("go", "vet", "./..."))) {
             final List<String> words = new ArrayList<>(command);
             words.set(0, Library.installed("conda/bin/" + command.get(0)).toString());
             try (RunningProgram check = RunningProgram.start(directory, words.toArray(String[]::new))) {

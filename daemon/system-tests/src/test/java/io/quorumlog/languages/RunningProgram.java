@@ -60,6 +60,21 @@ final class RunningProgram implements AutoCloseable {
         }
     }
 
+    /** Runs a command, and fails with its output unless its status is 0. */
+    static void check(final Path directory, final String... command) {
+        try (RunningProgram program = start(directory, command)) {
+            final List<String> lines = program.awaitEnd();
+            if (program.process.exitValue() != 0) {
+                throw new AssertionError(command[0] + " has failed:\n" + String.join("\n", lines));
+            }
+        }
+    }
+
+    /** Sends SIGTERM. */
+    void terminate() {
+        process.destroy();
+    }
+
     /** Whole lines that it has printed so far. */
     List<String> lines() {
         try {

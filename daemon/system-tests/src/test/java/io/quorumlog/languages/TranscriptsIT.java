@@ -2,21 +2,21 @@ package io.quorumlog.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Types the commands of the manual's {@code console} blocks, and compares their output with the page. */
 class TranscriptsIT {
@@ -27,37 +27,76 @@ class TranscriptsIT {
 
     @Test
     @Tag("slow")
-    void quickStartAndWorkQueuesPrintWhatTheyShow() throws IOException {
-        Library.REDIS_PY.assume();
+    void pagesPrintWhatTheyShowOnOneCluster() throws IOException {
+        final JobApplication.Built billing = JobApplication.PYTHON.build(cluster.directory(), source -> source);
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
-        try (RunningProgram worker =
-                Library.REDIS_PY.start(cluster.directory(), LanguagesPage.example("streams/worker.py", cluster))) {
-            follow("start/quick-start.md");
+        final String[] quickStart = page("start/quick-start.md").split("billing.py work", -1);
+        follow(quickStart[0]);
+        try (RunningProgram worker = billing.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()), "work")) {
+            follow(quickStart[1]);
             assertEquals(
                     3,
                     worker.lines().stream()
                             .filter(line -> line.startsWith("failed "))
                             .count());
         }
-        follow("develop/work-queues.md");
+        follow(page("develop/work-queues.md"));
+        follow(page("develop/languages.md"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"worker.py", "worker.mjs", "Worker.java", "WithSpring.java", "worker.go"})
-    void pageShowsTheWorkerThatTheTestsRun(final String file) throws IOException {
-        assertTrue(page("develop/languages.md").contains(page("examples/streams/" + file)));
+    @Test
+    @Tag("slow")
+    void readmesProgramSurvivesTheLeadersDeath() throws IOException {
+        Library.REDIS_PY.assume();
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        cluster.lead(1);
+        RunningProgram.check(cluster.directory(), "sh", "-c", command(inReadme("(scripts/client queue create .*)")));
+        final Path modules = Version.ROOT.resolve(inReadme("PYTHONPATH=(\\S+)")).toAbsolutePath();
+        final Map<String, String> environment = Map.of(
+                "QUORUMLOG_SERVERS",
+                cluster.servers(),
+                "PYTHONPATH",
+                modules.toString(),
+                "PYTHONUNBUFFERED",
+                "1",
+                "PYTHONDONTWRITEBYTECODE",
+                "1");
+        try (RunningProgram demo =
+                        Library.REDIS_PY.start(cluster.directory(), inReadme("(?s)```python\n(.*?)```"), environment);
+                RespClient client = cluster.client(2)) {
+            demo.awaitLines("first job", lines -> lines.contains("resizing b'cat.png'"));
+            cluster.kill(1);
+            client.call("XADD", "images", "*", "file", "dog.png");
+            final List<String> output = demo.awaitLines("second job", lines -> lines.contains("resizing b'dog.png'"));
+            assertEquals(
+                    2,
+                    output.stream().filter(line -> line.startsWith("resizing")).count());
+        }
     }
 
-    private void follow(final String file) throws IOException {
+    private static String inReadme(final String regex) throws IOException {
+        return Pattern.compile(regex)
+                .matcher(page("../README.md"))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    private String command(final String line) {
+        return LanguagesPage.withPortsOf(cluster, line)
+                .replace("scripts/", Version.ROOT.toAbsolutePath() + "/scripts/");
+    }
+
+    private void follow(final String text) {
         final String transcript =
-                BLOCK.matcher(page(file)).results().map(block -> block.group(1)).collect(Collectors.joining());
+                BLOCK.matcher(text).results().map(block -> block.group(1)).collect(Collectors.joining());
         assertFalse(transcript.isEmpty());
         for (final String step : transcript.substring(2).split("(?m)^\\$ ", -1)) {
             final List<String> lines = step.lines().toList();
-            final String command = LanguagesPage.withPortsOf(cluster, lines.get(0))
-                    .replace("scripts/", Version.ROOT.toAbsolutePath() + "/scripts/");
-            try (RunningProgram shell = RunningProgram.start(cluster.directory(), "sh", "-c", command)) {
+            try (RunningProgram shell = RunningProgram.start(cluster.directory(), "sh", "-c", command(lines.get(0)))) {
                 assertEquals(
                         withoutTimes(lines.subList(1, lines.size())), withoutTimes(shell.awaitEnd()), lines.get(0));
             }

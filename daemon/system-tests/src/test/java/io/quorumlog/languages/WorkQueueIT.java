@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WorkQueueIT {
     private static final int ACCOUNTS = 100;
     private static final String PASSWORD = "password-of-all";
-    private static final Map<Library, String> WORKERS = Map.of(
-            Library.REDIS_PY,
-            "worker.py",
-            Library.NODE_REDIS,
-            "worker.mjs",
-            Library.JEDIS,
-            "Worker.java",
-            Library.LETTUCE,
-            "WithSpring.java");
+    private static final String SPRING = "SPRING";
 
     private SSLContext context;
 
@@ -58,8 +49,9 @@ class WorkQueueIT {
         }
     };
 
-    private final Map<Library, RunningProgram> running = new EnumMap<>(Library.class);
+    private final Map<String, RunningProgram> running = new HashMap<>();
     private final List<String> output = new ArrayList<>();
+    private final Map<String, Integer> numbers = new HashMap<>();
     private Path ca;
     private int orders;
 
@@ -87,46 +79,52 @@ class WorkQueueIT {
         running.values().forEach(RunningProgram::close);
     }
 
-    private void restart(final Library library) throws IOException {
-        final RunningProgram old = running.get(library);
+    private void restart(final String name) throws IOException {
+        final RunningProgram old = running.get(name);
         if (old != null) {
             old.close();
             output.addAll(old.lines());
         }
-        final Path directory = Files.createTempDirectory(cluster.directory(), "worker");
-        if (library == Library.JEDIS) {
-            Files.copy(ca, directory.resolve("ca.crt"));
-            try (RunningProgram keytool =
-                    RunningProgram.start(directory, "sh", "-c", LanguagesPage.example("tls/keytool.sh", cluster))) {
-                keytool.awaitEnd();
-            }
-        }
-        // All three languages read the same monotonic clock, which orders the lines of different workers.
-        final String program = LanguagesPage.example("streams/" + WORKERS.get(library), cluster)
-                .replace("print(\"processed\",", "print(\"processed\", time.monotonic_ns(),")
-                .replace("log(\"processed\",", "log(\"processed\", `${process.hrtime.bigint()}`,")
-                .replace("\"processed \" +", "\"processed \" + System.nanoTime() + \" \" +");
+        final Map<String, String> environment = Map.of(
+                "QUORUMLOG_SERVERS",
+                cluster.servers(),
+                "QUORUMLOG_TLS_CA",
+                ca.toString(),
+                "QUORUMLOG_USER",
+                "billing",
+                "QUORUMLOG_PASSWORD",
+                PASSWORD);
         running.put(
-                library,
-                library.start(
-                        directory,
-                        program,
-                        Map.of(
-                                "QUORUMLOG_TLS_CA",
-                                ca.toString(),
-                                "QUORUMLOG_USER",
-                                "billing",
-                                "QUORUMLOG_PASSWORD",
-                                PASSWORD)));
+                name,
+                name.equals(SPRING)
+                        ? Library.LETTUCE.start(
+                                cluster.directory(),
+                                withTimes(LanguagesPage.example("streams/WithSpring.java", cluster)),
+                                environment)
+                        : JobApplication.valueOf(name)
+                                .build(cluster.directory(), WorkQueueIT::withTimes)
+                                .start(environment, "work"));
     }
 
-    /** The quantity numbers the orders, and gives their account. */
+    /** All languages read the same monotonic clock, which orders the lines of different workers. */
+    private static String withTimes(final String source) {
+        return source.replace("print(\"processed\",", "print(\"processed\", time.monotonic_ns(),")
+                .replace("log(\"processed\",", "log(\"processed\", `${process.hrtime.bigint()}`,")
+                .replace("\"processed \" +", "\"processed \" + System.nanoTime() + \" \" +")
+                .replace("Println(\"processed\",", "Println(\"processed\", nanotime(),")
+                .replace(
+                        "func bill(",
+                        "import _ \"unsafe\"\n//go:linkname nanotime runtime.nanotime\nfunc nanotime() int64\nfunc bill(");
+    }
+
+    /** An order's number gives its account. The quantity 0 takes no time. */
     private void add(final int node, final int count) {
         try (RespClient client = cluster.client(node)) {
             for (int i = 0; i < count; i++, orders++) {
-                client.send("XADD", "orders", "*", "account", orders % ACCOUNTS, "quantity", orders);
+                client.send("XADD", "orders", "*", "account", orders % ACCOUNTS, "quantity", 0);
             }
-            IntStream.range(0, count).forEach(i -> assertInstanceOf(String.class, client.receive()));
+            IntStream.range(0, count)
+                    .forEach(i -> numbers.put(assertInstanceOf(String.class, client.receive()), numbers.size()));
         }
     }
 
@@ -137,9 +135,9 @@ class WorkQueueIT {
     }
 
     private void awaitAllWorking() {
-        final Map<Library, Long> before = new EnumMap<>(Library.class);
-        running.forEach((library, worker) ->
-                before.put(library, processed(worker.lines().stream()).count()));
+        final Map<String, Long> before = new HashMap<>();
+        running.forEach((name, worker) ->
+                before.put(name, processed(worker.lines().stream()).count()));
         try {
             ProcessCluster.untilTrue("all workers to work", () -> {
                 add(1, 40);
@@ -148,7 +146,7 @@ class WorkQueueIT {
                                 processed(worker.getValue().lines().stream()).count() > before.get(worker.getKey()));
             });
         } catch (final RuntimeException | AssertionError e) {
-            running.forEach((library, worker) -> e.addSuppressed(new AssertionError(library + ": "
+            running.forEach((name, worker) -> e.addSuppressed(new AssertionError(name + ": "
                     + worker.lines().stream()
                             .filter(line -> !line.matches("(processed|acknowledged) .*"))
                             .limit(20)
@@ -166,18 +164,18 @@ class WorkQueueIT {
         assertEquals("OK", call("XGROUP CREATE orders billing 0 MKSTREAM"));
         assertEquals(
                 "OK", call("XGROUP POLICY orders billing REDELIVER 1500 ORDERBY account MAXDELIVER 6 DEADLETTER dead"));
-        for (final Library library : WORKERS.keySet()) {
-            library.assume();
-            restart(library);
+        for (final JobApplication application : JobApplication.runnable()) {
+            restart(application.name());
         }
+        restart(SPRING);
         awaitAllWorking();
         final Object poison = call("XADD orders * account 7 quantity poison");
         for (int leader = 1; leader <= 3; leader++) {
             cluster.lead(leader);
             add(leader, 1000);
             if (leader == 2) {
-                restart(Library.REDIS_PY);
-                restart(Library.LETTUCE);
+                restart(JobApplication.PYTHON.name());
+                restart(SPRING);
             }
             cluster.kill(leader);
             cluster.start(leader);
@@ -191,7 +189,7 @@ class WorkQueueIT {
         final Map<Integer, Long> firstNs = new HashMap<>();
         processed(output.stream())
                 .map(line -> line.split(" ", -1))
-                .forEach(words -> firstNs.merge(Integer.parseInt(words[3]), Long.parseLong(words[1]), Math::min));
+                .forEach(words -> firstNs.merge(numbers.get(words[2]), Long.parseLong(words[1]), Math::min));
         assertEquals(orders, firstNs.size());
         for (int order = ACCOUNTS; order < orders; order++) {
             assertTrue(
@@ -199,8 +197,10 @@ class WorkQueueIT {
                     "order " + order + " has overtaken its predecessor");
         }
         assertEquals(1L, call("XLEN dead"));
+        // The last attempt leaves a reason, unless it was Spring's or timed out.
         assertTrue(call("XRANGE dead - +")
                 .toString()
-                .contains("poison, dead-letter-stream, orders, dead-letter-id, " + poison));
+                .matches(".*quantity, poison, (dead-letter-reason, .*, )?dead-letter-stream, orders, dead-letter-id, "
+                        + poison + ",.*"));
     }
 }
