@@ -56,7 +56,15 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
+      - name: Download the libraries of the job application in Go
+        run: cp -r docs/examples/jobs/go /opt/go-jobs && cd /opt/go-jobs && go mod tidy && go mod vendor
       - run: .ci/run --all
+        env:
+          GO_JOBS_MODULE: /opt/go-jobs
 
   publish:
     if: github.event_name == 'push' && github.ref_type == 'tag'

@@ -23,8 +23,8 @@ enum JobApplication {
     JAVA,
     GO;
 
-    /** A copy of the Go application after {@code go mod tidy}. CI installs nothing from Go's registry, so it has none. */
-    static final String GO_MODULE = System.getProperty("go.module", "");
+    /** A copy of the Go application after {@code go mod tidy}. The GitHub workflow makes one. */
+    static final String GO_MODULE = System.getenv().getOrDefault("GO_JOBS_MODULE", "");
 
     record Built(Path directory, List<String> command) {
         RunningProgram start(final Map<String, String> environment, final String... arguments) {

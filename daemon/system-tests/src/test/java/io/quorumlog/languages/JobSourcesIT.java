@@ -53,7 +53,7 @@ class JobSourcesIT {
     /** If this is skipped, the other tests leave out Go too. */
     @Test
     void goCompilesWithTheRealLibrary(@TempDir final Path parent) throws IOException {
-        assumeFalse(JobApplication.GO_MODULE.isEmpty(), "-Dgo.module does not name a module with go-redis");
+        assumeFalse(JobApplication.GO_MODULE.isEmpty(), "GO_JOBS_MODULE does not name a module with go-redis");
         JobApplication.GO.build(parent, identity());
     }
 }

@@ -39,7 +39,7 @@ final class ProducerCrashIT {
         final Path directory = Files.createDirectories(cluster.directory().resolve(library.name()));
         final int block = library == Library.REDIS_PY ? 0 : 1;
         final String program = LanguagesPage.connecting(library.program(cluster))
-                + LanguagesPage.programs("Append exactly once", cluster)
+                + LanguagesPage.programs("Append to the plain log exactly once", cluster)
                         .get(block)
                         .replace("orders-import", library.name());
         final List<String> printed = new ArrayList<>();
