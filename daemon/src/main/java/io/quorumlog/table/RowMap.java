@@ -61,6 +61,8 @@ public final class RowMap {
     private long keyPrefix;
     private long bytes;
     private long version;
+    private final long[] changesByType = new long[256];
+    private long singleChanges;
     private long steps;
     private int visits;
     Runnable onProgress = () -> {};
@@ -209,6 +211,8 @@ public final class RowMap {
             return;
         }
         version++;
+        singleChanges++;
+        changesByType[Byte.toUnsignedInt(source.getByte(offset))]++;
         if (exists && operation == TableEntry.PUT && replace(source, offset, valueLength)) {
             return;
         }
@@ -452,5 +456,10 @@ public final class RowMap {
     /** Changes whenever rows may have moved, which a patch never causes. */
     public long version() {
         return version;
+    }
+
+    /** Like {@link #version()}, but it stays the same when a single row of another type changes. */
+    public long version(final byte type) {
+        return version - singleChanges + changesByType[Byte.toUnsignedInt(type)];
     }
 }

@@ -101,6 +101,10 @@ public final class Pointers {
         System.arraycopy(other.values, from * FIELDS, values, 0, size * FIELDS);
     }
 
+    boolean hasSameContent(final Pointers other) {
+        return Arrays.equals(values, 0, size * FIELDS, other.values, 0, other.size * FIELDS);
+    }
+
     public Pointers addAll(final Pointers other) {
         for (int slot = 0; slot < other.size; slot++) {
             add(other.ms(slot), other.sequence(slot), other.index(slot), other.count(slot), other.oldest(slot));

@@ -40,6 +40,12 @@ public final class StreamIndex {
     private final StreamRow other = new StreamRow();
     private int nodesLeft;
 
+    // The levels above 0 that were read last. A read needs them several times, and few messages change them.
+    private final Pointers levels = new Pointers();
+    private long levelsVersion = -1;
+    private long levelsStream;
+    private int levelsHeight;
+
     public StreamIndex(final ReplicatedTable table, final Proposer proposer, final StreamReader reader) {
         this.proposer = proposer;
         this.reader = reader;
@@ -64,10 +70,16 @@ public final class StreamIndex {
 
     /** Lists the pointers of all levels, oldest first. */
     public void readRoot(final StreamRow stream, final Pointers root) {
-        root.clear();
-        for (int level = stream.height; level > 0; level--) {
-            addLevel(stream, level, root);
+        if (levelsVersion != rows.version(TYPE) || levelsStream != stream.number || levelsHeight != stream.height) {
+            levels.clear();
+            for (int level = stream.height; level > 0; level--) {
+                addLevel(stream, level, levels);
+            }
+            levelsVersion = rows.version(TYPE);
+            levelsStream = stream.number;
+            levelsHeight = stream.height;
         }
+        root.copy(levels, 0, levels.size());
         root.addAll(stream.newest.list());
     }
 

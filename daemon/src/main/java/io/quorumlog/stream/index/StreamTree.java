@@ -29,6 +29,10 @@ public final class StreamTree {
     private long leafEnd;
     private Pointers foundList = root;
     private int foundSlot;
+    // The last snapshot in both forms. Consecutive reads, and the messages of one reply, mostly share it.
+    private final Pointers lastRoot = new Pointers();
+    private byte[] lastSnapshot = {};
+    private long lastFirst;
 
     public StreamTree(final StreamReader reader) {
         this.reader = reader;
@@ -42,10 +46,19 @@ public final class StreamTree {
         return this;
     }
 
-    /** Returns all that {@link #restore} needs. Nodes never change, so this is a snapshot of the whole stream. */
+    /** Returns all that {@link #restore} needs. Nodes never change, so this is a snapshot of the whole stream. Do not modify it. */
     public byte[] snapshot() {
-        final int length = root.encode(scratch, Varints.put(scratch, 0, first));
-        return Arrays.copyOf(scratch.byteArray(), length);
+        if (lastSnapshot.length == 0 || first != lastFirst || !root.hasSameContent(lastRoot)) {
+            final int length = root.encode(scratch, Varints.put(scratch, 0, first));
+            remember(Arrays.copyOf(scratch.byteArray(), length), first);
+        }
+        return lastSnapshot;
+    }
+
+    private void remember(final byte[] snapshot, final long trimmed) {
+        lastSnapshot = snapshot;
+        lastFirst = trimmed;
+        lastRoot.copy(root, 0, root.size());
     }
 
     public int maxSnapshotBytes() {
@@ -53,10 +66,15 @@ public final class StreamTree {
     }
 
     public StreamTree restore(final byte[] snapshot) {
-        encoded.wrap(snapshot);
-        final long trimmed = input.wrap(encoded, 0, snapshot.length).next();
-        root.clear().addEncoded(input);
-        return withTrimmed(trimmed);
+        if (Arrays.equals(snapshot, lastSnapshot)) {
+            root.copy(lastRoot, 0, lastRoot.size());
+        } else {
+            encoded.wrap(snapshot);
+            final long trimmed = input.wrap(encoded, 0, snapshot.length).next();
+            root.clear().addEncoded(input);
+            remember(snapshot, trimmed);
+        }
+        return withTrimmed(lastFirst);
     }
 
     /** The rank of the first live message. */
