@@ -32,6 +32,21 @@ import java.util.stream.Stream;
 final class ArchiveClasses {
     private static final long PATIENCE_S = 60;
 
+    /** A node first runs these when it becomes leader. Without their lambdas in the archive, generating them prolongs the failover. */
+    private static final String JOB = """
+            XGROUP CREATE jobs workers 0 MKSTREAM
+            XGROUP POLICY jobs workers REDELIVER 30000 MAXDELIVER 5 DEADLETTER dead
+            XCFGSET jobs TRIMACKED 0
+            XADD jobs 1-1 task a
+            XADD jobs IDMP producer 1 * task b
+            XREADGROUP GROUP workers one COUNT 2 STREAMS jobs >
+            XNACK jobs workers FAIL IDS 1 1-1
+            XREADGROUP GROUP workers one STREAMS jobs >
+            XREADGROUP GROUP workers one BLOCK 100 STREAMS jobs >
+            XACK jobs workers 1-1
+            XREAD STREAMS jobs 0
+            """;
+
     private ArchiveClasses() {}
 
     public static void main(final String[] arguments) throws Exception {
@@ -162,6 +177,7 @@ final class ArchiveClasses {
                 requests.write("APPEND hello\r\n".getBytes(StandardCharsets.ISO_8859_1));
                 reply = replies.readLine();
             }
+            requests.write(JOB.getBytes(StandardCharsets.ISO_8859_1));
             requests.write("READ 1\r\nLAST\r\nSTATUS\r\nMETRICS\r\nMEMBERS\r\nAPPENDIF 1 no\r\nTAIL 1\r\nNOSUCH\r\nQUIT\r\n"
                     .getBytes(StandardCharsets.ISO_8859_1));
             while (replies.readLine() != null) {

@@ -135,7 +135,7 @@ public final class Claim {
             return policy.isLimited() ? Action.NONE : Action.DROP;
         }
         if (mayRenew
-                && !policy.equals(Policy.OFF)
+                && !policy.isOff()
                 && writer.consumerOfPending() == groups.consumer().number()) {
             return Action.RENEW;
         }

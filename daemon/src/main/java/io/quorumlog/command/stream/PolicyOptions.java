@@ -130,8 +130,7 @@ final class PolicyOptions {
                     "ERR without REDELIVER, the messages that wait for their key would never be delivered; remove only ORDERBY first, and let the group catch up");
         }
         // A group that has a policy has its rows already, and another policy may be what relieves a full table.
-        final CommandError error =
-                policy.equals(Policy.OFF) || !old.equals(Policy.OFF) ? null : Lookups.tableError(streams, false);
+        final CommandError error = policy.isOff() || !old.isOff() ? null : Lookups.tableError(streams, false);
         if (error != null) {
             return result.error(error);
         }

@@ -192,7 +192,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private boolean mayRedeliver() {
-        return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().equals(Policy.OFF);
+        return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().isOff();
     }
 
     private boolean mayLookFurther() {
@@ -254,7 +254,7 @@ public final class XReadGroup extends StreamsRead {
             if (error != null) {
                 return error;
             }
-            hasPolicy |= !groups.row().policy().equals(Policy.OFF);
+            hasPolicy |= !groups.row().policy().isOff();
             if (source.after() != null
                     || hasNew()
                     || (mayRedeliver() && groups.row().pending() > 0)) {

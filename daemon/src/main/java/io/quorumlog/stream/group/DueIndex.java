@@ -20,9 +20,6 @@ public final class DueIndex {
     /** A pending message that is due. */
     public record Due(StreamId id, long dueMs, long deliveredMs, long deliveries) {}
 
-    private static final Comparator<Due> EARLIEST =
-            Comparator.comparingLong(Due::dueMs).thenComparing(Due::id, StreamId::compare);
-
     /** The runs whose last ID is at least {@code start}, and below that of the next range. */
     private static final class Range {
         final StreamId start;
@@ -107,7 +104,24 @@ public final class DueIndex {
         return boundMs > untilMs ? List.of() : new Search(untilMs, most, isWanted).run();
     }
 
+    /** Gives a small group's new index its bound if nothing is due by this time. That is usual, and then needs no search. */
+    DueIndex withBound(final long nowMs) {
+        final PendingCursor pending = groups.pending();
+        final Range all = ranges.firstEntry().getValue();
+        long earliestMs = Policy.NEVER;
+        for (boolean has = pending.seekRun(all.start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+                has && earliestMs > nowMs;
+                has = pending.nextRun()) {
+            earliestMs = Math.min(earliestMs, dueMs(pending.deliveredMs(), pending.deliveries()));
+        }
+        boundMs = earliestMs > nowMs ? earliestMs : boundMs;
+        return this;
+    }
+
     private final class Search {
+        private static final Comparator<Due> EARLIEST =
+                Comparator.comparingLong(Due::dueMs).thenComparing(Due::id, StreamId::compare);
+
         private final long untilMs;
         private final int most;
         private final Predicate<StreamId> isWanted;

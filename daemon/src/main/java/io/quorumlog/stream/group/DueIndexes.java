@@ -36,7 +36,7 @@ public final class DueIndexes {
         usedMs = groups.nowMs();
         if (groups.row().pending() <= rangeRuns) {
             forget();
-            return new DueIndex(groups, order, rangeRuns);
+            return new DueIndex(groups, order, rangeRuns).withBound(usedMs);
         }
 
         final @Nullable DueIndex[] indexes =

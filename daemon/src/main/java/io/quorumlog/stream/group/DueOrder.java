@@ -37,7 +37,7 @@ public enum DueOrder {
         if (PendingCursor.isDelayed(deliveredMs)) {
             return PendingCursor.endOfDelay(deliveredMs);
         }
-        return groups.isInFuture(deliveredMs) && groups.row().policy().equals(Policy.OFF) ? 0 : deliveredMs;
+        return groups.isInFuture(deliveredMs) && groups.row().policy().isOff() ? 0 : deliveredMs;
     }
 
     /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */

@@ -307,7 +307,7 @@ public final class GroupRow {
             key.setField(24, undelivered);
             return LIMITED_LENGTH;
         }
-        return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() && !isPaused()
+        return policy.isOff() && removedPending == 0 && countedUpTo.isZero() && !isPaused()
                 ? SHORT_LENGTH
                 : VALUE_LENGTH;
     }

@@ -87,7 +87,7 @@ public final class Groups {
 
     /** The same for a delivery. Under a policy, one in the future is about to be set to the present. */
     public long idleMs(final long deliveredMs, final Policy policy) {
-        return deliveredMs > wallMs && !policy.equals(Policy.OFF) ? 0 : idleMs(deliveredMs);
+        return deliveredMs > wallMs && !policy.isOff() ? 0 : idleMs(deliveredMs);
     }
 
     /** Whether a pending message still waits for the end of its XNACK DELAY. */

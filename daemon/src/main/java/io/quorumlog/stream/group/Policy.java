@@ -12,6 +12,11 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, long 
         return deliveries == FATAL ? FATAL : deliveries + 1;
     }
 
+    /** It avoids {@link #equals}, whose first call makes the JVM generate code. A new leader's clients would wait for that. */
+    public boolean isOff() {
+        return (redeliverMs | backoffMs | maxDeliveries | maxPending) == 0 && !isOrdered;
+    }
+
     public boolean isLimited() {
         return maxPending > 0;
     }

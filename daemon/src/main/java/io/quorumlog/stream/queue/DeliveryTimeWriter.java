@@ -5,7 +5,6 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
-import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
@@ -113,7 +112,7 @@ public final class DeliveryTimeWriter implements BackgroundTask {
 
     /** Returns whether the group is done. */
     private boolean visitGroup(final long nowNs) {
-        if (groups.row().pending() == 0 || groups.row().policy().equals(Policy.OFF)) {
+        if (groups.row().pending() == 0 || groups.row().policy().isOff()) {
             return true;
         }
         if (!isStored) {

@@ -57,13 +57,13 @@ final class DueSearch {
                                 Math.min(claimMs, groups.nowMs() + 1),
                                 wanted,
                                 id -> mayExist(id) && isInTurn(id)))
-                || (!policy.equals(Policy.OFF) && !find(DueOrder.REDELIVERY, 0, room, this::isInTurn))) {
+                || (!policy.isOff() && !find(DueOrder.REDELIVERY, 0, room, this::isInTurn))) {
             return false;
         }
         if (hasGuessed) {
             throw ReadPending.INSTANCE;
         }
-        return allExist() || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, this::isInTurn);
+        return found.isEmpty() || allExist() || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, this::isInTurn);
     }
 
     /** At MAXPENDING, CLAIM can only take over what other consumers have. The index would offer the released messages first. */

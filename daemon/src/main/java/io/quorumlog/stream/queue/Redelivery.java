@@ -88,7 +88,7 @@ public final class Redelivery {
             return false;
         }
         nextDueMs = Math.min(nextDueMs, search.nextDueMs);
-        if (takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
+        if (!found.isEmpty() && takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
             // After XGROUP SETID, these are about to be delivered as new.
             found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
@@ -166,7 +166,7 @@ public final class Redelivery {
                 choose(due, tree, mayBeLast && fresh == 0);
             }
         }
-        if (claimMs == NO_CLAIM) {
+        if (claimMs == NO_CLAIM && again.size() > 1) {
             again.sort(Comparator.comparing(DueIndex.Due::id, StreamId::compare));
         }
         if (!overtaking.isEmpty()) {
