@@ -36,6 +36,7 @@ public final class Proposer {
     private final StagedBatch staged;
     private final TableEntryBuilder effects = new TableEntryBuilder();
     private final TouchedKeys touched = new TouchedKeys();
+    private final Row old = new Row();
     private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
     private final SegmentWriter replies = new SegmentWriter(Long.BYTES);
@@ -187,6 +188,24 @@ public final class Proposer {
             return;
         }
         effects.put(row, keyLength, valueLength);
+        touched.add(row, 0, keyLength);
+        table.rows().put(row, keyLength, valueLength);
+    }
+
+    /** Like {@link #put}. If the row exists with this length, it logs the value only up to the last byte that differs. */
+    public void update(final DirectBuffer row, final int keyLength, final int valueLength) {
+        if (staged.isOpen() || !table.rows().find(row, 0, keyLength, old) || old.valueLength() != valueLength) {
+            put(row, keyLength, valueLength);
+            return;
+        }
+        int length = valueLength;
+        // An empty patch would be a mark.
+        while (length > 1
+                && row.getByte(keyLength + length - 1) == old.buffer().getByte(old.valueOffset() + length - 1)) {
+            length--;
+        }
+        effects.add(TableEntry.PATCH, row, 0, keyLength, length);
+        effects.setValue(row, keyLength, length);
         touched.add(row, 0, keyLength);
         table.rows().put(row, keyLength, valueLength);
     }

@@ -33,6 +33,12 @@ final class GroupEffects {
         proposer.put(key.buffer, key.length, valueLength);
     }
 
+    /** Like {@link #put}, for a row whose end rarely changes. */
+    void update(final GroupKey key, final int valueLength) {
+        take(key.length + valueLength);
+        proposer.update(key.buffer, key.length, valueLength);
+    }
+
     void patch(final Row row, final DirectBuffer value) {
         take(row.keyLength() + value.capacity());
         proposer.patch(row, value, value.capacity());

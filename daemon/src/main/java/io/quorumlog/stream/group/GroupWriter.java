@@ -223,7 +223,7 @@ public final class GroupWriter {
             queues.clear(effects);
             setName(GroupKey.ORDER_FIELD, orderField, policy.isOrdered());
         }
-        hasEnabledPolicy |= group.pending > 0 && group.policy.equals(Policy.OFF);
+        hasEnabledPolicy |= group.pending > 0 && group.policy.isOff();
         group.policy = policy;
         due.forget();
         setName(GroupKey.DEAD_LETTER, deadLetterStream, policy.maxDeliveries() > 0);
@@ -289,7 +289,7 @@ public final class GroupWriter {
         }
         group.count();
         backlogs.onStored(group, group.backlog());
-        effects.put(group.key, group.encodeValue());
+        effects.update(group.key, group.encodeValue());
         if (hasMadeRoom) {
             hasMadeRoom = false;
             rows.announce(stream.buffer); // Wakes blocked consumers.
