@@ -61,7 +61,7 @@ jobs:
           go-version: '1.26'
           cache: false
       - name: Download the libraries of the job application in Go
-        run: cp -r docs/examples/jobs/go /opt/go-jobs && cd /opt/go-jobs && go mod tidy && go mod vendor
+        run: cp -r docs/examples/jobs/go /opt/go-jobs && cd /opt/go-jobs && go mod tidy
       - run: .ci/run --all
         env:
           GO_JOBS_MODULE: /opt/go-jobs

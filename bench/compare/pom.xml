@@ -18,7 +18,7 @@
   <properties>
     <kafka.version>4.4.0</kafka.version>
     <amqp-client.version>5.38.0</amqp-client.version>
-    <jnats.version>2.26.2</jnats.version>
+    <jnats.version>2.26.4</jnats.version>
   </properties>
 
   <dependencies>

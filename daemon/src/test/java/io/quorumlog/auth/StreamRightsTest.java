@@ -384,7 +384,8 @@ class StreamRightsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void warningOfUnreadMessagesNamesTheUserWhoSkippedThem(final boolean isAtLeader) {
-        final ReplicaClient client = logIn(isAtLeader ? leader : cluster.except(leader).get(0), "manage=jobs");
+        final ReplicaClient client =
+                logIn(isAtLeader ? leader : cluster.except(leader).get(0), "manage=jobs");
         leader.ask("XADD jobs 1 f v", "XCFGSET jobs TRIMACKED 0");
 
         assertEquals("+OK", client.ask("XGROUP CREATE jobs g $"));

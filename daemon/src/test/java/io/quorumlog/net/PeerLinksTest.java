@@ -22,7 +22,6 @@ import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
-import io.quorumlog.net.peer.PeerLink;
 import io.quorumlog.raft.Membership;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -784,8 +783,7 @@ class PeerLinksTest {
     @Test
     void memberThatReceivesALargeFrameSendsFourKeepAlivesPerElectionTimeout() throws IOException {
         final AtomicLong nowNs = new AtomicLong(1);
-        final TestNode node =
-                closed(new TestNode(2, 0, nowNs::get, TestNode.ELECTION_TIMEOUT_NS, TestNode.nobody(1)));
+        final TestNode node = closed(new TestNode(2, 0, nowNs::get, TestNode.ELECTION_TIMEOUT_NS, TestNode.nobody(1)));
         final Socket leader = connectAs(node, 1);
         node.awaitEvents("up 1");
         nowNs.addAndGet(TestNode.ELECTION_TIMEOUT_NS / 4);

@@ -83,8 +83,7 @@ public final class TestNode implements AutoCloseable {
         this(id, peerPort, clock, LONG_ELECTION_TIMEOUT_NS, peers);
     }
 
-    TestNode(
-            final int id, final int peerPort, final NanoClock clock, final long electionTimeoutNs, final Peer... peers)
+    TestNode(final int id, final int peerPort, final NanoClock clock, final long electionTimeoutNs, final Peer... peers)
             throws IOException {
         this.id = id;
         this.clock = clock;

@@ -61,7 +61,8 @@ public final class JobsMain implements Callable<Integer> {
             launch("rabbitmq", rabbitmq);
             launch("nats", nats);
             brokers.forEach(broker -> System.out.println(broker.name() + ": " + broker.configuration()));
-            final JobsTable table = new JobsTable(brokers.stream().map(Broker::name).toList());
+            final JobsTable table =
+                    new JobsTable(brokers.stream().map(Broker::name).toList());
             for (final Scenario scenario : Scenario.values()) {
                 if (options.hasRow(scenario.option())) {
                     measure(scenario, table);

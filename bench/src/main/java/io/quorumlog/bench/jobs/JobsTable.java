@@ -18,9 +18,17 @@ final class JobsTable {
 
     private static final List<Row> ROWS = List.of(
             new Row("Jobs per second, one at a time", Scenario.ONE, Measurement::rate, "%,.0f"),
-            new Row("The same, with `XACK` and the next read in one pipeline", Scenario.PIPELINED, Measurement::rate, "%,.0f"),
+            new Row(
+                    "The same, with `XACK` and the next read in one pipeline",
+                    Scenario.PIPELINED,
+                    Measurement::rate,
+                    "%,.0f"),
             new Row("Jobs per second, ten at a time", Scenario.TEN, Measurement::rate, "%,.0f"),
-            new Row("p99 at " + JobLoad.PACED_RATE + " jobs per second, ms", Scenario.LATENCY, Measurement::p99Ms, "%.1f"),
+            new Row(
+                    "p99 at " + JobLoad.PACED_RATE + " jobs per second, ms",
+                    Scenario.LATENCY,
+                    Measurement::p99Ms,
+                    "%.1f"),
             new Row("Pause when the leader is killed, ms", Scenario.KILL, Measurement::pauseMs, "%,.0f"),
             new Row("The same, for clients of a follower", Scenario.FOLLOWER, Measurement::pauseMs, "%,.0f"),
             new Row("Leader's CPU time per job, microseconds", Scenario.ONE, Measurement::cpuMicros, "%,.0f"),
@@ -34,14 +42,16 @@ final class JobsTable {
     }
 
     void add(final String system, final Scenario scenario, final Measurement measurement) {
-        rounds.computeIfAbsent(new Key(system, scenario), key -> new ArrayList<>()).add(measurement);
+        rounds.computeIfAbsent(new Key(system, scenario), key -> new ArrayList<>())
+                .add(measurement);
     }
 
     String results() {
         return table(
                 "Measure",
                 systems,
-                (row, values) -> Statistics.summary(row.format(), values.stream().mapToDouble(Double::doubleValue)));
+                (row, values) ->
+                        Statistics.summary(row.format(), values.stream().mapToDouble(Double::doubleValue)));
     }
 
     String ratios() {
@@ -51,7 +61,8 @@ final class JobsTable {
                 (row, values) -> Statistics.ratio(values(systems.get(0), row), values));
     }
 
-    private String table(final String title, final List<String> columns, final BiFunction<Row, List<Double>, String> cell) {
+    private String table(
+            final String title, final List<String> columns, final BiFunction<Row, List<Double>, String> cell) {
         final StringBuilder table = new StringBuilder("| " + title + " | " + String.join(" | ", columns) + " |\n|");
         table.append(" --- |".repeat(columns.size() + 1)).append('\n');
         for (final Row row : ROWS) {

@@ -26,7 +26,8 @@ record Measurement(double rate, double p99Ms, double pauseMs, double cpuMicros, 
         }
     }
 
-    private static Measurement ofSteadyLoad(final Broker broker, final int leader, final JobLoad load, final long turnNs)
+    private static Measurement ofSteadyLoad(
+            final Broker broker, final int leader, final JobLoad load, final long turnNs)
             throws IOException, InterruptedException {
         final double bytesBefore = broker.logBytes(leader);
         final Sample sample = Sample.time(List.of(broker.process(leader)), () -> {

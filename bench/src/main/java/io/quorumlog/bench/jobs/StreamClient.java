@@ -5,8 +5,8 @@ import static io.quorumlog.bench.jobs.Broker.QUEUE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.bench.cluster.NodeQuery;
-import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.client.internal.Requests;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,9 +28,10 @@ final class StreamClient implements Broker.Client {
     StreamClient(final InetSocketAddress address, final Scenario scenario, final boolean deletes) throws IOException {
         this.deletes = deletes;
         pipelines = scenario == Scenario.PIPELINED;
-        read = Requests.of(("XREADGROUP GROUP " + GROUP + " " + Thread.currentThread().getName() + " COUNT "
-                        + scenario.jobsPerRead() + " BLOCK " + Broker.BLOCK_MS + " STREAMS " + QUEUE + " >")
-                .split(" ", -1));
+        read = Requests.of(
+                ("XREADGROUP GROUP " + GROUP + " " + Thread.currentThread().getName() + " COUNT "
+                                + scenario.jobsPerRead() + " BLOCK " + Broker.BLOCK_MS + " STREAMS " + QUEUE + " >")
+                        .split(" ", -1));
         connection = new NodeQuery(address);
     }
 
@@ -49,7 +50,8 @@ final class StreamClient implements Broker.Client {
         ids.clear();
         final List<byte[]> jobs = new ArrayList<>();
         if (connection.receiveValue() instanceof Reply.Array streams) {
-            for (final Reply message : elements(elements(streams.values().get(0)).get(1))) {
+            for (final Reply message :
+                    elements(elements(streams.values().get(0)).get(1))) {
                 ids.add(((Reply.Bulk) elements(message).get(0)).text());
                 jobs.add(((Reply.Bulk) elements(elements(message).get(1)).get(1)).bytes());
             }
@@ -66,7 +68,12 @@ final class StreamClient implements Broker.Client {
         words.addAll(ids);
         final byte[] request = Requests.of(words.toArray(String[]::new));
         connection.send(
-                pipelines ? ByteBuffer.allocate(request.length + read.length).put(request).put(read).array() : request);
+                pipelines
+                        ? ByteBuffer.allocate(request.length + read.length)
+                                .put(request)
+                                .put(read)
+                                .array()
+                        : request);
         isReadSent = pipelines;
         connection.receiveValue();
     }
@@ -74,14 +81,17 @@ final class StreamClient implements Broker.Client {
     /** The group's pending messages and its lag. */
     static long unfinished(final InetSocketAddress address) throws IOException {
         try (NodeQuery query = new NodeQuery(address)) {
-            final List<Reply> group = elements(elements(query.ask("XINFO GROUPS " + QUEUE)).get(0));
+            final List<Reply> group =
+                    elements(elements(query.ask("XINFO GROUPS " + QUEUE)).get(0));
             return count(group, "pending") + count(group, "lag");
         }
     }
 
     /** Redis may report an unknown lag until the group has caught up. */
     private static long count(final List<Reply> fields, final String name) {
-        return fields.get(fields.indexOf(new Reply.Bulk(ascii(name))) + 1) instanceof Reply.Number number ? number.value() : 1;
+        return fields.get(fields.indexOf(new Reply.Bulk(ascii(name))) + 1) instanceof Reply.Number number
+                ? number.value()
+                : 1;
     }
 
     private static List<Reply> elements(final Reply array) {

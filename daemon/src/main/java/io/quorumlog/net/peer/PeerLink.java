@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-
     /** An address at which the peer may listen. */
     private record Target(String address, int port, HostResolver lookup) {}
 

@@ -53,7 +53,8 @@ final class NatsBroker implements Broker {
                 listen: 127.0.0.1:%s
                 jetstream { store_dir: "%s", sync_interval: always }
                 cluster { name: bench, listen: 127.0.0.1:%s, routes: [%s] }
-                """.formatted(node, port(node), data, port(REPLICAS + node), routes));
+                """.formatted(
+                        node, port(node), data, port(REPLICAS + node), routes));
         processes.start(node, new ProcessBuilder(program, "-c", settings.toString()));
     }
 
@@ -141,7 +142,8 @@ final class NatsBroker implements Broker {
     @Override
     public long unfinished(final int node) throws IOException {
         try (NatsClient client = connect(node, Scenario.ONE)) {
-            final ConsumerInfo consumer = client.connection().jetStreamManagement().getConsumerInfo(QUEUE, GROUP);
+            final ConsumerInfo consumer =
+                    client.connection().jetStreamManagement().getConsumerInfo(QUEUE, GROUP);
             return consumer.getNumPending() + consumer.getNumAckPending();
         } catch (JetStreamApiException e) {
             throw new IOException(e);

@@ -37,7 +37,8 @@ final class NatsClient implements Broker.Client {
         }
         // A job that is sent during an election gets no reply, and a long timeout would add to the pause.
         final Duration timeout = Duration.ofMillis(scenario.killsLeader() ? Broker.BLOCK_MS : Broker.REDELIVER_MS);
-        stream = connection.jetStream(JetStreamOptions.builder().requestTimeout(timeout).build());
+        stream = connection.jetStream(
+                JetStreamOptions.builder().requestTimeout(timeout).build());
     }
 
     Connection connection() {

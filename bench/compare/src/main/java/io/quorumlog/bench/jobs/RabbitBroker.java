@@ -38,7 +38,8 @@ final class RabbitBroker implements Broker {
         directory = processes.directory();
         Files.writeString(directory.resolve("plugins"), "[].");
         Files.setPosixFilePermissions(
-                Files.writeString(directory.resolve(".erlang.cookie"), UUID.randomUUID().toString()),
+                Files.writeString(
+                        directory.resolve(".erlang.cookie"), UUID.randomUUID().toString()),
                 PosixFilePermissions.fromString("r--------"));
         processes.start(EPMD, command(1, "epmd"));
         for (int node = 1; node <= REPLICAS; node++) {
@@ -67,7 +68,8 @@ final class RabbitBroker implements Broker {
         final ProcessBuilder builder = new ProcessBuilder(command);
         final Map<String, String> environment = builder.environment();
         if (program.getParent() != null) {
-            environment.put("PATH", program.toAbsolutePath().getParent() + File.pathSeparator + environment.get("PATH"));
+            environment.put(
+                    "PATH", program.toAbsolutePath().getParent() + File.pathSeparator + environment.get("PATH"));
         }
         environment.put("HOME", directory.toString());
         environment.put("ERL_EPMD_ADDRESS", "127.0.0.1");
@@ -75,8 +77,10 @@ final class RabbitBroker implements Broker {
         environment.put("ERL_FLAGS", "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}");
         environment.put("RABBITMQ_NODENAME", "r" + node + "@localhost");
         environment.put("RABBITMQ_DIST_PORT", Integer.toString(firstPort + REPLICAS + node));
-        environment.put("RABBITMQ_CONFIG_FILE", directory.resolve(node + ".conf").toString());
-        environment.put("RABBITMQ_ENABLED_PLUGINS_FILE", directory.resolve("plugins").toString());
+        environment.put(
+                "RABBITMQ_CONFIG_FILE", directory.resolve(node + ".conf").toString());
+        environment.put(
+                "RABBITMQ_ENABLED_PLUGINS_FILE", directory.resolve("plugins").toString());
         environment.put("RABBITMQ_MNESIA_BASE", directory.resolve("data").toString());
         environment.put("RABBITMQ_LOG_BASE", directory.toString());
         environment.put("RABBITMQ_LOGS", "-");
@@ -114,9 +118,13 @@ final class RabbitBroker implements Broker {
                 connect(node, Scenario.ONE).close();
             }
             declareQueues();
-            final Process status = command(1, "rabbitmq-queues", "quorum_status", QUEUE).redirectErrorStream(true).start();
-            final List<MatchResult> members =
-                    MEMBER.matcher(new String(status.getInputStream().readAllBytes(), UTF_8)).results().toList();
+            final Process status = command(1, "rabbitmq-queues", "quorum_status", QUEUE)
+                    .redirectErrorStream(true)
+                    .start();
+            final List<MatchResult> members = MEMBER.matcher(
+                            new String(status.getInputStream().readAllBytes(), UTF_8))
+                    .results()
+                    .toList();
             for (final MatchResult member : members) {
                 if (members.size() == REPLICAS && member.group(2).equals("leader")) {
                     leader = Integer.parseInt(member.group(1));
