@@ -43,7 +43,7 @@ export class Queue {
    */
   async send(key, fields, delayMs = 0) {
     const stream = delayMs > 0 ? `${this.#stream}:later` : this.#stream;
-    const words = Object.entries(delayMs > 0 ? { ...fields, at: `+${Math.ceil(delayMs)}ms` } : fields).flat();
+    const words = [...Object.entries(fields).flat(), ...(delayMs > 0 ? ["at", `+${Math.ceil(delayMs)}ms`] : [])];
     // A stream remembers only 100 IDs per producer. With the key as the producer, other jobs can't displace it.
     const replies = await retry(() => this.#attempt(["XADD", stream, "NOMKSTREAM", "IDMP", key, "1", "*", ...words]));
     if (!replies) throw new Error(`no node has confirmed ${key}, which may or may not have been added`);

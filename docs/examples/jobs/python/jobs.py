@@ -1,6 +1,7 @@
 """Sends and runs the jobs of a quorumlog queue, through any node that answers."""
 
 import logging
+import math
 import os
 import signal
 import socket
@@ -28,9 +29,9 @@ class Job:
 class RetryLater(Exception):
     """Fails a job with a delay of your choice. After any other exception, the queue's backoff applies."""
 
-    def __init__(self, reason: str, delay_ms: int) -> None:
+    def __init__(self, reason: str, delay_ms: float) -> None:
         super().__init__(reason)
-        self.delay_ms = delay_ms
+        self.delay_ms = math.ceil(delay_ms)
 
 
 class Queue:
@@ -40,12 +41,12 @@ class Queue:
         self._current = 0
         self._stream, self._group = stream, group
 
-    def send(self, key: str, fields: Mapping[str, str | bytes], delay_ms: int = 0) -> str:
+    def send(self, key: str, fields: Mapping[str, str | bytes], delay_ms: float = 0) -> str:
         """Adds a job and returns its ID. Sending the same key again within 100 seconds adds nothing."""
         stream = self._stream
-        if delay_ms > 0:
-            stream, fields = f"{stream}:later", {**fields, "at": f"+{delay_ms}ms"}
         words = [word for field in fields.items() for word in field]
+        if delay_ms > 0:
+            stream, words = f"{stream}:later", [*words, "at", f"+{math.ceil(delay_ms)}ms"]
         # A stream remembers only 100 IDs per producer. With the key as the producer, other jobs can't displace it.
         replies = _retry(lambda: self._attempt(["XADD", stream, "NOMKSTREAM", "IDMP", key, 1, "*", *words]))
         if replies is None:

@@ -114,7 +114,7 @@ final class ReplyDeadline {
         freshRead = context.node().ports().consensus().freshRead();
         final boolean isBehind =
                 isSampled && simulation.queue().nowNs() - sampledNs > simulation.plan().electionTimeoutNs;
-        if (freshRead != previous && isBehind && probedLate != oldest) {
+        if (freshRead != previous && isBehind && !oldest.equals(probedLate)) {
             probedLate = oldest;
             onProgress();
         }

@@ -13,6 +13,7 @@ import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ class JobApplicationsIT {
         final NodeProxy proxy = new NodeProxy(
                 "127.0.0.1",
                 port,
-                new InetSocketAddress("127.0.0.1", CLUSTER.clientPort(1)),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), CLUSTER.clientPort(1)),
                 request -> request.contains("XADD") && !isLost.getAndSet(true)
                         ? NodeProxy.Play.LOSE_REPLY
                         : NodeProxy.Play.HAND_ON);
