@@ -752,7 +752,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- scripts/bench compare builds this on demand. No other build downloads Kafka. -->
+      <!-- scripts/bench builds this on demand. No other build downloads Kafka. -->
       <id>compare</id>
       <modules>
         <module>bench/compare</module>

@@ -8,11 +8,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Draws the first Markdown table on standard input whose rows end in a ratio and its range, as SVG. */
+/** Draws the first Markdown table on standard input whose rows end in a ratio with two decimals and its range, as SVG. */
 @NullMarked
 public final class ChartMain {
     private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| ([^|]+) \\|.* ([0-9.]+) \\(([0-9.]+) to ([0-9.]+)\\) \\|$");
+            Pattern.compile("(?m)^\\| ([^|]+) \\|.* ([0-9]+\\.[0-9]{2}) \\(([0-9.]+) to ([0-9.]+)\\) \\|$");
     private static final int LEFT = 450;
     private static final int WIDTH = 360;
     private static final int ROW_HEIGHT = 28;
