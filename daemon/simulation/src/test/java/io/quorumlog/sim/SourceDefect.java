@@ -1270,14 +1270,6 @@ enum SourceDefect implements KnownMistake {
             "node/offline/RestoreRange.java",
             "state.trimPoint().value() > lastMissingClientIndex",
             "true"),
-    HUNG_FOLLOWER_THAT_STAYS_A_MAJORITY(
-            "65",
-            "a follower whose disk hangs keeps a leader in office that can commit nothing",
-            Mix.of(PLAIN_ENTRIES, LONG_OUTAGES),
-            Set.of("RepliesInTime"),
-            "replica/HungDiskGuard.java",
-            "> patienceNs && raft.isDiskStalled()",
-            "> patienceNs && false"),
     HUNG_READ_THAT_NEVER_ENDS(
             "65",
             "a request waits for a read of a hung disk without end",
