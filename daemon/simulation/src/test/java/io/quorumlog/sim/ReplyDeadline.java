@@ -108,7 +108,7 @@ final class ReplyDeadline {
         }
     }
 
-    /** A follower that is catching up can reach the index of a read that it asked for long ago. That allows one second wait. */
+    /** A follower that is catching up can reach the index of a read that it asked for long ago. The wait then restarts, once. */
     private void followLateProbe(final Request oldest, final CommandContext context) {
         final long previous = freshRead;
         freshRead = context.node().ports().consensus().freshRead();
