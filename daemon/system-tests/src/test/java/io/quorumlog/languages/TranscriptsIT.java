@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Types the commands of the manual's {@code console} blocks, and compares their output with the page. */
 class TranscriptsIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```console\n(.*?)^```$");
+    private static final Pattern CLI_COMMAND =
+            Pattern.compile("(?m)^(?:\\$ )?((?:printf .*)?scripts/client.*)\n((?:client: .*\n)*)");
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
@@ -41,6 +44,7 @@ class TranscriptsIT {
                             .filter(line -> line.startsWith("failed "))
                             .count());
         }
+        checkErrors(page("develop/streams.md"));
         follow(page("develop/work-queues.md"));
         follow(page("develop/languages.md"));
     }
@@ -99,6 +103,18 @@ class TranscriptsIT {
             try (RunningProgram shell = RunningProgram.start(cluster.directory(), "sh", "-c", command(lines.get(0)))) {
                 assertEquals(
                         withoutTimes(lines.subList(1, lines.size())), withoutTimes(shell.awaitEnd()), lines.get(0));
+            }
+        }
+    }
+
+    /** Types all CLI commands of a page whose results depend on generated IDs. It must show each error and warning. */
+    private void checkErrors(final String text) {
+        final List<MatchResult> steps = CLI_COMMAND.matcher(text).results().toList();
+        assertFalse(steps.isEmpty());
+        for (final MatchResult step : steps) {
+            try (RunningProgram shell = RunningProgram.start(
+                    cluster.directory(), "sh", "-c", "exec >/dev/null; " + command(step.group(1)))) {
+                assertEquals(step.group(2).lines().toList(), shell.awaitEnd(), step.group(1));
             }
         }
     }
