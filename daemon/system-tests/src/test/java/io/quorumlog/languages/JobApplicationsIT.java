@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the job applications unchanged, as a user who may only add and consume. They start on node 1, which leads. */
@@ -185,6 +186,32 @@ class JobApplicationsIT {
         final String output = run(application, "work");
         assertContains("password", output);
         assertFalse(output.contains("trying the next node:"), output);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.quorumlog.languages.JobApplication#runnable")
+    void delayNeverOverwritesTheJobsOwnField(final JobApplication language) throws IOException {
+        final JobApplication.Built application = language.build(
+                CLUSTER.directory(),
+                source -> source.replace("\"order\"", "\"at\"").replace("{ order,", "{ at: order,"));
+
+        assertContains("'at'", run(application, "send", "0", "1", "60000"));
+        assertEquals(List.of(0L, 0L), List.of(call("XLEN orders:later"), call("XLEN orders")));
+    }
+
+    /** The other languages take a duration, not a number. */
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "JAVASCRIPT"})
+    void retryDelayMayHaveAFraction(final JobApplication language) throws IOException {
+        final JobApplication.Built application =
+                language.build(CLUSTER.directory(), source -> source.replace("2000)", "0.5)"));
+        call("XADD orders * quantity 101");
+        try (RunningProgram worker = application.start(environment, "work")) {
+            worker.awaitLines("second attempt", lines -> count("failed ", lines) == 2);
+            ProcessCluster.untilTrue(
+                    "a dead letter", () -> call("XLEN orders:dead").equals(1L));
+            assertContains("out of stock", call("XRANGE orders:dead - +").toString());
+        }
     }
 
     /** Starts a worker, and waits until it has a job with a binary field, which takes this many tenths of a second. */
