@@ -25,6 +25,11 @@ final class GroupConsumer {
         return !select() || groups.idleMs(groups.consumer().seenMs()) >= SEEN_INTERVAL_MS;
     }
 
+    /** While the log accepts no entries, an empty read skips updating the seen time, but waits to create a consumer. */
+    boolean isNew() {
+        return !select();
+    }
+
     /** The number of its pending messages, up to a limit if that is positive. */
     long pending(final long limit) {
         return select() ? Math.min(groups.consumer().pending(), limit > 0 ? limit : Long.MAX_VALUE) : 0;

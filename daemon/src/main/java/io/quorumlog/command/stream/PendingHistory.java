@@ -96,7 +96,7 @@ final class PendingHistory {
                 counted > 0 || isSeenDue ? streams.operations().redeliver(ids, counted) : StreamOperations.NOT_ACCEPTED;
         if (done != StreamOperations.NOT_ACCEPTED) {
             parts.onChange();
-        } else if (counted > 0) {
+        } else if (counted > 0 || consumer.isNew()) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         parts.prefetcher().reset();

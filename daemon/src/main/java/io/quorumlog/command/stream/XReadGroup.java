@@ -220,7 +220,7 @@ public final class XReadGroup extends StreamsRead {
             parts.reserveWithMessages(source.name().capacity() + 2 * IdList.BYTES_PER_ID * delivery.size());
             if (delivery.apply(!isNoAck)) {
                 parts.onChange();
-            } else if (delivery.size() > 0 || delivery.onlyCleansUp()) {
+            } else if (delivery.size() > 0 || delivery.onlyCleansUp() || consumer.isNew()) {
                 return Outcome.AFTER_APPENDS_RESUME;
             }
             streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
@@ -337,7 +337,7 @@ public final class XReadGroup extends StreamsRead {
         parts.reserveWithMessages(source.name().capacity());
         final int delivered = streams.operations().deliver(most, !isNoAck);
         if (delivered == StreamOperations.NOT_ACCEPTED) {
-            return most == 0 ? Outcome.TAKEN : Outcome.AFTER_APPENDS_RESUME;
+            return most > 0 || consumer.isNew() ? Outcome.AFTER_APPENDS_RESUME : Outcome.TAKEN;
         }
         parts.onChange();
         streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);

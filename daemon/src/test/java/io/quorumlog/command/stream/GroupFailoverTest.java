@@ -68,6 +68,27 @@ class GroupFailoverTest {
         assertEquals("*0", kill().ask("XPENDING s g - + 9"));
     }
 
+    @ParameterizedTest
+    @CsvSource({">, OFF, *-1", ">, REDELIVER 1000, *-1", "0, OFF, *1 *2 $1 s *0"})
+    void emptyReadDuringATransferCreatesItsConsumer(final String id, final String policy, final String reply) {
+        cluster.awaitAllFollow();
+        cluster.members.forEach(member -> member.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        assertEquals("+OK", leader.ask("XGROUP POLICY s g " + policy));
+        final Member target = cluster.except(leader).get(0);
+        target.isPaused = true;
+        leader.connect().send("TRANSFER " + target.id);
+        cluster.run(5);
+
+        leader.client.send("XREADGROUP GROUP g new STREAMS s " + id);
+        cluster.run(20);
+        target.isPaused = false;
+        cluster.run(100);
+
+        assertEquals(target, cluster.awaitAllFollow());
+        assertEquals(reply, leader.client.replies());
+        assertEquals(":0", target.ask("XGROUP CREATECONSUMER s g new"));
+    }
+
     private void prepare() {
         start();
         leader.ask(adds("s", 1, 6));
