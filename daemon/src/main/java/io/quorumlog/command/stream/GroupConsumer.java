@@ -10,6 +10,7 @@ final class GroupConsumer {
 
     final UnsafeBuffer name = new UnsafeBuffer(0, 0);
     private final Groups groups;
+    private boolean hasMessages;
 
     GroupConsumer(final Groups groups) {
         this.groups = groups;
@@ -25,9 +26,16 @@ final class GroupConsumer {
         return !select() || groups.idleMs(groups.consumer().seenMs()) >= SEEN_INTERVAL_MS;
     }
 
-    /** While the log accepts no entries, an empty read skips updating the seen time, but waits to create a consumer. */
-    boolean isNew() {
-        return !select();
+    void onDelivery() {
+        hasMessages = true;
+    }
+
+    /**
+     * Whether the read must wait for the log, only to create this consumer. A read that has messages of another stream does not,
+     * because a change of the leader could discard its reply.
+     */
+    boolean awaitsCreation() {
+        return !hasMessages && !select();
     }
 
     /** The number of its pending messages, up to a limit if that is positive. */

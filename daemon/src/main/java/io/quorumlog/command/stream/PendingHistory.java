@@ -96,7 +96,7 @@ final class PendingHistory {
                 counted > 0 || isSeenDue ? streams.operations().redeliver(ids, counted) : StreamOperations.NOT_ACCEPTED;
         if (done != StreamOperations.NOT_ACCEPTED) {
             parts.onChange();
-        } else if (counted > 0 || consumer.isNew()) {
+        } else if (counted > 0 || consumer.awaitsCreation()) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         parts.prefetcher().reset();
@@ -108,6 +108,7 @@ final class PendingHistory {
         final ReplyPlan part = MessageList.addTo(call.newPlan(), streams.snapshot(), ids);
         messages.addAll(part);
         if (counted > 0) {
+            consumer.onDelivery();
             parts.record(listed, lastListed.copy(), part);
         }
         return hasMore && listed < wanted ? Outcome.YIELD : Outcome.TAKEN;

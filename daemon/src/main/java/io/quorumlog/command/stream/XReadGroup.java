@@ -220,7 +220,7 @@ public final class XReadGroup extends StreamsRead {
             parts.reserveWithMessages(source.name().capacity() + 2 * IdList.BYTES_PER_ID * delivery.size());
             if (delivery.apply(!isNoAck)) {
                 parts.onChange();
-            } else if (delivery.size() > 0 || delivery.onlyCleansUp() || consumer.isNew()) {
+            } else if (delivery.size() > 0 || delivery.onlyCleansUp() || consumer.awaitsCreation()) {
                 return Outcome.AFTER_APPENDS_RESUME;
             }
             streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
@@ -231,6 +231,7 @@ public final class XReadGroup extends StreamsRead {
         }
         nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);
         if (delivery.size() > 0) {
+            consumer.onDelivery();
             final ReplyPlan part = call.newPlan();
             part.replies.arrayHeader(delivery.ids.size());
             MessageList.addTo(
@@ -337,11 +338,12 @@ public final class XReadGroup extends StreamsRead {
         parts.reserveWithMessages(source.name().capacity());
         final int delivered = streams.operations().deliver(most, !isNoAck);
         if (delivered == StreamOperations.NOT_ACCEPTED) {
-            return most > 0 || consumer.isNew() ? Outcome.AFTER_APPENDS_RESUME : Outcome.TAKEN;
+            return most > 0 || consumer.awaitsCreation() ? Outcome.AFTER_APPENDS_RESUME : Outcome.TAKEN;
         }
         parts.onChange();
         streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
         if (most > 0) {
+            consumer.onDelivery();
             from.increment();
             final ReplyPlan part = new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false)
                     .addTo(call.newPlan());

@@ -12,6 +12,7 @@ import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,6 +88,36 @@ class GroupFailoverTest {
         assertEquals(target, cluster.awaitAllFollow());
         assertEquals(reply, leader.client.replies());
         assertEquals(":0", target.ask("XGROUP CREATECONSUMER s g new"));
+    }
+
+    /** The transfer begins between two slices of the read, and without forwarding no later leader could send the reply. */
+    @ParameterizedTest
+    @CsvSource({">, >, OFF", ">, >, REDELIVER 60000", ">, 0, OFF", "0, >, OFF"})
+    void readThatHasMessagesDoesNotWaitToCreateItsConsumerElsewhere(
+            final String firstId, final String otherId, final String policy) {
+        cluster = new ScriptedCluster(3, 1 << 20, id -> TableLimits.DEFAULT);
+        leader = cluster.awaitAllFollow();
+        final List<Integer> names = range(1, 300);
+        leader.ask(names.stream()
+                .flatMap(name ->
+                        Stream.of("XGROUP CREATE " + name + " g 0 MKSTREAM", "XGROUP POLICY " + name + " g " + policy))
+                .toArray(String[]::new));
+        leader.ask("XADD 1 1 f v", "XREADGROUP GROUP g a STREAMS 1 >", "XADD 1 2 f v");
+        cluster.run(500);
+        final long before = leader.log.lastIndex();
+        leader.client.send("XREADGROUP GROUP g a NOACK STREAMS " + words(names) + " " + firstId
+                + (" " + otherId).repeat(names.size() - 1));
+        cluster.await("the first slice", () -> leader.log.lastIndex() > before);
+
+        final Member target = cluster.except(leader).get(0);
+        target.isPaused = true;
+        leader.connect().send("TRANSFER " + target.id);
+        cluster.run(50);
+        target.isPaused = false;
+        cluster.run(100);
+
+        final String reply = leader.client.replies();
+        assertEquals(List.of(firstId.equals(">") ? 2 : 1), ids(reply), reply);
     }
 
     private void prepare() {
