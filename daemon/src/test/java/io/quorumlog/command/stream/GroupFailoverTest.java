@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -59,7 +58,7 @@ class GroupFailoverTest {
     void acknowledgmentIsCommittedAlthoughTheReadBehindItBlocks(final boolean isAtLeader) {
         cluster.awaitAllFollow();
         leader.ask("XADD s 1 f v", READ);
-        cluster.members.forEach(member -> member.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        cluster.forwarding();
         final ReplicaClient worker =
                 (isAtLeader ? leader : cluster.except(leader).get(0)).connect();
         worker.send("XACK s g 1", BLOCKING_READ);
@@ -73,7 +72,7 @@ class GroupFailoverTest {
     @CsvSource({">, OFF, *-1", ">, REDELIVER 1000, *-1", "0, OFF, *1 *2 $1 s *0"})
     void emptyReadDuringATransferCreatesItsConsumer(final String id, final String policy, final String reply) {
         cluster.awaitAllFollow();
-        cluster.members.forEach(member -> member.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        cluster.forwarding();
         assertEquals("+OK", leader.ask("XGROUP POLICY s g " + policy));
         final Member target = cluster.except(leader).get(0);
         target.isPaused = true;
