@@ -10,7 +10,7 @@ final class GroupConsumer {
 
     final UnsafeBuffer name = new UnsafeBuffer(0, 0);
     private final Groups groups;
-    private boolean hasMessages;
+    private boolean isCreationOptional;
 
     GroupConsumer(final Groups groups) {
         this.groups = groups;
@@ -26,16 +26,17 @@ final class GroupConsumer {
         return !select() || groups.idleMs(groups.consumer().seenMs()) >= SEEN_INTERVAL_MS;
     }
 
-    void onDelivery() {
-        hasMessages = true;
+    /**
+     * For a read that must not wait for the log. If it has messages, a change of the leader could discard its reply. If it has BLOCK, it
+     * would miss its timeout, and could take a message after its client has left.
+     */
+    void makeCreationOptional() {
+        isCreationOptional = true;
     }
 
-    /**
-     * Whether the read must wait for the log, only to create this consumer. A read that has messages of another stream does not,
-     * because a change of the leader could discard its reply.
-     */
+    /** Whether the read must wait for the log, only to create this consumer. */
     boolean awaitsCreation() {
-        return !hasMessages && !select();
+        return !isCreationOptional && !select();
     }
 
     /** The number of its pending messages, up to a limit if that is positive. */

@@ -107,8 +107,10 @@ final class PendingHistory {
         streams.work().addSteps(Lookups.STEPS_PER_DELIVERY + (long) ids.size());
         final ReplyPlan part = MessageList.addTo(call.newPlan(), streams.snapshot(), ids);
         messages.addAll(part);
+        if (listed > 0) {
+            consumer.makeCreationOptional();
+        }
         if (counted > 0) {
-            consumer.onDelivery();
             parts.record(listed, lastListed.copy(), part);
         }
         return hasMore && listed < wanted ? Outcome.YIELD : Outcome.TAKEN;

@@ -130,7 +130,11 @@ abstract class StreamsRead implements Handler, LongRequest {
 
     @Override
     public long untilNs(final long arrivedNs) {
-        return blockMs == NOT_BLOCKING ? arrivedNs : ReadOptions.blocksUntilNs(arrivedNs, blockMs);
+        return hasBlockOption() ? ReadOptions.blocksUntilNs(arrivedNs, blockMs) : arrivedNs;
+    }
+
+    boolean hasBlockOption() {
+        return blockMs != NOT_BLOCKING;
     }
 
     @Override

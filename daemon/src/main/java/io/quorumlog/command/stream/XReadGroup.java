@@ -133,6 +133,9 @@ public final class XReadGroup extends StreamsRead {
                 return result.error(error);
             }
             share = error == null ? share : 0; // An error must not hide what is delivered already.
+            if (hasBlockOption() || parts.isResumed()) {
+                consumer.makeCreationOptional();
+            }
             alone = chooseAlone();
             nextDueMs = Policy.NEVER;
             served = call.newPlan();
@@ -231,7 +234,7 @@ public final class XReadGroup extends StreamsRead {
         }
         nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);
         if (delivery.size() > 0) {
-            consumer.onDelivery();
+            consumer.makeCreationOptional();
             final ReplyPlan part = call.newPlan();
             part.replies.arrayHeader(delivery.ids.size());
             MessageList.addTo(
@@ -343,7 +346,7 @@ public final class XReadGroup extends StreamsRead {
         parts.onChange();
         streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
         if (most > 0) {
-            consumer.onDelivery();
+            consumer.makeCreationOptional();
             from.increment();
             final ReplyPlan part = new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false)
                     .addTo(call.newPlan());
