@@ -34,6 +34,9 @@ public final class LogSamples {
     private static final int SAMPLES = 512;
     private static final int LEAST_SPACING_BYTES = 256;
 
+    /** An entry in the page cache costs no disk read, but its checksum still takes time. */
+    private static final int MAX_SLICE_BYTES = 8 << 20;
+
     /** Of a move's entries after its last copy. */
     private static final int MAX_PATH_ENTRIES = 16;
 
@@ -52,6 +55,16 @@ public final class LogSamples {
         // none.
         long rootIndex;
         long rankInRoot;
+
+        void copyEntry(final Sample other) {
+            index = other.index;
+            kind = other.kind;
+            isLive = RecordKind.holdsMessages(kind);
+            rootIndex = 0;
+            id.set(other.id);
+            nameLength = other.nameLength;
+            name.putBytes(0, other.name, 0, nameLength);
+        }
     }
 
     private final ReplicaLog log;
@@ -69,6 +82,7 @@ public final class LogSamples {
     private long taken;
     private long term;
     private int checked;
+    private long sliceBytes;
 
     /** The number of the stream whose root this slice has decoded last; 0 if there is none. */
     private long decodedStream;
@@ -111,7 +125,8 @@ public final class LogSamples {
         sampledTo = samples.isEmpty() ? offsets.start() : sampledTo;
         final long spacing = Math.max(LEAST_SPACING_BYTES, (offsets.end() - offsets.start()) / SAMPLES);
         final long committed = commitIndex > log.baseIndex() ? offsets.near(commitIndex + 1) : 0;
-        while (work.mayRead() && sampledTo + spacing <= committed) {
+        sliceBytes = 0;
+        while (work.mayRead() && sliceBytes < MAX_SLICE_BYTES && sampledTo + spacing <= committed) {
             add(spacing);
         }
         decodedStream = 0;
@@ -119,7 +134,7 @@ public final class LogSamples {
             final Sample sample = samples.get(checked);
             sample.isLive = sample.isLive && isLive(sample);
         }
-        return work.mayRead();
+        return work.mayRead() && sliceBytes < MAX_SLICE_BYTES;
     }
 
     private void add(final long spacing) {
@@ -130,7 +145,14 @@ public final class LogSamples {
         final long reads = log.reader().diskReads();
         try {
             // A fixed position could always hit the same kind of entry.
-            read(sample, log.offsets().indexAt(sampledTo + nextRandom(spacing)));
+            final long index = log.offsets().indexAt(sampledTo + nextRandom(spacing));
+            final Sample last = samples.isEmpty() ? null : samples.get(samples.size() - 1);
+            // Hundreds of samples can fall into one large entry. Only in a pack can they find different messages.
+            if (last != null && last.index == index && last.kind != RecordKind.PACK) {
+                sample.copyEntry(last);
+            } else {
+                read(sample, index);
+            }
             sample.bytes = spacing;
             samples.add(sample);
         } catch (ReadPending e) {
@@ -154,6 +176,7 @@ public final class LogSamples {
         for (long at = index; at > Math.max(log.baseIndex(), index - MAX_PATH_ENTRIES); at--) {
             cursor.seek(at);
             final LogRecord entry = log.reader().next(cursor);
+            sliceBytes += entry.length();
             final byte kind = entry.kind();
             if (at < index
                     && (!entry.hasMore()
