@@ -426,6 +426,11 @@ public final class LogReader {
         return view;
     }
 
+    /** The bytes whose checksum it has computed so far, including those of damaged entries. */
+    public long verifiedBytes() {
+        return verifiedBytes;
+    }
+
     private LogRecord verified(final long position, final long index) {
         stream.wrap(position, record);
         verifiedBytes += record.capacity();

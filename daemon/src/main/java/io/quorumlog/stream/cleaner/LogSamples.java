@@ -82,7 +82,6 @@ public final class LogSamples {
     private long taken;
     private long term;
     private int checked;
-    private long sliceBytes;
 
     /** The number of the stream whose root this slice has decoded last; 0 if there is none. */
     private long decodedStream;
@@ -125,8 +124,8 @@ public final class LogSamples {
         sampledTo = samples.isEmpty() ? offsets.start() : sampledTo;
         final long spacing = Math.max(LEAST_SPACING_BYTES, (offsets.end() - offsets.start()) / SAMPLES);
         final long committed = commitIndex > log.baseIndex() ? offsets.near(commitIndex + 1) : 0;
-        sliceBytes = 0;
-        while (work.mayRead() && sliceBytes < MAX_SLICE_BYTES && sampledTo + spacing <= committed) {
+        final long sliceEnd = log.reader().verifiedBytes() + MAX_SLICE_BYTES;
+        while (work.mayRead() && log.reader().verifiedBytes() < sliceEnd && sampledTo + spacing <= committed) {
             add(spacing);
         }
         decodedStream = 0;
@@ -134,7 +133,7 @@ public final class LogSamples {
             final Sample sample = samples.get(checked);
             sample.isLive = sample.isLive && isLive(sample);
         }
-        return work.mayRead() && sliceBytes < MAX_SLICE_BYTES;
+        return work.mayRead() && sampledTo + spacing > committed;
     }
 
     private void add(final long spacing) {
@@ -176,7 +175,6 @@ public final class LogSamples {
         for (long at = index; at > Math.max(log.baseIndex(), index - MAX_PATH_ENTRIES); at--) {
             cursor.seek(at);
             final LogRecord entry = log.reader().next(cursor);
-            sliceBytes += entry.length();
             final byte kind = entry.kind();
             if (at < index
                     && (!entry.hasMore()
@@ -288,10 +286,11 @@ public final class LogSamples {
                 count++;
             }
         }
+        final boolean mayHaveCopies = streams.count() > 0 || log.mayHaveMessageFrom(1);
         // Three standard deviations, because too low a figure would delete plain entries.
         return bytes
                 + (long) (3 * bytes / Math.sqrt(Math.max(1, count)))
-                + (streams.count() == 0 ? 0 : Math.max(0, log.offsets().end() - sampledTo));
+                + (mayHaveCopies ? Math.max(0, log.offsets().end() - sampledTo) : 0);
     }
 
     /**

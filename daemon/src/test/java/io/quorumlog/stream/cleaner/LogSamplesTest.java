@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.log.ForwardingRecordStream;
+import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How much an idle member reads to sample large entries. It verifies them on the event loop, where that delays heartbeats. */
+/** Sampling of large entries. A member verifies them on the event loop, where that delays heartbeats. */
 final class LogSamplesTest {
     private static final int MIB = 1 << 20;
 
@@ -39,6 +40,33 @@ final class LogSamplesTest {
 
         assertTrue(read.getSum() >= 39_000_000, read.toString());
         assertTrue(read.getMax() < 12 * MIB, read.toString());
+    }
+
+    @Test
+    void damagedEntryCountsTowardsTheSlice() {
+        write("XADD s * f", 1_000_000, 30);
+        member.idle(10);
+        member.stream.flipBit(member.stream.storedFiles().numbers()[0], 8L * 500_000);
+
+        final LongSummaryStatistics read = bytesPerIteration();
+
+        assertTrue(read.getMax() < 12 * MIB, read.toString());
+    }
+
+    @Test
+    void copiesThatAreNotSampledYetPushOutNoPlainEntry() {
+        write("XADD s * f", 1_000_000, 40);
+        final long plain = member.number("APPEND kept");
+        member.number("TRIM " + plain);
+        member.idle(60);
+        assertTrue(member.copies() >= 30, member.copies() + " copies");
+        member.number("DEL s");
+
+        member.retained = new Retained(20 * MIB, 0, 0);
+        member.restart();
+        member.idle(10);
+
+        assertEquals(plain, member.log.firstIndex());
     }
 
     private void write(final String command, final int bytes, final int count) {
