@@ -44,6 +44,7 @@ public final class LogState {
     private long firstClientTimestampInFile = Long.MAX_VALUE;
 
     private long messageIndexBound;
+    private boolean hasSeenCopy;
 
     /** Applies an entry. An index at or below the last index truncates the log from that index on. */
     public void entry(
@@ -59,6 +60,7 @@ public final class LogState {
         entries.append(index, position);
         terms.append(index, entryTerm);
         lastTimestampMs = timestampMs;
+        hasSeenCopy |= RecordKind.isCopy(kind);
         if (kind == RecordKind.MESSAGE) {
             messageIndexBound = index;
             firstClientTimestampInFile = Math.min(firstClientTimestampInFile, timestampMs);
@@ -302,6 +304,11 @@ public final class LogState {
     /** No {@code MESSAGE} entry has a higher index. */
     long messageIndexBound() {
         return messageIndexBound;
+    }
+
+    /** Whether a copy or a pack was appended or replayed. Files that were loaded from their indexes do not count. */
+    boolean hasSeenCopy() {
+        return hasSeenCopy;
     }
 
     long firstClientTimestampInFile() {

@@ -235,7 +235,8 @@ public final class LogTrimming {
      */
     public long firstIndexWithin(final long bytes) {
         final LogFiles files = state.files();
-        long left = stream.bytes();
+        // After a snapshot, the stream counts the replaced files until their deletion starts.
+        long left = isDeletionDue() ? log.offsets().end() - log.offsets().start() : stream.bytes();
         int file = files.oldest();
         while (left > bytes && file + 2 <= files.newest()) {
             left -= files.bytes(file++);

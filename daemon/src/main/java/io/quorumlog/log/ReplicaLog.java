@@ -461,6 +461,11 @@ public final class ReplicaLog implements RaftLog {
         return level() >= Level.STREAMS && state.hasTable() && state.messageIndexBound() >= index;
     }
 
+    /** Whether the log may hold messages, or copies whose originals are deleted. */
+    public boolean mayHaveMessagesOrCopies() {
+        return state.hasSeenCopy() || mayHaveMessageFrom(1);
+    }
+
     /** Whether this index is in a closed file that may hold entries of streams, such as copies or changes to groups. */
     public boolean mayHaveClosedStreamEntries(final long index) {
         return level() >= Level.STREAMS

@@ -140,7 +140,7 @@ final class CleaningPolicy {
     void plan(final long nowNs) {
         isBehind = false;
         isQueueStalled = nowNs < stalledUntilNs;
-        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
+        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessagesOrCopies())) {
             samplesRead.cancel();
             return;
         }

@@ -286,11 +286,14 @@ public final class LogSamples {
                 count++;
             }
         }
-        final boolean mayHaveCopies = streams.count() > 0 || log.mayHaveMessageFrom(1);
+        final boolean mayHaveCopies = streams.count() > 0 || log.mayHaveMessagesOrCopies();
+        // A snapshot changes the offsets, and this member may lead before the next update.
+        final boolean hasSamples = !samples.isEmpty() && samples.get(samples.size() - 1).index > log.baseIndex();
+        final long unsampledFrom = hasSamples ? sampledTo : log.offsets().start();
         // Three standard deviations, because too low a figure would delete plain entries.
         return bytes
                 + (long) (3 * bytes / Math.sqrt(Math.max(1, count)))
-                + (mayHaveCopies ? Math.max(0, log.offsets().end() - sampledTo) : 0);
+                + (mayHaveCopies ? Math.max(0, log.offsets().end() - unsampledFrom) : 0);
     }
 
     /**
