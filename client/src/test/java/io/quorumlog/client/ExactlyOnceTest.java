@@ -268,9 +268,7 @@ class ExactlyOnceTest extends WriterFixture {
         a.follows(b);
 
         assertEquals(2, client.append(bytes("y")));
-        assertTrue(
-                List.copyOf(b.received()).stream().anyMatch(request -> request.startsWith("APPENDONCE")),
-                b.received()::toString);
+        assertTrue(b.received().stream().anyMatch(request -> request.startsWith("APPENDONCE")), b.received()::toString);
     }
 
     @Test

@@ -88,7 +88,7 @@ class FollowMembersTest {
     }
 
     private static boolean wasRead(FakeNode node) {
-        return List.copyOf(node.received()).stream().anyMatch(request -> request.startsWith("READ"));
+        return node.received().stream().anyMatch(request -> request.startsWith("READ"));
     }
 
     /** The clients' node is removed last, so no broken connection makes them ask earlier. */
@@ -182,7 +182,7 @@ class FollowMembersTest {
 
         // After a stall the voter counts as unreachable, so try again.
         await().atMost(PATIENCE).until(() -> {
-            b.received().clear();
+            b.clearReceived();
             try (QuorumLogClient client = client(b);
                     LogTail tail = client(b).tail(0)) {
                 return client.read(1, 1).size() == 1 && tail.next(PATIENCE).index() == 1 && !wasRead(b);

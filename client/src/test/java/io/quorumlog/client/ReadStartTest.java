@@ -25,7 +25,7 @@ class ReadStartTest extends WriterFixture {
 
             assertEquals("y", text(tail.next(PATIENCE).payload()));
         }
-        assertTrue(List.copyOf(a.received()).stream().anyMatch(request -> request.startsWith("READ @1000 ")));
+        assertTrue(a.received().stream().anyMatch(request -> request.startsWith("READ @1000 ")));
     }
 
     @Test

@@ -113,9 +113,7 @@ abstract class WriterFixture {
 
     /** The command names that {@code a} has received. */
     List<String> requests() {
-        return List.copyOf(a.received()).stream()
-                .map(words -> words.split(" ")[0])
-                .toList();
+        return a.received().stream().map(words -> words.split(" ")[0]).toList();
     }
 
     static <T> T failure(Class<T> type, CompletableFuture<?> result) {

@@ -179,7 +179,12 @@ public final class FakeNode implements AutoCloseable {
 
     /** Every request so far, its words joined by blanks, except for STATUS and WRITER, with which links begin. */
     public List<String> received() {
-        return received;
+        // A copy, because requests can arrive while a test iterates over it.
+        return List.copyOf(received);
+    }
+
+    public void clearReceived() {
+        received.clear();
     }
 
     public List<String> log() {
