@@ -23,8 +23,10 @@ public final class Level {
     public static final int VERSION_0_5 = 7;
     /** The formats of version 0.6. */
     public static final int VERSION_0_6 = 8;
+    /** The formats of version 0.7. */
+    public static final int VERSION_0_7 = 9;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = VERSION_0_6;
+    public static final int NEWEST = VERSION_0_7;
     /**
      * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
      * at an unknown format, and the members cannot tell whether those have been upgraded.
