@@ -1034,7 +1034,7 @@ enum SourceDefect implements KnownMistake {
             "a redelivered message leaves the pending list",
             Mix.of(POLICIES),
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/queue/Redelivery.java",
+            "stream/queue/Delivery.java",
             "isTracked || claimMs != NO_CLAIM",
             "claimMs != NO_CLAIM"),
     LEAVING_CONSUMER_THAT_DROPS_MESSAGES(
@@ -1050,7 +1050,7 @@ enum SourceDefect implements KnownMistake {
             "the owner's claim counts as a delivery",
             Mix.of(POLICIES),
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/Claim.java",
+            "stream/queue/Claim.java",
             "isJustId || action == Action.RENEW",
             "isJustId"),
     CLAIM_BEYOND_THE_LIMIT(
@@ -1058,7 +1058,7 @@ enum SourceDefect implements KnownMistake {
             "a claim delivers a message more often than MAXDELIVER allows",
             Mix.of(POLICIES),
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/Claim.java",
+            "stream/queue/Claim.java",
             "counts && policy.isExhausted(writer.deliveries())",
             "false"),
     REMOVAL_WITHOUT_A_TRACE(
@@ -1130,7 +1130,7 @@ enum SourceDefect implements KnownMistake {
             "a paused group delivers messages",
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
-            "stream/queue/Redelivery.java",
+            "stream/queue/Delivery.java",
             "groups.row().isPaused()",
             "false"),
     DEAD_LETTER_THAT_RELEASES_NO_SUCCESSOR(
@@ -1146,7 +1146,7 @@ enum SourceDefect implements KnownMistake {
             "a claim takes a message that waits for its key",
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
-            "stream/Claim.java",
+            "stream/queue/Claim.java",
             "policy.isOrdered() || (policy.isLimited()",
             "!policy.isOrdered() && (policy.isLimited()"),
     ACKNOWLEDGEMENT_THAT_WAKES_NOBODY(
@@ -1162,7 +1162,7 @@ enum SourceDefect implements KnownMistake {
             "a read takes as many messages as it wants while the group is below MAXPENDING",
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
-            "stream/queue/GroupLimits.java",
+            "stream/queue/DeliveryGate.java",
             "Math.max(0, Math.min(wanted, room))",
             "(room > 0 ? wanted : 0)"),
     BACKLOG_WITHOUT_A_LIMIT(
@@ -1178,7 +1178,7 @@ enum SourceDefect implements KnownMistake {
             "messages that wait for their key count toward MAXPENDING, and leave workers idle",
             Mix.of(BACKLOGS),
             Set.of("Liveness"),
-            "stream/queue/GroupLimits.java",
+            "stream/queue/DeliveryGate.java",
             "ended.isEmpty() ? group.assigned() :",
             "ended.isEmpty() ? group.assigned() + Math.min(group.waiting, limit - 1) :"),
     REPLAY_AFTER_THE_PENDING_MESSAGE(

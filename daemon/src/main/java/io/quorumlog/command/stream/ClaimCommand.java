@@ -18,12 +18,12 @@ import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
-import io.quorumlog.stream.Claim;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.Claim;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -15,7 +15,7 @@ import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
-import io.quorumlog.stream.queue.Redelivery;
+import io.quorumlog.stream.queue.Delivery;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,7 +38,7 @@ abstract class StreamsRead implements Handler, LongRequest {
     long count;
 
     boolean isNoAck;
-    long claimMs = Redelivery.NO_CLAIM;
+    long claimMs = Delivery.NO_CLAIM;
 
     /** The position of the group's name, which the consumer's follows; 0 if there is none. */
     int groupAt;

@@ -16,7 +16,7 @@ import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
-import io.quorumlog.stream.queue.Redelivery;
+import io.quorumlog.stream.queue.Delivery;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,7 +157,7 @@ public final class XReadGroup extends StreamsRead {
                 && sources.stream().anyMatch(source -> !select(source) || mayDeliverNew())) {
             return parts.endSlice(result.outcome(Outcome.YIELD));
         }
-        nextDueMs = continues && (claimMs != Redelivery.NO_CLAIM || hasPolicy)
+        nextDueMs = continues && (claimMs != Delivery.NO_CLAIM || hasPolicy)
                 ? Math.min(nextDueMs, groups.nowMs() + 1000)
                 : nextDueMs;
         return parts.endSlice(reply(planned, result));
@@ -182,7 +182,7 @@ public final class XReadGroup extends StreamsRead {
         for (int i = 0; hasPolicy && sources.size() > 1 && i < sources.size(); i++) {
             final int at = (start % sources.size() + i) % sources.size();
             if (sources.get(at).after() == null && select(sources.get(at))) {
-                final Redelivery next = new Redelivery(streams, claimMs);
+                final Delivery next = new Delivery(streams, claimMs);
                 if (!next.plan(1, true, true)) {
                     break;
                 }
@@ -195,7 +195,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private boolean mayRedeliver() {
-        return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().isOff();
+        return claimMs != Delivery.NO_CLAIM || !groups.row().policy().isOff();
     }
 
     private boolean mayLookFurther() {
@@ -208,12 +208,12 @@ public final class XReadGroup extends StreamsRead {
 
     /** May be true in vain. */
     private boolean mayDeliver(final boolean takesNew) {
-        final Redelivery next = new Redelivery(streams, claimMs);
+        final Delivery next = new Delivery(streams, claimMs);
         return !next.plan(1, takesNew, true) || next.size() > 0 || next.onlyCleansUp();
     }
 
     private Outcome redeliver(final Source source, final boolean isSeenDue, final ReplyPlan planned) {
-        final Redelivery delivery = new Redelivery(streams, claimMs);
+        final Delivery delivery = new Delivery(streams, claimMs);
         final long room = isNoAck ? share : streams.roomForDeliveries();
         if (!delivery.plan(
                 (int) (room > 0 ? Math.min(share, room) : share), room > 0, alone != NONE && answeredStreams == 0)) {
@@ -241,7 +241,7 @@ public final class XReadGroup extends StreamsRead {
                     part,
                     streams.snapshot(),
                     delivery.ids,
-                    claimMs == Redelivery.NO_CLAIM ? new IdList() : delivery.history);
+                    claimMs == Delivery.NO_CLAIM ? new IdList() : delivery.history);
             addStream(source.name(), planned).addAll(part);
             alone = delivery.isLast ? parts.position() : alone;
             parts.record(delivery.isLast ? LAST_DELIVERY : delivery.ids.size(), MessageRange.LOWEST, part);
@@ -272,7 +272,7 @@ public final class XReadGroup extends StreamsRead {
         }
         share = Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering));
         share = count > 0 ? (int) Math.min(count, share) : share;
-        planBytes += hasPolicy || claimMs != Redelivery.NO_CLAIM ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
+        planBytes += hasPolicy || claimMs != Delivery.NO_CLAIM ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
         return call.memoryError(planBytes);
     }
 

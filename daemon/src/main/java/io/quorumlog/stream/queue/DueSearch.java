@@ -1,7 +1,7 @@
 package io.quorumlog.stream.queue;
 
-import static io.quorumlog.stream.queue.Redelivery.DELETED_PER_STEP;
-import static io.quorumlog.stream.queue.Redelivery.NO_CLAIM;
+import static io.quorumlog.stream.queue.Delivery.DELETED_PER_STEP;
+import static io.quorumlog.stream.queue.Delivery.NO_CLAIM;
 
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;

@@ -120,7 +120,7 @@ final class Intake {
                 throw e;
             }
         }
-        endsRefusals = keys != null && GroupLimits.hasPendingUpTo(groups, lastExamined);
+        endsRefusals = keys != null && DeliveryGate.hasPendingUpTo(groups, lastExamined);
         return this;
     }
 
@@ -168,7 +168,7 @@ final class Intake {
         return isBlocked;
     }
 
-    /** Whether it reaches pending messages that {@link Redelivery} has refused so far. */
+    /** Whether it reaches pending messages that {@link Delivery} has refused so far. */
     boolean endsRefusals() {
         return endsRefusals;
     }

@@ -12,7 +12,7 @@ import io.quorumlog.stream.index.StreamId;
 import java.util.List;
 
 /** How many messages MAXPENDING and the table's size allow the selected group to deliver now. Only on the leader. */
-final class GroupLimits {
+final class DeliveryGate {
     /** The search must be repeated in a later iteration. */
     static final int UNKNOWN = -1;
 
@@ -26,7 +26,7 @@ final class GroupLimits {
     private final Groups groups;
     private final GroupRow group;
 
-    GroupLimits(final Streams streams) {
+    DeliveryGate(final Streams streams) {
         this.streams = streams;
         groups = streams.groups();
         group = groups.row();

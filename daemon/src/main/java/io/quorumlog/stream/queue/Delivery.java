@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One delivery to the selected consumer under a policy or CLAIM: pending messages that are due, and then new ones. */
-public final class Redelivery {
+public final class Delivery {
     public static final long NO_CLAIM = -1;
 
     static final int DELETED_PER_STEP = 512;
@@ -57,7 +57,7 @@ public final class Redelivery {
 
     private boolean takesTurns;
 
-    public Redelivery(final Streams streams, final long claimMs) {
+    public Delivery(final Streams streams, final long claimMs) {
         this.streams = streams;
         this.claimMs = claimMs;
         groups = streams.groups();
@@ -73,9 +73,9 @@ public final class Redelivery {
         if (policy.isLimited() && (planTrimmed(tree) || planUnqueued())) {
             return true;
         }
-        final GroupLimits limits = policy.isLimited() ? new GroupLimits(streams) : null;
+        final DeliveryGate limits = policy.isLimited() ? new DeliveryGate(streams) : null;
         room = limits == null ? wanted : limits.roomInFlight(wanted);
-        if (room == GroupLimits.UNKNOWN) {
+        if (room == DeliveryGate.UNKNOWN) {
             return false;
         }
         nextDueMs = limits == null ? nextDueMs : Math.min(nextDueMs, limits.nextRoomMs);
@@ -134,7 +134,7 @@ public final class Redelivery {
     }
 
     /** The most new messages that it could deliver or examine. */
-    private long newMessages(final @Nullable GroupLimits limits, final StreamTree tree) {
+    private long newMessages(final @Nullable DeliveryGate limits, final StreamTree tree) {
         if (limits == null) {
             return groups.row().lag(tree);
         }

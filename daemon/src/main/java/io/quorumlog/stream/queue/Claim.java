@@ -1,6 +1,7 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
