@@ -1,6 +1,7 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.log.DiskWait;
+import io.quorumlog.request.LongRequest;
 import io.quorumlog.stream.StreamChanges;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -125,6 +127,19 @@ public final class BlockedReaders {
                 place.previous.next = place;
                 place.next.previous = place;
                 places.add(place);
+            }
+        }
+
+        /** Sets a parked reader's timer for the streams in whose queue it is first. Those after it are woken in turn. */
+        public void wakeWhenDue(final LongRequest request) {
+            long dueInMs = Long.MAX_VALUE;
+            for (int i = 0; i < places.size(); i++) {
+                if (places.get(i).previous instanceof Queue) {
+                    dueInMs = Math.min(dueInMs, request.dueInMs(i));
+                }
+            }
+            if (dueInMs < Long.MAX_VALUE) {
+                park(Math.min(deadlineNs, ports.consensus().nowNs() + TimeUnit.MILLISECONDS.toNanos(dueInMs)));
             }
         }
 

@@ -248,6 +248,7 @@ public final class Replica implements ReplicaPort {
         final LagCollector lags =
                 new LagCollector(raft, log, table.rows(), streams, environment.listener()::onGroupWarning);
         streams.scheduleWarnings().logTo(environment.listener()::onGroupWarning);
+        streams.room().logTo(environment.listener()::onGroupWarning);
         final Scheduler scheduler = new Scheduler(raft, table.rows(), proposer, streams, dueClock, space::moveRefusal);
         measures = new ReplicaMetrics(config, raft, lags, scheduler);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
@@ -257,7 +258,7 @@ public final class Replica implements ReplicaPort {
                 raft, table.rows(), proposer, streams, sessions.node().blockedReaders()::wakeAll, config.heartbeatNs());
         final BooleanSupplier hasRoom = () -> space.hasRoom(DiskUse.UPDATES);
         outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
-        streams.groups().beforeSearch(outages::update);
+        streams.groups().beforeSearch(outages::updateForRequest);
         final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler);
         tasks = environment.settings().isReadOnly()
                 ? all.readOnly()

@@ -66,6 +66,7 @@ public enum Keyword {
     ON,
     OPTIN,
     ORDERBY,
+    PENDING,
     QUORUMLOG,
     REASON,
     REDELIVER,

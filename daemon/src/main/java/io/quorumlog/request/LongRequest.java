@@ -20,8 +20,8 @@ public interface LongRequest extends Result.Blocking {
         return List.of();
     }
 
-    /** How long after an attempt without messages one may be due, although its streams do not change. */
-    default long dueInMs() {
+    /** How long after an attempt without messages one of its {@link #names} may have one, although that stream does not change. */
+    default long dueInMs(final int stream) {
         return Long.MAX_VALUE;
     }
 

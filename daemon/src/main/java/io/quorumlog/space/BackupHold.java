@@ -8,6 +8,7 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,7 +25,7 @@ final class BackupHold {
     /** A running backup renews its hold, so one that has failed soon holds nothing. */
     private static final long RUNNING_LIFE_MS = TimeUnit.MINUTES.toMillis(10);
 
-    private static final byte TYPE = 'b';
+    private static final byte TYPE = RowKind.BACKUP_HOLD.type;
     private static final int CLUSTER = 0;
     private static final int DONE = 8;
     private static final int RUNNING = 24;

@@ -7,6 +7,7 @@ import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +28,7 @@ public final class IdmpRows {
     public static final int PRODUCER_LENGTH = Long.BYTES;
     public static final int HASH_LENGTH = 2 * Long.BYTES;
 
-    static final byte TYPE = 'd';
+    static final byte TYPE = RowKind.IDEMPOTENT_ID.type;
     static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int PRODUCER_KEY_LENGTH = SETTINGS_KEY_LENGTH + PRODUCER_LENGTH;
     static final int SLOT_KEY_LENGTH = PRODUCER_KEY_LENGTH + Short.BYTES;

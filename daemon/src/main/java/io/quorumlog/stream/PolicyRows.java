@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -21,8 +22,8 @@ public final class PolicyRows {
     /** TRIMACKED is off. */
     public static final long KEEPS_ALL = -1;
 
-    public static final byte TYPE = 'p';
-    private static final byte TRIM_ACKED_TYPE = 'a';
+    public static final byte TYPE = RowKind.STREAM_POLICY.type;
+    private static final byte TRIM_ACKED_TYPE = RowKind.TRIM_ACKED.type;
     public static final int KEY_LENGTH = 1 + Long.BYTES;
     public static final int EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + Long.BYTES + MessageEntry.MAX_NAME_LENGTH;

@@ -95,8 +95,8 @@ public final class Removal {
         if (group == null
                 && mode != Mode.ACKED
                 && rank >= tree.first() + oldest
-                && streams.hasRoom(false)
-                && groups.needsMark(id)) {
+                && groups.needsMark(id)
+                && streams.room().admits(TableRoom.Use.DELETION_MARK)) {
             finished.add(id);
             pendingBytes += DeletionMarks.EFFECT_BYTES;
         }

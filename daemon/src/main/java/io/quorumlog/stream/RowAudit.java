@@ -149,7 +149,7 @@ public final class RowAudit {
                         pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
                                 && pending.id().compare(id) == 0,
                         "has a queued message that is not pending");
-                heads += group.isWaiting(pending.deliveredMs()) ? 0 : 1;
+                heads += pending.waitsForKey() ? 0 : 1;
             }
             check(heads == 1, "has a key with " + heads + " messages that may be delivered");
             queued += ids.size();

@@ -8,7 +8,9 @@ import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableShare;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The rows of messages that can't move have times that never come, so version 0.5 leaves them alone too. "Errors" is their number.
  */
 public final class ScheduleRows {
-    public static final byte TYPE = 't';
+    public static final byte TYPE = RowKind.SCHEDULE.type;
     public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
     public static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
@@ -184,19 +186,21 @@ public final class ScheduleRows {
 
     // Limits.
 
-    /** Of the scheduled messages of all streams together. */
+    /** Of the scheduled messages of all streams together. Beyond it, small schedules share a reserve of a seventh. */
     public long limit() {
         return streams.maxTableBytes() / TABLE_SHARE / (KEY_LENGTH + RowMap.ROW_OVERHEAD);
     }
 
-    /** How many further messages may be scheduled. */
-    public long room() {
-        return streams.hasRoom(true) ? Math.max(0, limit() - rows.count(TYPE)) : 0;
+    /** Whether the selected stream may add a row after it has added this many. */
+    public boolean hasRoomAfter(final long added) {
+        final long used = rows.count(TYPE) + added;
+        return used < limit()
+                || (load() ? entries : 0) + added < TableShare.of(Math.max(used, limit() + 1), limit() + limit() / 7);
     }
 
     /** Whether the selected stream has a schedule, and one more message in it would exceed the {@link #limit}. */
     public boolean isAtLimit() {
-        return load() && rows.count(TYPE) + Math.max(0, streams.row().length - entries) >= limit();
+        return load() && !hasRoomAfter(Math.max(0, streams.row().length - entries));
     }
 
     // Changes. The caller has reserved their effects.

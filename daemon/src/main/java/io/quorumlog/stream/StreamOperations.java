@@ -155,7 +155,7 @@ public final class StreamOperations {
             return NOT_ACCEPTED;
         }
         for (int i = 0; i < live.size(); i++) {
-            if (streams.hasRoom(false) && groups.needsMark(live.get(i))) {
+            if (groups.needsMark(live.get(i)) && streams.room().admits(TableRoom.Use.DELETION_MARK)) {
                 groups.marks().put(live.get(i));
             }
             writer.remove(streams.tree().rankFrom(live.get(i)), live.get(i));
@@ -291,23 +291,14 @@ public final class StreamOperations {
         return count;
     }
 
-    /**
-     * Records the selected consumer as seen, which creates it if necessary, and gives it new messages. Returns their number.
-     *
-     * @param most from 0 to the group's lag
-     * @param isTracked whether they become pending
-     */
-    public int deliver(final int most, final boolean isTracked) {
-        if (!groupWriter.reserve(groupWriter.changeBytes(isTracked ? most : 0))) {
-            return NOT_ACCEPTED;
+    /** Records the selected consumer as seen, which creates it if necessary. */
+    public boolean touchConsumer() {
+        if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
+            return false;
         }
         groupWriter.activateConsumer(groups.nowMs());
-        // The caller has just read the nodes.
-        final boolean wasDeferring = streams.reader().reads().defer(false);
-        final int count = most == 0 ? 0 : groupWriter.deliver(streams.tree(), most, isTracked, groups.nowMs());
-        streams.reader().reads().defer(wasDeferring);
         groupWriter.store();
-        return count;
+        return true;
     }
 
     /** Releases pending messages that have had their last delivery, so that they are dead-lettered. Takes as many as fit a batch. */
@@ -324,7 +315,7 @@ public final class StreamOperations {
         return true;
     }
 
-    /** Like {@link #deliver}, for the first of the consumer's pending messages. */
+    /** Like {@link #touchConsumer}, and counts a delivery for the first of its pending messages. Returns their number. */
     public int redeliver(final IdList ids, final int most) {
         if (!groupWriter.reserve(groupWriter.changeBytes(most))) {
             return NOT_ACCEPTED;

@@ -43,6 +43,7 @@ public final class Streams {
     private final ScheduleRows schedules;
     private final ScheduleWarnings scheduleWarnings = new ScheduleWarnings(this);
     private final TrimmedPending trimmedPending;
+    private final TableRoom room;
     private final Row row = new Row();
 
     /** The table's version if the selected stream was stored by the last request, and so equals its row. */
@@ -84,6 +85,7 @@ public final class Streams {
         tree = new StreamTree(reader);
         operations = new StreamOperations(this);
         trimmedPending = new TrimmedPending(this);
+        room = new TableRoom(this, rows);
     }
 
     /**
@@ -168,38 +170,8 @@ public final class Streams {
         return maxTableBytes() + (majorityTableBytes < ownTableBytes() ? " of member " + limitingMember : "");
     }
 
-    /** The last eighth of the table is for the streams that exist, whose rows grow with the logarithm of their length. */
-    public boolean hasRoom(final boolean isNewStream) {
-        return rows.bytes() < maxTableBytes() - (isNewStream ? maxTableBytes() / 8 : 0);
-    }
-
-    /**
-     * How many further pending messages the selected group may get. A large group stops before new streams are refused. Version 0.3
-     * can't serve one at all.
-     */
-    public long roomForPending() {
-        return roomBeside(groups.row().pending());
-    }
-
-    /** The same for deliveries. Under MAXPENDING, the backlog has a limit of its own, and must not stop them. */
-    public long roomForDeliveries() {
-        return groups.row().policy().isLimited() ? roomBeside(groups.row().assigned()) : roomForPending();
-    }
-
-    private long roomBeside(final long pending) {
-        return allowsLargeGroups() && allowsBacklog()
-                ? Long.MAX_VALUE
-                : Math.max(0, Groups.GUARANTEED_PENDING - pending);
-    }
-
-    /** Whether the table has room for messages that only pile up. They stop before new streams are refused. */
-    public boolean allowsBacklog() {
-        return rows.bytes() < maxTableBytes() / 32 * 27;
-    }
-
-    /** How many further messages of the selected group may wait for their key or for a retry. */
-    public long roomForBacklog() {
-        return allowsBacklog() ? groups.backlogs().room(groups.row(), maxTableBytes()) : 0;
+    public TableRoom room() {
+        return room;
     }
 
     public boolean allowsLargeGroups() {

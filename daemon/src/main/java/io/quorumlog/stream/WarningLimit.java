@@ -15,7 +15,7 @@ public final class WarningLimit {
     }
 
     public boolean allows(final long topic, final long nowNs) {
-        if (nowNs - startNs >= periodNs) {
+        if (Math.abs(nowNs - startNs) >= periodNs) {
             startNs = nowNs;
             warned.clear();
         }

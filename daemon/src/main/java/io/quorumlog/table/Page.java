@@ -198,6 +198,14 @@ final class Page {
         target.insert(target.count(), buffer, keyOffset(slot), keyLength(slot), valueLength(slot));
     }
 
+    int bytesBefore(final int end) {
+        int bytes = 0;
+        for (int slot = 0; slot < end; slot++) {
+            bytes += rowBytes(slot);
+        }
+        return bytes;
+    }
+
     /** The first slot after half of the used bytes. */
     int middleSlot() {
         int slot = 0;

@@ -183,6 +183,7 @@ public final class Proposer {
 
     /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
     public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
+        Invariant.check(RowKind.isListed(row), "a kind of row is missing from RowKind");
         if (staged.isOpen()) {
             staged.put(row, keyLength, valueLength);
             return;

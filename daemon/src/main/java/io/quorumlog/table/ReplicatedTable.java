@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ReplicatedTable implements LogListener {
     /** The key of a row that exists while other rows may refer to deleted files. {@code --survivor} writes it. */
-    public static final byte REPAIR_ROW = '!';
+    public static final byte REPAIR_ROW = RowKind.REPAIR.type;
 
     /** Of table entries per iteration. */
     private static final int MAX_APPLIED_BYTES = 384 * 1024;

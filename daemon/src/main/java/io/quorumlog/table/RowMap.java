@@ -36,6 +36,7 @@ public final class RowMap {
     /** A search takes about as long as this many moves to the next row. */
     private static final int SEARCH_STEPS = 8;
 
+    private static final int SAMPLED_PAGES = 32;
     private static final int PROGRESS_ROWS = 8192;
 
     final PagePool pool;
@@ -446,6 +447,32 @@ public final class RowMap {
     /** Total size of the rows. */
     public long bytes() {
         return bytes;
+    }
+
+    /** The size of the rows whose key starts with these bytes. If they fill many pages, it is estimated from a sample. */
+    public long bytesWithPrefix(final DirectBuffer prefix, final int length) {
+        if (pages.isEmpty()) {
+            return 0;
+        }
+        setKey(prefix, 0, length);
+        final int first = pageOfKey();
+        long sum = -bytesBeforeKey(first);
+        key.setMemory(length, key.capacity() - length, (byte) 0xFF);
+        keyLength = key.capacity();
+        keyPrefix = Page.prefix(key, 0, keyLength);
+        final int count = pageOfKey() - first;
+        sum += bytesBeforeKey(first + count);
+        final int samples = Math.min(count, SAMPLED_PAGES);
+        long sampled = 0;
+        for (int i = 0; i < samples; i++) {
+            sampled += page(first + i * count / samples).usedBytes();
+        }
+        return Math.min(bytes, sum + sampled * count / Math.max(1, samples));
+    }
+
+    private int bytesBeforeKey(final int page) {
+        final int slot = page(page).search(key, keyLength);
+        return view.bytesBefore(slot < 0 ? -slot - 1 : slot);
     }
 
     /** A measure of all its work so far. A step is one move to the next row. */

@@ -10,6 +10,7 @@ import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.table.TableShare;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,6 +31,9 @@ public final class WriterRegistry {
 
     /** Per iteration; about a millisecond. */
     private static final int MAX_SCANNED_ROWS = 64 * 1024;
+
+    /** A full table evicts no unnamed writers below this number, because they may all be in use. */
+    private static final int GUARANTEED_UNNAMED = 1024;
 
     private final ReplicaLog log;
     private final RowMap rows;
@@ -146,12 +150,19 @@ public final class WriterRegistry {
             final int keyLength = putNameKey(name);
             scratch.putInt(keyLength, rowNumber);
             proposer.put(scratch, keyLength, Integer.BYTES);
-        } else if (count() - rows.count(WriterRow.NAME_TYPE) >= limits.unnamedWriters()) {
+        } else if (mustEvict()) {
             evictLeastRecentlyUsed();
         }
         scratch.setMemory(WriterRow.KEY_LENGTH, WriterRow.EPOCH, (byte) 0);
         scratch.putLong(WriterRow.KEY_LENGTH + WriterRow.RUN_FIRST_INDEX, log.lastIndex(), LITTLE_ENDIAN);
         return id;
+    }
+
+    private boolean mustEvict() {
+        final long unnamed = (long) count() - rows.count(WriterRow.NAME_TYPE);
+        final long bytes = unnamed * (RowMap.ROW_OVERHEAD + WriterRow.KEY_LENGTH + WriterRow.NAME);
+        return unnamed >= limits.unnamedWriters()
+                || (unnamed >= GUARANTEED_UNNAMED && bytes >= TableShare.of(rows.bytes(), limits.tableBytes()));
     }
 
     private void evictLeastRecentlyUsed() {

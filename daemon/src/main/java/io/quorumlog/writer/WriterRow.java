@@ -3,6 +3,7 @@ package io.quorumlog.writer;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.table.RowKind;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -26,8 +27,8 @@ import org.agrona.MutableDirectBuffer;
  * link {@code k} is the first index of the last earlier run whose number is a multiple of 16<sup>k</sup>, or 0.
  */
 final class WriterRow {
-    static final byte TYPE = 'w';
-    static final byte NAME_TYPE = 'n';
+    static final byte TYPE = RowKind.WRITER.type;
+    static final byte NAME_TYPE = RowKind.WRITER_NAME.type;
     static final int KEY_LENGTH = 1 + Integer.BYTES;
     static final int EPOCH_BITS = 21;
     static final int EPOCH_MASK = (1 << EPOCH_BITS) - 1;

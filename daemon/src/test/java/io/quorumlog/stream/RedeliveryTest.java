@@ -58,9 +58,9 @@ class RedeliveryTest extends QueueFixture {
 
     /** Nothing wakes a blocked consumer when another stream makes room. */
     @Test
-    void blockedConsumerGetsItsRetryOnceTheTableHasRoom() {
-        start("a", "REDELIVER 500");
-        read();
+    void blockedConsumerGetsANewMessageOnceTheTableHasRoom() {
+        start("ab", "REDELIVER 99000");
+        read(READ_ONE);
         final String[] others =
                 IntStream.range(0, 1000).mapToObj(i -> "o".repeat(200) + i).toArray(String[]::new);
         member.ask(Arrays.stream(others).map(name -> "XADD " + name + " 1 f v").toArray(String[]::new));
@@ -72,6 +72,6 @@ class RedeliveryTest extends QueueFixture {
         assertEquals("", worker.replies());
         member.ask("DEL " + String.join(" ", others));
         member.idle(2);
-        assertTrue(worker.replies().contains("1-0"));
+        assertTrue(worker.replies().contains("2-0"));
     }
 }

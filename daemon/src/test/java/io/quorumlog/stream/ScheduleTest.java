@@ -275,7 +275,8 @@ class ScheduleTest {
                 .mapToObj(i -> "XADD later" + i % 10 + " * at 1800000000000")
                 .toArray(String[]::new));
         member.idle(1);
-        assertEquals(990, member.replica.figures().schedules().messages());
+        // The limit is 1,000 rows, and these small schedules share a part of its reserve.
+        assertEquals(1036, member.replica.figures().schedules().messages());
     }
 
     @Test

@@ -192,6 +192,7 @@ public enum Command {
             .subcommand("CONSUMERS", 2, 2)
             .subcommand("CONFIG", 1, 2)
             .subcommand("WAITING", 1, 3)
+            .subcommand("PENDING", 4, ANY)
             .subcommand("SCHEDULED", 2, 2)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)

@@ -21,6 +21,7 @@ import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.StreamId;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -263,13 +264,15 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     }
 
     private @Nullable CommandError tableError(final Streams streams, final boolean exists, final boolean isScheduled) {
-        if (idmpAt > 0 && !streams.hasRoom(true)) {
+        if (idmpAt > 0 && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
             return ConfigCommand.noRoom(streams);
         }
-        if (isScheduled && (!streams.hasRoom(true) || streams.schedules().isAtLimit())) {
+        if (isScheduled
+                && (!streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE)
+                        || streams.schedules().isAtLimit())) {
             return ConfigCommand.scheduleIsFull(streams);
         }
-        return streams.hasRoom(!exists)
+        return streams.room().admits(exists ? TableRoom.Use.MESSAGE : TableRoom.Use.STREAM)
                 ? null
                 : CommandError.limit(Errors.REDIS_OOM + streams.count() + " streams have filled table-bytes="
                         + streams.tableLimitText() + "; delete streams, or raise the setting on all members");

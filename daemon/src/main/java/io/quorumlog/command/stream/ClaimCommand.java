@@ -19,6 +19,7 @@ import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
@@ -194,7 +195,7 @@ public final class ClaimCommand implements Handler, LongRequest {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
-        CommandError limit = end > claim.examined ? Lookups.workerError(streams, isNew) : null;
+        CommandError limit = isNew && end > claim.examined ? Lookups.tableError(streams, TableRoom.Use.CONSUMER) : null;
         limit = limit == null && claim.isForced ? Lookups.pendingError(streams, end - claim.examined) : limit;
         if (limit != null) {
             return result.error(limit);

@@ -17,6 +17,7 @@ import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.StreamSettings;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.queue.MessageCopy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -159,8 +160,11 @@ public final class ConfigCommand implements Handler {
             final StreamSettings old, final StreamSettings next, final Streams streams) {
         final boolean addsRow = (old.maxAgeMs() == 0 && next.maxAgeMs() > 0)
                 || (old.keptAcknowledged() < 0 && next.keptAcknowledged() >= 0);
-        final CommandError full = addsRow ? Lookups.tableError(streams, false) : null;
-        return full == null && !next.hasIdmpOf(old) && !streams.idmp().readSettings() && !streams.hasRoom(true)
+        final CommandError full = addsRow ? Lookups.tableError(streams, TableRoom.Use.MESSAGE) : null;
+        return full == null
+                        && !next.hasIdmpOf(old)
+                        && !streams.idmp().readSettings()
+                        && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)
                 ? noRoom(streams)
                 : full;
     }
@@ -171,7 +175,13 @@ public final class ConfigCommand implements Handler {
             return CommandError.of(
                     "ERR this stream has groups, which would get its messages early; set SCHEDULE on another stream, with this one as its target");
         }
-        if (old == null && streams.row().length() >= streams.schedules().room()) {
+        final CommandError full = streams.row().number == 0 ? Lookups.tableError(streams, TableRoom.Use.STREAM) : null;
+        if (full != null) {
+            return full;
+        }
+        if (old == null
+                && !(streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE)
+                        && streams.schedules().hasRoomAfter(streams.row().length()))) {
             return scheduleIsFull(streams);
         }
         final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
@@ -183,7 +193,8 @@ public final class ConfigCommand implements Handler {
     }
 
     static CommandError scheduleIsFull(final Streams streams) {
-        final CommandError full = Lookups.tableError(streams, true);
+        streams.room().warn(TableRoom.Use.SCHEDULED_MESSAGE);
+        final CommandError full = Lookups.tableError(streams, TableRoom.Use.SCHEDULED_MESSAGE);
         return full != null
                 ? full
                 : CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText() + " allows "

@@ -15,8 +15,8 @@ import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Subcommands;
-import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
@@ -234,7 +234,8 @@ public final class GroupCommand implements Handler {
             return result.error(
                     "ERR a group would get this stream's scheduled messages early; create it on the target of SCHEDULE");
         }
-        final CommandError error = Lookups.tableError(streams, true);
+        CommandError error = hasStream ? null : Lookups.tableError(streams, TableRoom.Use.STREAM);
+        error = error == null ? Lookups.tableError(streams, TableRoom.Use.GROUP) : error;
         final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(GROUP));
         if (error != null) {
             return result.error(error);
@@ -256,10 +257,10 @@ public final class GroupCommand implements Handler {
         if (Lookups.selectConsumer(request, CONSUMER, streams)) {
             return result.integer(0);
         }
-        final CommandError error = Lookups.workerError(streams, true);
+        final CommandError error = Lookups.tableError(streams, TableRoom.Use.CONSUMER);
         return error != null
                 ? result.error(error)
-                : result.integer(1).changed(streams.operations().deliver(0, false) != StreamOperations.NOT_ACCEPTED);
+                : result.integer(1).changed(streams.operations().touchConsumer());
     }
 
     private static Result deleteConsumer(final Request request, final Call call, final Result result) {

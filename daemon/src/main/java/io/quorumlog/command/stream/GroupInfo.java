@@ -7,9 +7,12 @@ import io.quorumlog.request.reply.GroupLag;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerList;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
+import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.StreamId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What XINFO says about the selected stream's groups. */
@@ -101,6 +105,34 @@ final class GroupInfo {
                 .addTo(out);
     }
 
+    /** The selected group's pending messages from an ID on, with their state. An empty set means all states. */
+    ReplyPlan states(final StreamId from, final long most, final Set<PendingState> wanted, final ReplyPlan list) {
+        groups.updateOutages();
+        final PendingCursor pending = groups.pending();
+        final ConsumerNames names = new ConsumerNames(groups);
+        int listed = 0;
+        boolean has = pending.seek(from, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        while (has && listed < most) {
+            final PendingState state = groups.stateOf(pending);
+            if (!wanted.isEmpty() && !wanted.contains(state)) {
+                has = pending.nextRun();
+                continue;
+            }
+            PendingCommand.writeMessage(2, names, groups, list.replies);
+            list.replies.bulk(state.text());
+            final long nextMs = DueOrder.REDELIVERY.timeMs(groups, pending.deliveredMs(), pending.deliveries());
+            if (nextMs == Policy.NEVER) {
+                list.replies.nullBulk();
+            } else {
+                list.replies.integer(Math.max(nextMs, groups.nowMs()));
+            }
+            listed++;
+            has = list.mayContinue() && pending.next();
+        }
+        replies.arrayHeader(listed);
+        return out.addAll(list);
+    }
+
     /** @param most pending messages per group and per consumer */
     ReplyPlan full(final long most) {
         replies.arrayHeader(groups.count());
@@ -157,7 +189,7 @@ final class GroupInfo {
             replies.arrayHeader(4);
             replies.id(pending.id());
             names.write(pending.consumer(), replies);
-            replies.integer(Math.max(0, pending.deliveredMs()));
+            replies.integer(PendingCursor.reportedMs(pending.deliveredMs()));
             replies.integer(pending.deliveries());
         }
     }

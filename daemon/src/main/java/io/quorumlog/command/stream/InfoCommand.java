@@ -15,10 +15,16 @@ import io.quorumlog.request.Subcommands;
 import io.quorumlog.request.reply.GroupLag;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** XINFO. */
@@ -41,6 +47,8 @@ public final class InfoCommand implements Handler {
             XINFO WAITING key [group [FULL]]
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
                 FULL also counts the group's messages by their state, and tells whether it is paused.
+            XINFO PENDING key group start count [state ...]
+                Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
             XINFO SCHEDULED key count
                 Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move.
             """;
@@ -50,11 +58,32 @@ public final class InfoCommand implements Handler {
 
     private Map<Long, Long> backlogLags = Map.of();
     private long scheduledCount;
+    private final StreamId pendingFrom = new StreamId();
+    private long pendingCount;
+    private final Set<PendingState> wantedStates = EnumSet.noneOf(PendingState.class);
 
     @Override
     public void parse(final ArgumentCursor arguments) {
         if (Keyword.SCHEDULED.isAt(arguments.request(), 1)) {
             scheduledCount = arguments.at(3).number("count", 1, MAX_SCHEDULED);
+        } else if (Keyword.PENDING.isAt(arguments.request(), 1)) {
+            parsePending(arguments);
+        }
+    }
+
+    private void parsePending(final ArgumentCursor arguments) {
+        pendingFrom.set(arguments.at(4).bound(true));
+        pendingCount = arguments.number("count", 1, Long.MAX_VALUE);
+        final List<String> names =
+                Arrays.stream(PendingState.values()).map(PendingState::text).toList();
+        while (arguments.hasNext()) {
+            final int state =
+                    names.indexOf(arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT));
+            if (state < 0) {
+                arguments.fail("ERR a state must be one of " + String.join(", ", names));
+            } else {
+                wantedStates.add(PendingState.values()[state]);
+            }
         }
     }
 
@@ -96,6 +125,13 @@ public final class InfoCommand implements Handler {
         if (Keyword.CONSUMERS.isAt(request, 1)) {
             return Lookups.selectGroup(request, 3, streams)
                     ? new GroupInfo(streams, plan, backlogLags).consumers().asListing(result)
+                    : result.error(Lookups.noGroup(request));
+        }
+        if (Keyword.PENDING.isAt(request, 1)) {
+            return Lookups.selectGroup(request, 3, streams)
+                    ? new GroupInfo(streams, plan, backlogLags)
+                            .states(pendingFrom, pendingCount, wantedStates, call.newPlan())
+                            .asListing(result)
                     : result.error(Lookups.noGroup(request));
         }
         if (Keyword.CONFIG.isAt(request, 1)) {

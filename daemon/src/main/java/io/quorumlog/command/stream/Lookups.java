@@ -7,9 +7,10 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
-import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.queue.DeliveryGate;
 import org.jspecify.annotations.Nullable;
 
 /** The lookups, limits and errors that stream commands share. Frameworks compare the texts with Redis'. */
@@ -77,35 +78,26 @@ final class Lookups {
         return new String(name, 0, Math.min(name.length, Groups.MAX_NAME_LENGTH), UTF_8);
     }
 
-    /**
-     * The error if the table is too full; otherwise null.
-     *
-     * @param isNew whether a group or consumer is created. That stops earlier, so that the others can still drain a stream.
-     */
-    static @Nullable CommandError tableError(final Streams streams, final boolean isNew) {
-        return streams.hasRoom(isNew)
-                ? null
-                : CommandError.limit(
-                        Errors.REDIS_OOM + "streams and groups have filled table-bytes=" + streams.tableLimitText()
-                                + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
+    /** The error if the table has no room for this use; otherwise null. */
+    static @Nullable CommandError tableError(final Streams streams, final TableRoom.Use use) {
+        return streams.room().admits(use) ? null : tableIsFull(streams);
     }
 
-    /**
-     * Like {@link #tableError}, for a worker of the selected group. Under MAXPENDING, a full table refuses no worker, because only
-     * workers empty a backlog. That limit bounds the rows that they add, and the {@link GroupPruner} drops idle consumers.
-     */
-    static @Nullable CommandError workerError(final Streams streams, final boolean isNew) {
-        return streams.groups().row().policy().isLimited() ? null : tableError(streams, isNew);
+    static CommandError tableIsFull(final Streams streams) {
+        return CommandError.limit(
+                Errors.REDIS_OOM + "streams and groups have filled table-bytes=" + streams.tableLimitText()
+                        + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
     }
 
-    /** The error if the selected group can't deliver a new message; otherwise null. */
-    static @Nullable CommandError deliveryError(final Streams streams) {
-        return streams.roomForDeliveries() > 0 ? workerError(streams, false) : tooManyPending(streams);
-    }
-
-    /** The error if a client can't force this many further messages to be pending in the selected group; otherwise null. */
+    /** The error if this many further messages can't be pending in the selected group; otherwise null. */
     static @Nullable CommandError pendingError(final Streams streams, final int more) {
-        return more <= streams.roomForPending() ? tableError(streams, false) : tooManyPending(streams);
+        if (more <= new DeliveryGate(streams).roomBeside(streams.groups().row().pending())) {
+            return tableError(streams, TableRoom.Use.PENDING_MESSAGE);
+        }
+        if (streams.allowsLargeGroups()) {
+            streams.room().warn(TableRoom.Use.PENDING_MESSAGE);
+        }
+        return tooManyPending(streams);
     }
 
     private static CommandError tooManyPending(final Streams streams) {

@@ -12,10 +12,12 @@ import io.quorumlog.request.Result;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.DeadLetter;
+import io.quorumlog.stream.queue.DeliveryGate;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +141,7 @@ public final class NackCommand implements Handler {
             final StreamId id = rest.id();
             final boolean isPending = writer.isPending(id);
             if (isPending
-                    ? !isForced && streams.groups().row().isWaiting(writer.deliveredMs())
+                    ? !isForced && streams.groups().stateOf(id) == PendingState.WAITING_FOR_KEY
                     : !isForced || !streams.tree().contains(id)) {
                 continue;
             }
@@ -175,11 +177,7 @@ public final class NackCommand implements Handler {
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
-        final CommandError refusal = error != null
-                ? CommandError.of(error)
-                : ids.size() == 0
-                        ? null
-                        : isForced ? Lookups.pendingError(streams, ids.size()) : Lookups.workerError(streams, false);
+        final CommandError refusal = error != null ? CommandError.of(error) : roomError(streams);
         if (refusal != null) {
             return result.error(refusal);
         }
@@ -202,6 +200,22 @@ public final class NackCommand implements Handler {
                 .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);
     }
 
+    private @Nullable CommandError roomError(final Streams streams) {
+        if (ids.size() == 0 || deadLetterIndex > 0) {
+            return null;
+        }
+        if (isForced) {
+            return Lookups.pendingError(streams, ids.size());
+        }
+        final DeliveryGate gate = new DeliveryGate(streams);
+        for (int i = 0; i < ids.size(); i++) {
+            if (!gate.mayRelease(ids.get(i))) {
+                return Lookups.tableIsFull(streams);
+            }
+        }
+        return null;
+    }
+
     private boolean release(final Groups groups) {
         final GroupWriter writer = groups.writer();
         if (!writer.reserve(writer.changeBytes(ids.size()))) {
@@ -211,7 +225,7 @@ public final class NackCommand implements Handler {
             if (isForced || isSilent || deliveries == 0) {
                 writer.markRequeued(ids.get(i));
             }
-            if (writer.isPending(ids.get(i)) && groups.row().isWaiting(writer.deliveredMs())) {
+            if (groups.stateOf(ids.get(i)) == PendingState.WAITING_FOR_KEY) {
                 continue; // It must keep waiting for its key.
             }
             release(ids.get(i), writer.isPending(ids.get(i)) ? writer.deliveries() : 0, groups);

@@ -6,14 +6,15 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerList;
-import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
 
 /** XPENDING. An instance holds one request's arguments. */
@@ -88,18 +89,11 @@ public final class PendingCommand implements Handler {
                         from,
                         isOfAll ? PendingCursor.ANY_CONSUMER : groups.consumer().number(),
                         deliveredMs -> groups.idleMs(deliveredMs, groups.row().policy()) >= minIdleMs)
-                && skipHeldBack(pending, groups.row());
+                && skipHeldBack(pending, groups);
         int listed = 0;
         for (; has && listed < count && pending.id().compare(to) <= 0 && list.mayContinue(); listed++) {
-            list.replies.arrayHeader(4);
-            list.replies.id(pending.id());
-            names.write(pending.consumer(), list.replies);
-            list.replies.integer(
-                    pending.consumer() == PendingCursor.RELEASED
-                            ? -1
-                            : groups.idleMs(pending.deliveredMs(), groups.row().policy()));
-            list.replies.integer(pending.deliveries());
-            has = listed + 1 < count && pending.next() && skipHeldBack(pending, groups.row());
+            writeMessage(0, names, groups, list.replies);
+            has = listed + 1 < count && pending.next() && skipHeldBack(pending, groups);
         }
         final ReplyPlan head = call.newPlan();
         head.replies.arrayHeader(listed);
@@ -107,14 +101,28 @@ public final class PendingCommand implements Handler {
     }
 
     /** IDLE asks for abandoned messages, which those that the group holds back are not. Returns false if no other is left. */
-    private boolean skipHeldBack(final PendingCursor pending, final GroupRow group) {
+    private boolean skipHeldBack(final PendingCursor pending, final Groups groups) {
         boolean has = true;
         while (has
                 && minIdleMs > 0
-                && (group.isUndelivered(pending.consumer(), pending.deliveries())
-                        || group.isWaiting(pending.deliveredMs()))) {
+                && (groups.row().isUndelivered(pending.consumer(), pending.deliveries())
+                        || groups.stateOf(pending) == PendingState.WAITING_FOR_KEY)) {
             has = pending.nextRun();
         }
         return has;
+    }
+
+    /** Starts the array for the message at the group's cursor. The caller adds the further values. */
+    static void writeMessage(
+            final int furtherValues, final ConsumerNames names, final Groups groups, final Replies replies) {
+        final PendingCursor pending = groups.pending();
+        replies.arrayHeader(4 + furtherValues);
+        replies.id(pending.id());
+        names.write(pending.consumer(), replies);
+        replies.integer(
+                pending.consumer() == PendingCursor.RELEASED
+                        ? -1
+                        : groups.idleMs(pending.deliveredMs(), groups.row().policy()));
+        replies.integer(pending.deliveries());
     }
 }

@@ -11,6 +11,7 @@ import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.DeliveryGate;
 
 /** Lists a consumer's pending messages of one stream for XREADGROUP, and counts that as their delivery. */
 final class PendingHistory {
@@ -63,13 +64,12 @@ final class PendingHistory {
      */
     Outcome listPart() {
         // The consumer gets null for a trimmed message, and will acknowledge it.
-        if (streams.hasRoom(false) && streams.trimmedPending().count()) {
+        if (!streams.room().isFull() && streams.trimmedPending().count()) {
             parts.onChange();
             return Outcome.YIELD;
         }
         final boolean isSeenDue = consumer.selectForRead();
-        // A worker that polls its pending messages during a pause must not use up their attempts.
-        isUncounted |= !streams.hasRoom(false) || groups.row().isPaused();
+        isUncounted |= !new DeliveryGate(streams).countsHistory();
         final IdList exhausted = new IdList();
         final IdList ids = nextPending(exhausted);
         if (exhausted.size() > 0) {

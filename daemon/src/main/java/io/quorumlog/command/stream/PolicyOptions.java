@@ -11,6 +11,7 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.MessageFields;
@@ -129,8 +130,12 @@ final class PolicyOptions {
             return result.error(
                     "ERR without REDELIVER, the messages that wait for their key would never be delivered; remove only ORDERBY first, and let the group catch up");
         }
-        // A group that has a policy has its rows already, and another policy may be what relieves a full table.
-        final CommandError error = policy.isOff() || !old.isOff() ? null : Lookups.tableError(streams, false);
+        // A group that has a policy has its rows already, and a policy for pending messages may be what relieves a full
+        // table.
+        final CommandError error =
+                policy.isOff() || !old.isOff() || groups.row().pending() > 0
+                        ? null
+                        : Lookups.tableError(streams, TableRoom.Use.MESSAGE);
         if (error != null) {
             return result.error(error);
         }

@@ -9,8 +9,8 @@ import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCounts;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.queue.DeliveryGate;
 import io.quorumlog.stream.queue.MessageKeys;
-import io.quorumlog.stream.queue.WaitingSurvey;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,7 @@ final class WaitingInfo {
             replies.field("paused-since", groups.row().pausedSinceMs());
             replies.field("in-flight", counts.inFlight);
             replies.field("undelivered", groups.row().undelivered());
-            replies.field("backlog-full", WaitingSurvey.isAtLimit(streams) ? 1 : 0);
+            replies.field("backlog-full", new DeliveryGate(streams).isAtTableLimit() ? 1 : 0);
         }
     }
 

@@ -10,15 +10,16 @@ import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
-import io.quorumlog.stream.StreamOperations;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.stream.queue.Delivery;
+import io.quorumlog.stream.queue.DeliveryGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -59,12 +60,14 @@ public final class XReadGroup extends StreamsRead {
 
     private int sourceBytes;
     private long planBytes;
-    private long nextDueMs;
+
+    /** For each source, when it may have a message although it does not change. */
+    private long[] nextDueMs = {};
 
     /** The only source that may deliver, because it has a last allowed delivery; otherwise whether ANY or NONE may have one. */
     private int alone;
 
-    private boolean hasPolicy;
+    private boolean mayRedeliver;
     /** The messages that its deliveries have changed or looked past. */
     private long passed;
 
@@ -107,10 +110,11 @@ public final class XReadGroup extends StreamsRead {
 
     /** At most a minute, because the wall clock may jump. */
     @Override
-    public long dueInMs() {
-        return nextDueMs == Policy.NEVER
+    public long dueInMs(final int stream) {
+        final long dueMs = nextDueMs[stream];
+        return dueMs == Policy.NEVER
                 ? Long.MAX_VALUE
-                : Math.max(1, Math.min(60_000, Math.max(0, nextDueMs) - groups.nowMs()));
+                : Math.max(1, Math.min(60_000, Math.max(0, dueMs) - groups.nowMs()));
     }
 
     @Override
@@ -137,7 +141,8 @@ public final class XReadGroup extends StreamsRead {
                 consumer.makeCreationOptional();
             }
             alone = chooseAlone();
-            nextDueMs = Policy.NEVER;
+            nextDueMs = new long[sources.size()];
+            Arrays.fill(nextDueMs, Policy.NEVER);
             served = call.newPlan();
             parts.beginPass(sources.size() > 1 || sources.get(0).after() != null);
             answeredStreams = 0;
@@ -154,12 +159,14 @@ public final class XReadGroup extends StreamsRead {
         if (answeredStreams == 0
                 && parts.wasInterrupted()
                 && mayLookFurther()
-                && sources.stream().anyMatch(source -> !select(source) || mayDeliverNew())) {
+                && sources.stream()
+                        .anyMatch(source ->
+                                !select(source) || (hasNew() && newDelivery().hasWork()))) {
             return parts.endSlice(result.outcome(Outcome.YIELD));
         }
-        nextDueMs = continues && (claimMs != Delivery.NO_CLAIM || hasPolicy)
-                ? Math.min(nextDueMs, groups.nowMs() + 1000)
-                : nextDueMs;
+        if (continues && mayRedeliver) {
+            Arrays.setAll(nextDueMs, i -> Math.min(nextDueMs[i], groups.nowMs() + 1000));
+        }
         return parts.endSlice(reply(planned, result));
     }
 
@@ -179,11 +186,11 @@ public final class XReadGroup extends StreamsRead {
             return position < 0 ? NONE : position;
         }
         final int start = Hashing.hash(call.lastIndex()) >>> 1;
-        for (int i = 0; hasPolicy && sources.size() > 1 && i < sources.size(); i++) {
+        for (int i = 0; mayRedeliver && sources.size() > 1 && i < sources.size(); i++) {
             final int at = (start % sources.size() + i) % sources.size();
             if (sources.get(at).after() == null && select(sources.get(at))) {
-                final Delivery next = new Delivery(streams, claimMs);
-                if (!next.plan(1, true, true)) {
+                final Delivery next = newDelivery();
+                if (!next.plan(1, true)) {
                     break;
                 }
                 if (next.size() > 0) {
@@ -194,59 +201,12 @@ public final class XReadGroup extends StreamsRead {
         return ANY;
     }
 
-    private boolean mayRedeliver() {
-        return claimMs != Delivery.NO_CLAIM || !groups.row().policy().isOff();
+    private Delivery newDelivery() {
+        return new Delivery(streams, claimMs, !isNoAck);
     }
 
     private boolean mayLookFurther() {
         return parts.canResume() || passed < MAX_PASSED_IN_TRANSACTION;
-    }
-
-    private boolean mayDeliverNew() {
-        return hasNew() && (!groups.row().policy().isLimited() || mayDeliver(true));
-    }
-
-    /** May be true in vain. */
-    private boolean mayDeliver(final boolean takesNew) {
-        final Delivery next = new Delivery(streams, claimMs);
-        return !next.plan(1, takesNew, true) || next.size() > 0 || next.onlyCleansUp();
-    }
-
-    private Outcome redeliver(final Source source, final boolean isSeenDue, final ReplyPlan planned) {
-        final Delivery delivery = new Delivery(streams, claimMs);
-        final long room = isNoAck ? share : streams.roomForDeliveries();
-        if (!delivery.plan(
-                (int) (room > 0 ? Math.min(share, room) : share), room > 0, alone != NONE && answeredStreams == 0)) {
-            return Outcome.YIELD;
-        }
-        if (delivery.size() > 0 || delivery.onlyCleansUp() || isSeenDue) {
-            parts.reserveWithMessages(source.name().capacity() + 2 * IdList.BYTES_PER_ID * delivery.size());
-            if (delivery.apply(!isNoAck)) {
-                parts.onChange();
-            } else if (delivery.size() > 0 || delivery.onlyCleansUp() || consumer.awaitsCreation()) {
-                return Outcome.AFTER_APPENDS_RESUME;
-            }
-            streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
-        }
-        passed += delivery.changes();
-        if (delivery.onlyCleansUp() && mayLookFurther()) {
-            return Outcome.YIELD;
-        }
-        nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);
-        if (delivery.size() > 0) {
-            consumer.makeCreationOptional();
-            final ReplyPlan part = call.newPlan();
-            part.replies.arrayHeader(delivery.ids.size());
-            MessageList.addTo(
-                    part,
-                    streams.snapshot(),
-                    delivery.ids,
-                    claimMs == Delivery.NO_CLAIM ? new IdList() : delivery.history);
-            addStream(source.name(), planned).addAll(part);
-            alone = delivery.isLast ? parts.position() : alone;
-            parts.record(delivery.isLast ? LAST_DELIVERY : delivery.ids.size(), MessageRange.LOWEST, part);
-        }
-        return Outcome.TAKEN;
     }
 
     /** Sets {@link #share} and {@link #planBytes}, or returns the error. */
@@ -258,10 +218,11 @@ public final class XReadGroup extends StreamsRead {
             if (error != null) {
                 return error;
             }
-            hasPolicy |= !groups.row().policy().isOff();
+            final boolean redelivers = Delivery.mayRedeliver(groups, claimMs);
+            mayRedeliver |= redelivers;
             if (source.after() != null
                     || hasNew()
-                    || (mayRedeliver() && groups.row().pending() > 0)) {
+                    || (redelivers && groups.row().pending() > 0)) {
                 final long pending = source.after() == null ? 0 : consumer.pending(count);
                 answering++;
                 planBytes += 3 * ReplyPlan.PART_BYTES
@@ -272,7 +233,7 @@ public final class XReadGroup extends StreamsRead {
         }
         share = Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering));
         share = count > 0 ? (int) Math.min(count, share) : share;
-        planBytes += hasPolicy || claimMs != Delivery.NO_CLAIM ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
+        planBytes += mayRedeliver ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
         return call.memoryError(planBytes);
     }
 
@@ -281,34 +242,22 @@ public final class XReadGroup extends StreamsRead {
             return CommandError.of(Lookups.noStreamOrGroup(source.name().byteArray(), group.byteArray())
                     + " in XREADGROUP with GROUP option");
         }
-        CommandError error = source.error() == null ? null : CommandError.of(source.error());
-        if (error == null
-                && isNoAck
-                && source.after() == null
-                && groups.row().policy().isOrdered()) {
-            error = CommandError.of(
+        if (source.error() != null) {
+            return CommandError.of(source.error());
+        }
+        if (isNoAck && source.after() == null && !Delivery.allowsNoAck(groups)) {
+            return CommandError.of(
                     "ERR NOACK can't be used with ORDERBY, because only XACK frees a key for its next message");
         }
-        if (error == null && !streams.hasRoom(true) && !consumer.select()) {
-            error = Lookups.workerError(streams, true);
+        if (!streams.room().has(TableRoom.Use.CONSUMER) && !consumer.select()) {
+            return Lookups.tableError(streams, TableRoom.Use.CONSUMER);
         }
-        if (error == null && source.after() == null && !isNoAck && hasNew()) {
-            error = Lookups.deliveryError(streams);
-            error = error != null && mayRedeliver() && mayDeliver(false) ? null : error;
-        }
-        return error;
-    }
-
-    private void loadNew(final long most) {
-        if (most > 0 && hasNew()) {
-            final StreamTree tree = streams.tree();
-            final long first = tree.rankAfter(groups.row().lastId());
-            tree.loadNodes(first, Math.min(most, tree.end() - first));
-        }
+        final boolean isRefused = source.after() == null && !isNoAck && new DeliveryGate(streams).refusesNew();
+        return isRefused && hasNew() && !newDelivery().hasWork() ? Lookups.pendingError(streams, 1) : null;
     }
 
     private boolean hasNew() {
-        return !groups.row().isPaused() && streams.tree().hasAfter(groups.row().lastId());
+        return streams.tree().hasAfter(groups.row().lastId());
     }
 
     /** Returns false if the stream or the group was deleted after an earlier part. */
@@ -326,34 +275,46 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.TAKEN;
         }
         final boolean isSeenDue = consumer.selectForRead();
-        if (share > 0 && mayRedeliver()) {
-            return redeliver(source, isSeenDue, planned);
+        final Delivery delivery = newDelivery();
+        if (!delivery.plan(share, alone != NONE && answeredStreams == 0)) {
+            return Outcome.YIELD;
         }
-        final long room = isNoAck || streams.allowsLargeGroups() ? share : Math.min(share, streams.roomForPending());
-        final int most =
-                groups.row().isPaused() ? 0 : (int) Math.min(room, groups.row().lag(streams.tree()));
-        if (most == 0 && !isSeenDue) {
-            return Outcome.TAKEN;
+        final StreamId before = groups.row().lastId().copy();
+        if (delivery.changes() > 0 || isSeenDue) {
+            parts.reserveWithMessages(
+                    source.name().capacity() + (delivery.isRange() ? 0 : 2 * IdList.BYTES_PER_ID * delivery.size()));
+            if (delivery.apply()) {
+                parts.onChange();
+            } else if (delivery.changes() > 0 || consumer.awaitsCreation()) {
+                return Outcome.AFTER_APPENDS_RESUME;
+            }
+            streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
         }
-        loadNew(most);
-
-        final StreamId from = groups.row().lastId().copy();
-        parts.reserveWithMessages(source.name().capacity());
-        final int delivered = streams.operations().deliver(most, !isNoAck);
-        if (delivered == StreamOperations.NOT_ACCEPTED) {
-            return most > 0 || consumer.awaitsCreation() ? Outcome.AFTER_APPENDS_RESUME : Outcome.TAKEN;
+        passed += delivery.isRange() ? 0 : delivery.changes();
+        if (delivery.onlyCleansUp() && mayLookFurther()) {
+            return Outcome.YIELD;
         }
-        parts.onChange();
-        streams.work().addSteps(Lookups.STEPS_PER_DELIVERY);
-        if (most > 0) {
+        nextDueMs[parts.position()] = delivery.nextDueMs();
+        if (delivery.size() > 0) {
             consumer.makeCreationOptional();
-            from.increment();
-            final ReplyPlan part = new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false)
-                    .addTo(call.newPlan());
+            final ReplyPlan part = messages(delivery, before);
             addStream(source.name(), planned).addAll(part);
-            parts.record(delivered, from, part);
+            alone = delivery.isLast ? parts.position() : alone;
+            parts.record(delivery.isLast ? LAST_DELIVERY : delivery.delivered(), MessageRange.LOWEST, part);
         }
         return Outcome.TAKEN;
+    }
+
+    private ReplyPlan messages(final Delivery delivery, final StreamId before) {
+        final ReplyPlan part = call.newPlan();
+        if (delivery.isRange()) {
+            before.increment();
+            return new MessageRange(streams.snapshot(), before, MessageRange.HIGHEST, delivery.delivered(), false)
+                    .addTo(part);
+        }
+        part.replies.arrayHeader(delivery.delivered());
+        return MessageList.addTo(
+                part, streams.snapshot(), delivery.ids, claimMs == Delivery.NO_CLAIM ? new IdList() : delivery.history);
     }
 
     private Outcome deliverAgain(final Source source, final StreamId after, final ReplyPlan planned) {

@@ -19,7 +19,6 @@ import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Wait;
 import io.quorumlog.stream.index.RequestCache;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,11 +128,10 @@ public final class BlockingRead extends FreshReply {
         } else if (waits) {
             hasBlocked = true;
             hasChangedParts = false;
-            park(Math.min(
-                    untilNs,
-                    attempts.dueInMs() == Long.MAX_VALUE
-                            ? NEVER
-                            : consensus.nowNs() + TimeUnit.MILLISECONDS.toNanos(attempts.dueInMs())));
+            park(untilNs);
+            if (isGroup && isParked()) {
+                reader().wakeWhenDue(attempts);
+            }
         } else {
             answer(result);
         }

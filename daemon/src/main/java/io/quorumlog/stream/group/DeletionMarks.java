@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 
 /**
@@ -11,7 +12,7 @@ import io.quorumlog.table.RowMap;
  * {@code 'x' | stream number (8) | ID (16)}, without a value. Earlier versions ignore these rows.
  */
 public final class DeletionMarks {
-    public static final byte TYPE = 'x';
+    public static final byte TYPE = RowKind.DELETION_MARK.type;
     public static final int ID_OFFSET = GroupKey.OF_STREAM;
     public static final int EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + ID_OFFSET + 2 * Long.BYTES;
 

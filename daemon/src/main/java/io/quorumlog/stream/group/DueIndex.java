@@ -2,11 +2,12 @@ package io.quorumlog.stream.group;
 
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.StagedBatch;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -26,9 +27,6 @@ public final class DueIndex {
         long boundMs;
         int runs;
 
-        /** Whether a transaction has set the bound, which is wrong if that is discarded. */
-        boolean isStaged;
-
         Range(final StreamId start, final long boundMs, final int runs) {
             this.start = start;
             this.boundMs = boundMs;
@@ -36,26 +34,51 @@ public final class DueIndex {
         }
     }
 
+    private static final Comparator<Range> BY_BOUND = (one, other) ->
+            one.boundMs == other.boundMs ? one.start.compare(other.start) : Long.compare(one.boundMs, other.boundMs);
+
     private final Groups groups;
     private final DueOrder order;
+    private final boolean onlyAlone;
     private final int rangeRuns;
     private final TreeMap<StreamId, Range> ranges = new TreeMap<>(StreamId::compare);
-    private long boundMs = Long.MIN_VALUE;
+
+    /** The same ranges, except those that the current search has read. */
+    private final TreeSet<Range> byBound = new TreeSet<>(BY_BOUND);
+
+    /** The ranges whose bound a transaction has set, which is wrong if that is discarded. */
+    private final Set<Range> stagedRanges = new LinkedHashSet<>();
+
     private boolean isStaged;
     private long discards;
 
-    DueIndex(final Groups groups, final DueOrder order, final int rangeRuns) {
+    DueIndex(final Groups groups, final DueOrder order, final boolean onlyAlone, final int rangeRuns) {
+        this.onlyAlone = onlyAlone;
         this.groups = groups;
         this.order = order;
         this.rangeRuns = rangeRuns;
-        add(new StreamId(), boundMs);
+        add(new StreamId(), Long.MIN_VALUE);
     }
 
-    private Range add(final StreamId start, final long bound) {
-        final Range range = new Range(start, bound, rangeRuns);
-        range.isStaged = isStaged;
+    private void add(final StreamId start, final long boundMs) {
+        final Range range = new Range(start, boundMs, rangeRuns);
         ranges.put(start, range);
-        return range;
+        list(range);
+    }
+
+    private void list(final Range range) {
+        byBound.add(range);
+        if (isStaged) {
+            stagedRanges.add(range);
+        }
+    }
+
+    private void lowerBound(final Range range, final long boundMs) {
+        if (boundMs < range.boundMs) {
+            byBound.remove(range);
+            range.boundMs = boundMs;
+            byBound.add(range);
+        }
     }
 
     /** To be called before each use. */
@@ -73,26 +96,24 @@ public final class DueIndex {
 
     private void endTransaction(final boolean isAppended) {
         isStaged = false;
-        for (final Range range : ranges.values()) {
-            range.boundMs = range.isStaged && !isAppended ? Long.MIN_VALUE : range.boundMs;
-            range.isStaged = false;
-            boundMs = Math.min(boundMs, range.boundMs);
+        if (!isAppended) {
+            stagedRanges.forEach(range -> lowerBound(range, Long.MIN_VALUE));
         }
+        stagedRanges.clear();
     }
 
     /** No message is due before this. */
     public long boundMs() {
-        return boundMs;
+        return byBound.first().boundMs;
     }
 
-    void onRun(final StreamId lastId, final long deliveredMs, final long deliveries) {
-        final Range range = Objects.requireNonNull(ranges.floorEntry(lastId)).getValue();
-        range.boundMs = Math.min(range.boundMs, dueMs(deliveredMs, deliveries));
-        boundMs = Math.min(boundMs, range.boundMs);
+    void onRun(final StreamId lastId, final long deliveredMs, final long deliveries, final boolean isAlone) {
+        lowerBound(
+                Objects.requireNonNull(ranges.floorEntry(lastId)).getValue(), dueMs(deliveredMs, deliveries, isAlone));
     }
 
-    private long dueMs(final long deliveredMs, final long deliveries) {
-        return order.timeMs(groups, deliveredMs, deliveries);
+    private long dueMs(final long deliveredMs, final long deliveries, final boolean isAlone) {
+        return onlyAlone && !isAlone ? Policy.NEVER : order.timeMs(groups, deliveredMs, deliveries);
     }
 
     /**
@@ -101,7 +122,7 @@ public final class DueIndex {
      * @param isWanted may read the log; a message that it refuses need not be offered again
      */
     public @Nullable List<Due> find(final long untilMs, final int most, final Predicate<StreamId> isWanted) {
-        return boundMs > untilMs ? List.of() : new Search(untilMs, most, isWanted).run();
+        return boundMs() > untilMs ? List.of() : new Search(untilMs, most, isWanted).run();
     }
 
     /** Gives a small group's new index its bound if nothing is due by this time. That is usual, and then needs no search. */
@@ -112,9 +133,9 @@ public final class DueIndex {
         for (boolean has = pending.seekRun(all.start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
                 has && earliestMs > nowMs;
                 has = pending.nextRun()) {
-            earliestMs = Math.min(earliestMs, dueMs(pending.deliveredMs(), pending.deliveries()));
+            earliestMs = Math.min(earliestMs, dueMs(pending.deliveredMs(), pending.deliveries(), pending.isAlone()));
         }
-        boundMs = earliestMs > nowMs ? earliestMs : boundMs;
+        all.boundMs = earliestMs > nowMs ? earliestMs : all.boundMs;
         return this;
     }
 
@@ -126,9 +147,7 @@ public final class DueIndex {
         private final int most;
         private final Predicate<StreamId> isWanted;
         private final TreeSet<Due> found = new TreeSet<>(EARLIEST);
-        private final PriorityQueue<Range> unread =
-                new PriorityQueue<>(Comparator.<Range>comparingLong(range -> range.boundMs)
-                        .thenComparing(range -> range.start, StreamId::compare));
+        private final List<Range> visited = new ArrayList<>();
         private final PendingCursor pending = groups.pending();
         private int refused;
 
@@ -140,18 +159,28 @@ public final class DueIndex {
 
         @Nullable
         List<Due> run() {
-            ranges.values().stream().filter(range -> range.boundMs <= untilMs).forEach(unread::add);
             // Only reads that improve a bound count, so a repeated search gets further.
             int budget = rangeRuns;
-            while (budget > 0 && !unread.isEmpty() && fits(unread.element().boundMs, unread.element().start)) {
-                final Range range = unread.remove();
-                final long before = range.boundMs;
-                refused = 0;
-                read(range);
-                budget -= range.boundMs == before ? 0 : 1 + refused / rangeRuns;
+            try {
+                while (!byBound.isEmpty() && fits(byBound.first().boundMs, byBound.first().start)) {
+                    if (budget <= 0) {
+                        return null;
+                    }
+                    final Range range = Objects.requireNonNull(byBound.pollFirst());
+                    final long before = range.boundMs;
+                    visited.add(range);
+                    refused = 0;
+                    read(range);
+                    budget -= range.boundMs == before ? 0 : 1 + refused / rangeRuns;
+                }
+                return List.copyOf(found);
+            } finally {
+                visited.forEach(DueIndex.this::list);
+                for (final Range range : visited) {
+                    joinToPrevious(ranges.higherKey(range.start));
+                    joinToPrevious(range.start);
+                }
             }
-            merge();
-            return budget <= 0 && !unread.isEmpty() ? null : List.copyOf(found);
         }
 
         private boolean fits(final long dueMs, final StreamId id) {
@@ -167,7 +196,7 @@ public final class DueIndex {
                     has && (end == null || pending.lastOfRun().compare(end) < 0);
                     has = pending.nextRun()) {
                 if (runs == rangeRuns) {
-                    unread.add(add(pending.lastOfRun().copy(), range.boundMs));
+                    add(pending.lastOfRun().copy(), range.boundMs);
                     break;
                 }
                 runs++;
@@ -175,11 +204,10 @@ public final class DueIndex {
             }
             range.boundMs = earliestMs;
             range.runs = runs;
-            range.isStaged = isStaged;
         }
 
         private long readRun() {
-            final long dueMs = dueMs(pending.deliveredMs(), pending.deliveries());
+            final long dueMs = dueMs(pending.deliveredMs(), pending.deliveries(), pending.isAlone());
             boolean hasWanted = false;
             do {
                 if (!fits(dueMs, pending.id())) {
@@ -199,20 +227,21 @@ public final class DueIndex {
         }
     }
 
-    private void merge() {
-        final Iterator<Range> all = ranges.values().iterator();
-        Range previous = all.next();
-        boundMs = previous.boundMs;
-        while (all.hasNext()) {
-            final Range range = all.next();
-            boundMs = Math.min(boundMs, range.boundMs);
-            if (previous.runs + range.runs < rangeRuns) {
-                previous.runs += range.runs;
-                previous.isStaged |= range.isStaged;
-                previous.boundMs = Math.min(previous.boundMs, range.boundMs);
-                all.remove();
-            } else {
-                previous = range;
+    /** If a range starts there, and the two are small. */
+    private void joinToPrevious(final @Nullable StreamId start) {
+        final Range range = start == null || start.isZero() ? null : ranges.get(start);
+        if (range == null) {
+            return;
+        }
+        final Range previous =
+                Objects.requireNonNull(ranges.lowerEntry(range.start)).getValue();
+        if (previous.runs + range.runs < rangeRuns) {
+            ranges.remove(range.start);
+            byBound.remove(range);
+            previous.runs += range.runs;
+            lowerBound(previous, range.boundMs);
+            if (stagedRanges.remove(range)) {
+                stagedRanges.add(previous);
             }
         }
     }

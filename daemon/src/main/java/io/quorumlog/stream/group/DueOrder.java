@@ -5,12 +5,10 @@ public enum DueOrder {
     /** The last delivery, for XREADGROUP CLAIM. */
     IDLE,
     REDELIVERY,
-    DEAD_LETTER,
-    /** The end of a delivery or of the wait for a retry. Until the first, all messages that have a consumer are in flight. */
-    TIMEOUT;
+    DEAD_LETTER;
 
     /** For a pending message of the selected group. */
-    long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
+    public long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
         if (groups.row().isWaiting(deliveredMs)) {
             return Policy.NEVER;
         }
@@ -21,8 +19,7 @@ public enum DueOrder {
                 isExhausted && PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : idleSinceMs(groups, deliveredMs);
             case REDELIVERY ->
                 policy.redelivers(deliveredMs, deliveries) ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
-            case TIMEOUT ->
-                PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : timeoutMs(groups, deliveredMs, deliveries);
+
             // During a pause, only a consumer's XNACK ends a last delivery.
             case DEAD_LETTER ->
                 isExhausted
@@ -41,7 +38,7 @@ public enum DueOrder {
     }
 
     /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */
-    private static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
+    static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
         if (PendingCursor.isDelayed(deliveredMs)) {
             return PendingCursor.endOfDelay(deliveredMs);
         }

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,17 +26,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  */
 public final class GroupKey {
-    public static final byte GROUP = 'g';
-    public static final byte CONTENT = 'G';
+    public static final byte GROUP = RowKind.GROUP.type;
+    public static final byte CONTENT = RowKind.CONSUMER.type;
 
-    static final byte CONSUMER_NAME = 'c';
-    static final byte CONSUMER = 'n';
-    static final byte PENDING = 'p';
-    static final byte DEAD_LETTER = 'd';
-    static final byte ORDER_FIELD = 'f';
-    static final byte KEY_QUEUE = 'k';
-    static final byte KEY_OF_MESSAGE = 'o';
-    static final byte SKIPPED = 'u';
+    static final byte CONSUMER_NAME = RowKind.CONSUMER_NAME.subtype;
+    static final byte CONSUMER = RowKind.CONSUMER.subtype;
+    static final byte PENDING = RowKind.PENDING_RUN.subtype;
+    static final byte DEAD_LETTER = RowKind.DEAD_LETTER_NAME.subtype;
+    static final byte ORDER_FIELD = RowKind.ORDER_FIELD.subtype;
+    static final byte KEY_QUEUE = RowKind.KEY_QUEUE.subtype;
+    static final byte KEY_OF_MESSAGE = RowKind.KEY_OF_MESSAGE.subtype;
+    static final byte SKIPPED = RowKind.SKIPPED_RANGE.subtype;
 
     // The lengths of the prefixes.
     static final int OF_STREAM = 1 + Long.BYTES;

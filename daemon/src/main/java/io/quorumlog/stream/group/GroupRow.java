@@ -233,7 +233,7 @@ public final class GroupRow {
     }
 
     /** Whether a pending message with this time waits for another one with its key. */
-    public boolean isWaiting(final long deliveredMs) {
+    boolean isWaiting(final long deliveredMs) {
         return deliveredMs == PendingCursor.WAITING && policy.isOrdered();
     }
 

@@ -445,6 +445,7 @@ public final class GroupWriter {
     public void assign(final StreamId id, final long timeMs, final long deliveries) {
         setPending(id, consumer.number, timeMs, deliveries);
         consumer.pending++;
+        due.onAssigned(1, timeMs, deliveries);
     }
 
     /** Makes a message pending without a consumer. Rising IDs share their place in the order of release, and so their run. */
@@ -486,6 +487,7 @@ public final class GroupWriter {
 
     /** Changes the delivery time of a pending message and the rest of its run. Needs no {@link #store}. */
     public void setTimeOfRun(final StreamId id, final long timeMs) {
+        editor.flush();
         editor.changeRun(editor.find(id), timeMs);
     }
 
@@ -555,6 +557,7 @@ public final class GroupWriter {
         if (owner == PendingCursor.RELEASED) {
             return;
         }
+        due.onAssigned(-1, editor.deliveredMs(), editor.deliveries());
         if (isConsumerActive && owner == consumer.number) {
             consumer.pending--;
             return;

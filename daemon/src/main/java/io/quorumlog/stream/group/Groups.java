@@ -91,7 +91,7 @@ public final class Groups {
     }
 
     /** Whether a pending message still waits for the end of its XNACK DELAY. */
-    public boolean isDelayed(final long deliveredMs) {
+    boolean isDelayed(final long deliveredMs) {
         return PendingCursor.isDelayed(deliveredMs) && PendingCursor.endOfDelay(deliveredMs) > wallMs;
     }
 
@@ -99,7 +99,7 @@ public final class Groups {
         return timeMs - wallMs > MAX_SKEW_MS;
     }
 
-    /** Valid only on the leader. */
+    /** On a follower, they are valid only after {@link #updateOutages}. */
     public Outages outages() {
         return outages;
     }
@@ -115,10 +115,19 @@ public final class Groups {
         due.forgetAll();
     }
 
+    public void updateOutages() {
+        beforeSearch.run();
+    }
+
     /** Only on the leader. */
     public DueIndex due(final DueOrder order) {
-        beforeSearch.run();
-        return due.of(order);
+        return due(order, false);
+    }
+
+    /** The same, optionally for only the messages that have a row to themselves. */
+    public DueIndex due(final DueOrder order, final boolean onlyAlone) {
+        updateOutages();
+        return due.of(order, onlyAlone);
     }
 
     /** Makes the next search of the selected group offer the messages again that an earlier one has refused. */
@@ -126,10 +135,16 @@ public final class Groups {
         due.forget();
     }
 
-    /** Whether a pending message of the selected group has a consumer, and has not timed out. */
-    public boolean isInFlight(final long owner, final long deliveredMs, final long deliveries) {
-        return owner != PendingCursor.RELEASED
-                && outages.endOfWait(deliveredMs, group.policy().waitMs(deliveries)) > wallMs;
+    /** Of a message of the selected group. */
+    public PendingState stateOf(final PendingCursor message) {
+        return PendingState.of(this, message.consumer(), message.deliveredMs(), message.deliveries());
+    }
+
+    /** The same by its ID; null if it is not pending. The {@link #writer} then describes the message. */
+    public @Nullable PendingState stateOf(final StreamId id) {
+        return writer.isPending(id)
+                ? PendingState.of(this, writer.consumerOfPending(), writer.deliveredMs(), writer.deliveries())
+                : null;
     }
 
     /** Moves the {@link #pending} cursor to the head of a queue. It is the first message, except after a requeue or a reset. */
@@ -137,7 +152,7 @@ public final class Groups {
         StreamId id = queues.first(hash);
         while (id != null
                 && pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
-                && group.isWaiting(pending.deliveredMs())) {
+                && pending.waitsForKey()) {
             id = queues.next(hash);
         }
         return pending;
@@ -163,18 +178,26 @@ public final class Groups {
         return backlogs;
     }
 
-    /** Counts the selected group's messages whose delivery has not ended or timed out, up to a maximum. Only on the leader. */
-    public long inFlight(final long most) {
-        beforeSearch.run();
-        final PendingCursor cursor = pending();
-        long count = 0;
-        boolean has = cursor.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
-        while (has && count < most) {
-            final boolean isHeld = isInFlight(cursor.consumer(), cursor.deliveredMs(), cursor.deliveries());
-            count += isHeld ? 1 : 0;
-            has = isHeld ? cursor.next() : cursor.nextRun();
-        }
-        return count;
+    /** Of the selected group, which has MAXPENDING. Only on the leader. */
+    public InFlight inFlight() {
+        updateOutages();
+        return due.inFlight();
+    }
+
+    /** About how much of the table the selected group takes, with its consumers and pending messages. */
+    public long bytes() {
+        return rows.bytesWithPrefix(probe.begin(group, GroupKey.PENDING).buffer, GroupKey.OF_GROUP);
+    }
+
+    /** The part of that for its consumers. */
+    public long consumerBytes() {
+        return rows.bytesWithPrefix(probe.begin(group, GroupKey.CONSUMER).buffer, GroupKey.OF_KIND)
+                + rows.bytesWithPrefix(probe.begin(group, GroupKey.CONSUMER_NAME).buffer, GroupKey.OF_KIND);
+    }
+
+    /** Whether the selected stream has a group. It does not change the selection. */
+    public boolean hasAny() {
+        return probe.begin(GroupKey.GROUP, stream.number).findFrom();
     }
 
     /** Whether a message of the selected group has waited under ORDERBY, and has not been delivered since. */

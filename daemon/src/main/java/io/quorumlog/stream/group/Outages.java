@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * them. One row keeps them for the next leader: {@code 'o' → time of writing (8) | start (8) | end (8) ...}. Version 0.4 ignores it.
  */
 public final class Outages {
-    private static final byte TYPE = 'o';
+    private static final byte TYPE = RowKind.OUTAGES.type;
     private static final int MAX_SPANS = 16;
     private static final int MAX_ROW_BYTES = 1 + (1 + 2 * MAX_SPANS) * Long.BYTES;
 
@@ -22,6 +23,9 @@ public final class Outages {
     private final LongArrayList times = new LongArrayList();
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MAX_ROW_BYTES]);
+
+    /** Changes whenever a span is added. */
+    long version;
 
     public Outages() {
         buffer.putByte(0, TYPE);
@@ -38,6 +42,7 @@ public final class Outages {
 
     /** Adds a span that ends after all others. */
     public void add(final long fromMs, final long toMs) {
+        version++;
         long startMs = fromMs;
         while (!times.isEmpty() && times.getLong(times.size() - 1) >= startMs) {
             times.removeAt(times.size() - 1);

@@ -20,6 +20,7 @@ public final class PendingCounts {
     public long exhausted;
 
     public PendingCounts(final Groups groups) {
+        groups.updateOutages();
         final PendingCursor pending = groups.pending();
         for (boolean has = pending.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
                 has;
@@ -29,21 +30,15 @@ public final class PendingCounts {
     }
 
     private void add(final PendingCursor message, final Groups groups) {
-        final GroupRow group = groups.row();
-        final boolean isReleased = message.consumer() == PendingCursor.RELEASED;
-        if (!isReleased
-                && (group.policy().redeliverMs() == 0
-                        || groups.isInFlight(message.consumer(), message.deliveredMs(), message.deliveries()))) {
-            inFlight++;
-        } else if (groups.isDelayed(message.deliveredMs())) {
-            retrying++;
-            delayed++;
-        } else if (message.deliveries() == Policy.FATAL || group.policy().isExhausted(message.deliveries())) {
-            exhausted++;
-        } else if (isReleased && message.deliveries() == 0) {
-            ready += message.id().compare(group.lastId()) <= 0 ? 1 : 0;
-        } else {
-            retrying++;
+        final PendingState state = groups.stateOf(message);
+        final boolean waitsForKey = state == PendingState.WAITING_FOR_KEY;
+        switch (waitsForKey ? PendingState.byAttempts(groups.row().policy(), false, message.deliveries()) : state) {
+            case IN_FLIGHT -> inFlight++;
+            case READY, WAITING_FOR_KEY ->
+                ready += message.id().compare(groups.row().lastId()) <= 0 ? 1 : 0;
+            case RETRYING, DELAYED -> retrying++;
+            case EXHAUSTED -> exhausted++;
         }
+        delayed += state == PendingState.DELAYED ? 1 : 0;
     }
 }

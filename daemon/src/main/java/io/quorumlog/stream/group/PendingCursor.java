@@ -126,11 +126,16 @@ public final class PendingCursor {
         return deliveredMs;
     }
 
+    /** Whether its state is {@link PendingState#WAITING_FOR_KEY}. Offline checks can ask this without a clock. */
+    public boolean waitsForKey() {
+        return group.isWaiting(deliveredMs);
+    }
+
     public long deliveries() {
         return deliveries;
     }
 
-    public static boolean isReleased(final long deliveredMs) {
+    static boolean isReleased(final long deliveredMs) {
         return deliveredMs < 0;
     }
 
@@ -157,6 +162,16 @@ public final class PendingCursor {
 
     static long releasedMs(final long deliveredMs) {
         return (deliveredMs - FIRST_RELEASE) >> RELEASE_ORDER_BITS;
+    }
+
+    /** At the start of a run, whether the message has a row to itself. */
+    public boolean isAlone() {
+        return !input.hasNext();
+    }
+
+    /** The delivery time as Redis reports it, which is 0 for a released message. */
+    public static long reportedMs(final long deliveredMs) {
+        return Math.max(0, deliveredMs);
     }
 
     StreamId lastOfRun() {

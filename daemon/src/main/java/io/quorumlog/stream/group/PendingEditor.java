@@ -199,7 +199,7 @@ final class PendingEditor {
             next = skipRemoved(next + FIELDS);
         } while (next < end && position < limit && isSameDelivery(first, next));
         effects.put(key.begin(group, GroupKey.PENDING).add(ms).add(sequence), position - valueOffset);
-        due.onRun(ms, sequence, held[first + TIME], held[first + DELIVERIES]);
+        due.onRun(ms, sequence, held[first + TIME], held[first + DELIVERIES], next == skipRemoved(first + FIELDS));
         return next;
     }
 
@@ -234,6 +234,7 @@ final class PendingEditor {
 
     /** Writes the run of the last find with another consumer and time. Returns its length. */
     int changeRun(final long consumer, final long timeMs) {
+        due.forgetInFlight();
         for (int offset = 0; offset < end; offset += FIELDS) {
             held[offset + CONSUMER] = consumer;
             held[offset + TIME] = timeMs;

@@ -7,6 +7,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the stream's row afterwards.
  */
 public final class StreamIndex {
-    public static final byte TYPE = 'i';
+    public static final byte TYPE = RowKind.INDEX_LEVEL.type;
 
     private static final int KEY_LENGTH = 1 + Long.BYTES + 1;
     private static final int DELETE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;

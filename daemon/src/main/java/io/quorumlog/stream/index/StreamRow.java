@@ -2,6 +2,7 @@ package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -13,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link Varints}: the fields in the order below. Zeros may follow.
  */
 public final class StreamRow {
-    public static final byte TYPE = 's';
+    public static final byte TYPE = RowKind.STREAM.type;
 
     /** Short enough for a SCAN cursor to fit a JavaScript number. */
     public static final int HASH_LENGTH = 6;

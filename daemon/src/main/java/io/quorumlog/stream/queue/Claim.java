@@ -2,9 +2,11 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -19,6 +21,8 @@ public final class Claim {
         ASSIGN,
         /** The owner extends its time, which is no further delivery. */
         RENEW,
+        /** The same for all messages in its row, which the table has no room to split. They have the same owner. */
+        RENEW_RUN,
         /** The message has had its last delivery, and is released to be dead-lettered. */
         GIVE_UP
     }
@@ -76,6 +80,7 @@ public final class Claim {
             writer.moveTo(lastId, groups.row().entriesRead());
         }
         final StreamTree tree = streams.tree();
+        final DeliveryGate gate = new DeliveryGate(streams);
         streams.reader().beginChange();
         for (; examined < end && claimed.size() + (countsDropped ? dropped.size() : 0) < most; examined++) {
             if (!streams.reader().mayExtendChange()) {
@@ -84,7 +89,7 @@ public final class Claim {
             final StreamId id = candidates.get(examined);
             Action action;
             try {
-                action = decide(id, tree);
+                action = decide(id, tree, gate);
             } catch (ReadPending e) {
                 if (!hasChanged) {
                     throw e;
@@ -113,36 +118,43 @@ public final class Claim {
         return hasChanged;
     }
 
-    private Action decide(final StreamId id, final StreamTree tree) {
-        if (groups.row().isPaused()) {
-            final boolean isOwn = writer.isPending(id)
-                    && writer.consumerOfPending() == groups.consumer().number();
-            return takesAtOnce && isOwn && tree.contains(id) ? Action.RENEW : Action.NONE;
+    private Action decide(final StreamId id, final StreamTree tree, final DeliveryGate gate) {
+        final PendingState state = groups.stateOf(id);
+        if (state == null) {
+            return isForced && gate.allowsClaims() && !groups.row().policy().isOrdered() && tree.contains(id)
+                    ? Action.ASSIGN
+                    : Action.NONE;
         }
-        return writer.isPending(id) && groups.isDelayed(writer.deliveredMs()) ? Action.NONE : decideByPolicy(id, tree);
+        if (takesAtOnce && writer.consumerOfPending() == groups.consumer().number() && tree.contains(id)) {
+            if (!gate.mayReassign(id)) {
+                return Action.RENEW_RUN;
+            }
+            if (!gate.allowsClaims() || (mayRenew && !groups.row().policy().isOff())) {
+                return Action.RENEW;
+            }
+        }
+        if (!gate.allowsClaims() || state == PendingState.DELAYED) {
+            return Action.NONE;
+        }
+        final Action action = decideByPolicy(id, state, tree, gate);
+        return action == Action.ASSIGN && !gate.mayReassign(id) ? Action.NONE : action;
     }
 
-    private Action decideByPolicy(final StreamId id, final StreamTree tree) {
+    private Action decideByPolicy(
+            final StreamId id, final PendingState state, final StreamTree tree, final DeliveryGate gate) {
         final Policy policy = groups.row().policy();
-        if (!writer.isPending(id)) {
-            return isForced && !policy.isOrdered() && tree.contains(id) ? Action.ASSIGN : Action.NONE;
-        }
-        if (writer.consumerOfPending() == PendingCursor.RELEASED
-                && (policy.isOrdered() || (policy.isLimited() && groups.row().assigned() >= policy.maxPending()))) {
+
+        if (writer.consumerOfPending() == PendingCursor.RELEASED && (policy.isOrdered() || !gate.mayClaimReleased())) {
             return Action.NONE;
         }
         if (!tree.contains(id)) {
             // Its consumer may still work on it, so it keeps its place until XACK or its timeout.
             return policy.isLimited() ? Action.NONE : Action.DROP;
         }
-        if (mayRenew
-                && !policy.isOff()
-                && writer.consumerOfPending() == groups.consumer().number()) {
-            return Action.RENEW;
-        }
+
         // A message that has timed out waits for its turn, as after a reset.
         if (policy.isOrdered()
-                && !groups.isInFlight(writer.consumerOfPending(), writer.deliveredMs(), writer.deliveries())
+                && state != PendingState.IN_FLIGHT
                 && (id.compare(groups.row().lastId()) > 0 || groups.queues().hasEarlier(id))) {
             return Action.NONE;
         }
@@ -151,7 +163,8 @@ public final class Claim {
             return Action.NONE;
         }
         if (counts && policy.isExhausted(writer.deliveries())) {
-            return PendingCursor.isReleased(writer.deliveredMs()) ? Action.NONE : Action.GIVE_UP;
+            final long movesAtMs = DueOrder.DEAD_LETTER.timeMs(groups, writer.deliveredMs(), writer.deliveries());
+            return movesAtMs == Policy.NEVER ? Action.GIVE_UP : Action.NONE;
         }
         return Action.ASSIGN;
     }
@@ -173,7 +186,11 @@ public final class Claim {
         }
         final boolean keepsCount = isJustId || action == Action.RENEW;
         writer.activateConsumer(groups.nowMs());
-        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : keepsCount ? before : Policy.increment(before));
+        if (action == Action.RENEW_RUN) {
+            writer.setTimeOfRun(id, groups.nowMs());
+        } else {
+            writer.assign(id, timeMs, deliveries >= 0 ? deliveries : keepsCount ? before : Policy.increment(before));
+        }
         claimed.add(id);
         return true;
     }

@@ -5,6 +5,7 @@ import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -16,23 +17,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One delivery to the selected consumer under a policy or CLAIM: pending messages that are due, and then new ones. */
+/** Plans and makes one stream's delivery to the selected consumer: pending messages that are due, and then new ones. */
 public final class Delivery {
     public static final long NO_CLAIM = -1;
 
     static final int DELETED_PER_STEP = 512;
 
-    /** Nothing wakes a blocked consumer when another group or stream makes room in the table. */
-    private static final long TABLE_POLL_MS = 1000;
-
-    /** The delivered messages. */
+    /** The delivered messages, unless they {@linkplain #isRange are a range}. */
     public final IdList ids = new IdList();
 
     /** For each of them, the idle time and the earlier deliveries, as the two halves of an ID. */
     public final IdList history = new IdList();
 
     /** No further pending message is due before this. */
-    public long nextDueMs = Policy.NEVER;
+    private long nextDueMs = Policy.NEVER;
 
     /** Whether it is a message's last allowed delivery, which must be alone in its reply. */
     public boolean isLast;
@@ -40,7 +38,9 @@ public final class Delivery {
     private final Streams streams;
     private final Groups groups;
     private final Policy policy;
+    private final DeliveryGate gate;
     private final long claimMs;
+    private final boolean isTracked;
     private final List<DueIndex.Due> again = new ArrayList<>();
     private final List<StreamId> deleted = new ArrayList<>();
     /** Heads of queues that an earlier message has joined, after a requeue or a reset. */
@@ -50,6 +50,7 @@ public final class Delivery {
     private final List<DueIndex.Due> exhausted = new ArrayList<>();
 
     private int fresh;
+    private int delivered;
     /** How many further messages may be in flight. */
     private int room;
     /** Under MAXPENDING, it chooses the new messages. */
@@ -57,47 +58,68 @@ public final class Delivery {
 
     private boolean takesTurns;
 
-    public Delivery(final Streams streams, final long claimMs) {
+    /** With NOACK, messages are not tracked. */
+    public Delivery(final Streams streams, final long claimMs, final boolean isTracked) {
+        this.isTracked = isTracked;
+        gate = new DeliveryGate(streams);
         this.streams = streams;
         this.claimMs = claimMs;
         groups = streams.groups();
         policy = groups.row().policy();
     }
 
+    /** Whether a read of the selected group can return pending messages. */
+    public static boolean mayRedeliver(final Groups groups, final long claimMs) {
+        return claimMs != NO_CLAIM || !groups.row().policy().isOff();
+    }
+
+    /** Whether a read of the selected group may have NOACK. */
+    public static boolean allowsNoAck(final Groups groups) {
+        return !groups.row().policy().isOrdered();
+    }
+
+    /** Whether its messages are simply those after the group's previous position, so that it does not list them. */
+    public boolean isRange() {
+        return !mayRedeliver(groups, claimMs);
+    }
+
+    /** Plans one message, and returns whether there is anything to do. It may be true in vain. */
+    public boolean hasWork() {
+        return !plan(1, true) || changes() > 0;
+    }
+
     /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
-    public boolean plan(final int wanted, final boolean takesNew, final boolean mayBeLast) {
-        if (groups.row().isPaused()) {
+    public boolean plan(final int most, final boolean mayBeLast) {
+        final int wanted = gate.roomForRead(most);
+        if (wanted == 0) {
             return true;
         }
         final StreamTree tree = streams.tree();
         if (policy.isLimited() && (planTrimmed(tree) || planUnqueued())) {
             return true;
         }
-        final DeliveryGate limits = policy.isLimited() ? new DeliveryGate(streams) : null;
-        room = limits == null ? wanted : limits.roomInFlight(wanted);
-        if (room == DeliveryGate.UNKNOWN) {
+        room = gate.roomInFlight(wanted);
+        final int mostNew = newMessages(tree);
+        if (isRange()) {
+            planNew(mostNew, mayBeLast, tree);
+            return true;
+        }
+        final DueSearch search = new DueSearch(streams, gate, claimMs, tree);
+        if (!search.run(wanted, room)) {
             return false;
         }
-        nextDueMs = limits == null ? nextDueMs : Math.min(nextDueMs, limits.nextRoomMs);
-        final DueSearch search = new DueSearch(streams, claimMs, tree);
-        final List<DueIndex.Due> found = search.found;
-        // A redelivery can split a row. MAXPENDING bounds that growth, and only redeliveries empty a backlog.
-        if (limits == null && !streams.hasRoom(false)) {
-            pollForTable();
-        } else if (!search.run(wanted, room)) {
-            return false;
-        }
-        nextDueMs = Math.min(nextDueMs, search.nextDueMs);
-        if (!found.isEmpty() && takesNew && claimMs == NO_CLAIM && !policy.isLimited()) {
+        nextDueMs = search.nextDueMs;
+        if (!search.found.isEmpty() && mostNew > 0 && claimMs == NO_CLAIM && !policy.isLimited()) {
             // After XGROUP SETID, these are about to be delivered as new.
-            found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
+            search.found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
-        planBoth(found, wanted, takesNew ? newMessages(limits, tree) : 0, mayBeLast, tree);
+        planBoth(search.found, wanted, mostNew, mayBeLast, tree);
         return true;
     }
 
-    private void pollForTable() {
-        nextDueMs = Math.min(nextDueMs, groups.nowMs() + TABLE_POLL_MS);
+    /** When a blocked consumer must try again, although the stream has not changed. */
+    public long nextDueMs() {
+        return Math.min(nextDueMs, gate.askAgainMs());
     }
 
     /** A trimmed message that no worker has must not hold its key, or take room. Returns whether there are any. */
@@ -123,9 +145,9 @@ public final class Delivery {
         if (!groups.row().hasUnqueued()) {
             return false;
         }
-        final Intake joining = new Intake(streams).planUnqueued();
+        final Intake joining = new Intake(streams, gate).planUnqueued();
         if (joining.size() == 0) {
-            pollForTable();
+            gate.onTableFull();
             return false;
         }
         intake = joining;
@@ -133,32 +155,26 @@ public final class Delivery {
         return true;
     }
 
-    /** The most new messages that it could deliver or examine. */
-    private long newMessages(final @Nullable DeliveryGate limits, final StreamTree tree) {
-        if (limits == null) {
-            return groups.row().lag(tree);
-        }
+    /** The most new messages that it may deliver. */
+    private int newMessages(final StreamTree tree) {
         if (room == 0 || !tree.hasAfter(groups.row().lastId())) {
             return 0;
         }
-        final long allowed = limits.roomForNew();
-        if (allowed == 0 && policy.maxPending() > 1) {
-            pollForTable();
-        }
-        return allowed;
+        return gate.roomForNew(
+                policy.isLimited() ? room : (int) Math.min(room, groups.row().lag(tree)), isTracked);
     }
 
     /** Redeliveries and new messages take turns, so that messages which keep failing starve no others. */
     private void planBoth(
             final List<DueIndex.Due> found,
             final int wanted,
-            final long mostNew,
+            final int mostNew,
             final boolean mayBeLast,
             final StreamTree tree) {
         takesTurns = claimMs == NO_CLAIM && mostNew > 0;
         final boolean prefersNew = takesTurns && groups.row().prefersNew;
         if (prefersNew) {
-            planNew((int) Math.min(room, mostNew), mayBeLast, tree);
+            planNew(Math.min(room, mostNew), mayBeLast, tree);
         }
         final Set<StreamId> seen = new TreeSet<>(StreamId::compare);
         for (final DueIndex.Due due : found) {
@@ -175,7 +191,7 @@ public final class Delivery {
             fresh = 0;
             isLast &= !again.isEmpty();
         } else if (!prefersNew && !isLast) {
-            planNew((int) Math.min(Math.min(room, wanted - size()), mostNew), mayBeLast, tree);
+            planNew(Math.min(Math.min(room, wanted - size()), mostNew), mayBeLast, tree);
         }
         if (intake != null && intake.endsRefusals()) {
             groups.forgetRefusals();
@@ -184,10 +200,7 @@ public final class Delivery {
 
     /** CLAIM takes such a message from another consumer, which needs no room. */
     private boolean isInFlight(final DueIndex.Due due) {
-        return claimMs != NO_CLAIM
-                && policy.isLimited()
-                && groups.writer().isPending(due.id())
-                && groups.isInFlight(groups.writer().consumerOfPending(), due.deliveredMs(), due.deliveries());
+        return claimMs != NO_CLAIM && policy.isLimited() && groups.stateOf(due.id()) == PendingState.IN_FLIGHT;
     }
 
     private void planNew(final int wanted, final boolean mayBeLast, final StreamTree tree) {
@@ -197,11 +210,11 @@ public final class Delivery {
             fresh = isLast ? 1 : 0;
         }
         if (fresh > 0 && policy.isLimited()) {
-            intake = new Intake(streams).planNew(fresh);
+            intake = new Intake(streams, gate).planNew(fresh);
             fresh = intake.deliveries();
             isLast &= fresh > 0;
             if (intake.isBlocked()) {
-                pollForTable();
+                gate.onTableFull();
             }
         } else if (fresh > 0) {
             tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
@@ -243,9 +256,9 @@ public final class Delivery {
     }
 
     /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
-    public boolean apply(final boolean isTracked) {
+    public boolean apply() {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(writer.changeBytes(changes()))) {
+        if (!writer.reserve(writer.changeBytes(isRange() && !isTracked ? 0 : changes()))) {
             return false;
         }
         writer.activateConsumer(groups.nowMs());
@@ -257,11 +270,12 @@ public final class Delivery {
                 writer.acknowledge(due.id());
             }
             ids.add(due.id());
-            history.add(new StreamId().set(groups.idleMs(Math.max(0, due.deliveredMs()), policy), due.deliveries()));
+            history.add(new StreamId()
+                    .set(groups.idleMs(PendingCursor.reportedMs(due.deliveredMs()), policy), due.deliveries()));
         }
         groups.row().deliveries += ids.size();
         final int redelivered = ids.size();
-        deliverNew(isTracked);
+        deliverNew();
         if (ids.size() > 0 || intake != null) {
             groups.row().prefersNew = takesTurns && intake == null && ids.size() == redelivered && hasRetries();
         }
@@ -275,7 +289,7 @@ public final class Delivery {
             // A new message may have displaced it.
             if (!ids.contains(exhausted.get(i).id())
                     && writer.isPending(exhausted.get(i).id())
-                    && !groups.row().isWaiting(writer.deliveredMs())) {
+                    && groups.stateOf(exhausted.get(i).id()) != PendingState.WAITING_FOR_KEY) {
                 writer.release(
                         exhausted.get(i).id(), groups.nowMs(), exhausted.get(i).deliveries());
             }
@@ -284,15 +298,22 @@ public final class Delivery {
         return true;
     }
 
+    /** The number of messages that {@link #apply} has delivered. */
+    public int delivered() {
+        return delivered;
+    }
+
     /** A message that has only waited for its key starves no others. */
     private boolean hasRetries() {
         return !policy.isOrdered() || again.stream().anyMatch(due -> due.deliveries() > 0);
     }
 
-    private void deliverNew(final boolean isTracked) {
+    private void deliverNew() {
         final boolean wasDeferring = streams.reader().reads().defer(false);
         if (intake != null) {
             intake.apply(isTracked, ids);
+        } else if (fresh > 0 && isRange()) {
+            delivered = groups.writer().deliver(streams.tree(), fresh, isTracked, groups.nowMs());
         } else if (fresh > 0) {
             final StreamTree tree = streams.tree();
             final long first = tree.rankAfter(groups.row().lastId());
@@ -302,6 +323,7 @@ public final class Delivery {
                 ids.add(tree.id());
             }
         }
+        delivered += ids.size();
         while (history.size() < ids.size()) {
             history.add(new StreamId());
         }

@@ -9,6 +9,7 @@ import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -27,13 +28,15 @@ final class DueSearch {
     long nextDueMs = Policy.NEVER;
 
     private final Streams streams;
+    private final DeliveryGate gate;
     private final Groups groups;
     private final Policy policy;
     private final long claimMs;
     private final StreamTree tree;
     private boolean hasGuessed;
 
-    DueSearch(final Streams streams, final long claimMs, final StreamTree tree) {
+    DueSearch(final Streams streams, final DeliveryGate gate, final long claimMs, final StreamTree tree) {
+        this.gate = gate;
         this.streams = streams;
         this.claimMs = claimMs;
         this.tree = tree;
@@ -72,13 +75,14 @@ final class DueSearch {
             return;
         }
         nextDueMs = Math.min(nextDueMs, groups.nowMs() + CLAIM_POLL_MS);
+        if (groups.inFlight().longestIdleMs(claimMs) < claimMs) {
+            return;
+        }
         final PendingCursor pending = groups.pending();
         boolean has = pending.seek(
-                new StreamId(),
-                PendingCursor.ANY_CONSUMER,
-                timeMs -> !PendingCursor.isReleased(timeMs) && groups.idleMs(timeMs, policy) >= claimMs);
+                new StreamId(), PendingCursor.ANY_CONSUMER, timeMs -> groups.idleMs(timeMs, policy) >= claimMs);
         for (; has && found.size() < wanted; has = pending.next()) {
-            if (groups.isInFlight(pending.consumer(), pending.deliveredMs(), pending.deliveries())
+            if (groups.stateOf(pending) == PendingState.IN_FLIGHT
                     && isInTurn(pending.id())
                     && tree.contains(pending.id())) {
                 found.add(new DueIndex.Due(
@@ -122,10 +126,25 @@ final class DueSearch {
     }
 
     private boolean find(final DueOrder order, final long waitMs, final int most, final Predicate<StreamId> isWanted) {
-        final DueIndex index = groups.due(order);
+        final DueIndex index = groups.due(order, !gate.mayRowsGrow());
+        if (!gate.mayRowsGrow()) {
+            findAmongOldest(order, groups.nowMs() - waitMs, isWanted);
+            gate.onTableFull();
+        }
         final List<DueIndex.Due> due = index.find(groups.nowMs() - waitMs, most, isWanted);
         nextDueMs = Math.min(nextDueMs - waitMs, index.boundMs()) + waitMs;
         found.addAll(due == null ? List.of() : due);
         return due != null;
+    }
+
+    private void findAmongOldest(final DueOrder order, final long untilMs, final Predicate<StreamId> isWanted) {
+        final PendingCursor pending = groups.pending();
+        boolean has = pending.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        for (int i = 0; has && i < DeliveryGate.ALWAYS_SERVED; i++, has = pending.next()) {
+            final long dueMs = order.timeMs(groups, pending.deliveredMs(), pending.deliveries());
+            if (dueMs <= untilMs && isWanted.test(pending.id())) {
+                found.add(new DueIndex.Due(pending.id().copy(), dueMs, pending.deliveredMs(), pending.deliveries()));
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -41,6 +42,7 @@ final class Intake {
     }
 
     private final Streams streams;
+    private final DeliveryGate gate;
     private final Groups groups;
     private final GroupRow group;
     private final @Nullable MessageKeys keys;
@@ -55,7 +57,8 @@ final class Intake {
     private boolean isBlocked;
     private boolean endsRefusals;
 
-    Intake(final Streams streams) {
+    Intake(final Streams streams, final DeliveryGate gate) {
+        this.gate = gate;
         this.streams = streams;
         groups = streams.groups();
         group = groups.row();
@@ -76,7 +79,9 @@ final class Intake {
                 final Step step =
                         groups.queues().contains(id) ? new Step(id, 0, Action.SKIP) : step(id, tree.indexOf(id));
                 // The group may have nothing else to deliver, so its oldest message joins even a full table.
-                isBlocked = step.action() == Action.LEAD && !streams.allowsBacklog() && id.compare(lowest) > 0;
+                isBlocked = step.action() == Action.LEAD
+                        && !gate.hasRoomForKeys(steps.size() + 1L)
+                        && id.compare(lowest) > 0;
                 if (!admit(step)) {
                     break;
                 }
@@ -120,14 +125,14 @@ final class Intake {
                 throw e;
             }
         }
-        endsRefusals = keys != null && DeliveryGate.hasPendingUpTo(groups, lastExamined);
+        endsRefusals = keys != null && gate.hasPendingUpTo(lastExamined);
         return this;
     }
 
     /** Adds a step, unless the table has no room for it. */
     private boolean admit(final Step step) {
         if (step.action() == Action.WAIT) {
-            backlogRoom = backlogRoom < 0 ? streams.roomForBacklog() : backlogRoom;
+            backlogRoom = backlogRoom < 0 ? gate.roomForBacklog() : backlogRoom;
             isBlocked = backlogRoom-- == 0;
         }
         return !isBlocked && steps.add(step);
@@ -156,7 +161,7 @@ final class Intake {
         }
         if (id.compare(first) < 0 && first.compare(group.lastId()) > 0) {
             final PendingCursor head = groups.headOf(hash);
-            if (!groups.isInFlight(head.consumer(), head.deliveredMs(), head.deliveries())) {
+            if (groups.stateOf(head) != PendingState.IN_FLIGHT) {
                 return new Step(id, hash, Action.LEAD, head.id().copy());
             }
         }

@@ -56,6 +56,14 @@ public final class OutageTracker {
         }
     }
 
+    /** Like {@link #update}. A follower also reads the stored outages, so that it reports the same timeouts as the leader. */
+    public void updateForRequest() {
+        update();
+        if (raft.role() != RoleKind.LEADER) {
+            groups.outages().load(table.rows());
+        }
+    }
+
     private void follow(final long nowMs) {
         final long contactMs = TimeUnit.NANOSECONDS.toMillis(raft.lastLeaderContactNs());
         if (seenEntries != table.replayedEntries()) {

@@ -11,6 +11,7 @@ import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.ScheduleWarnings;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -188,7 +189,7 @@ public final class Scheduler implements BackgroundTask {
     private boolean mayReadNew() {
         final boolean hasNew = streams.tree().hasAfter(schedule.lastRead);
         // Up to the limit, they were promised their rows when they were accepted.
-        if (hasNew && !streams.hasRoom(false) && rows.count(ScheduleRows.TYPE) >= schedule.limit()) {
+        if (hasNew && streams.room().isFull() && rows.count(ScheduleRows.TYPE) >= schedule.limit()) {
             warnings.onLate("table-bytes is used up. Cancel some of them, or raise the setting on all members");
             return false;
         }
@@ -344,7 +345,9 @@ public final class Scheduler implements BackgroundTask {
     /** Keeps the rows of canceled messages from using up the limit until their time comes. Returns whether to hurry on. */
     private boolean dropCanceled() {
         final long surplus = schedule.entries - streams.row().length;
-        final boolean isUrgent = surplus >= schedule.entries / CANCELED_SHARE || schedule.room() == 0;
+        final boolean isUrgent = surplus >= schedule.entries / CANCELED_SHARE
+                || rows.count(ScheduleRows.TYPE) >= schedule.limit()
+                || !streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE);
         if (surplus <= 0 || (!isUrgent && schedule.errors == 0)) {
             return false;
         }

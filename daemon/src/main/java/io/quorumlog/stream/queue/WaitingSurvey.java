@@ -37,18 +37,10 @@ public final class WaitingSurvey {
         this.warnings = warnings;
     }
 
-    /** Whether the selected group has messages that it can't look at, because the table has no room for more that wait. */
-    public static boolean isAtLimit(final Streams streams) {
-        final GroupRow group = streams.groups().row();
-        return group.backlog() > 0
-                && (group.hasUnqueued() || streams.tree().hasAfter(group.lastId()))
-                && streams.roomForBacklog() == 0;
-    }
-
     /** Adds the selected group, and returns how many of its messages it has visited. It reads the log before it changes anything. */
     long add(final Streams streams, final long nowNs) {
         final GroupRow group = streams.groups().row();
-        final boolean isAtLimit = isAtLimit(streams);
+        final boolean isAtLimit = new DeliveryGate(streams).isAtTableLimit();
         final KeyQueues.Queue longest = !isAtLimit
                 ? null
                 : streams.groups().queues().longest(1).stream()

@@ -67,7 +67,7 @@ class GroupCommandsTest {
         assertTrue(member.ask("XREADGROUP GROUP g a STREAMS s $")
                 .startsWith("-ERR The $ ID is meaningless in the context of XREADGROUP"));
         assertTrue(member.ask("XGROUP HELP").startsWith("*16 +XGROUP CREATE"));
-        assertTrue(member.ask("XINFO HELP").startsWith("*15 +XINFO STREAM"));
+        assertTrue(member.ask("XINFO HELP").startsWith("*17 +XINFO STREAM"));
     }
 
     @Test
@@ -291,7 +291,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void fullTableRefusesNewConsumersFirstAndStillDrains() {
+    void tableFullOfStreamsTakesNewWorkersAndStillDrains() {
         member = start(TableLimits.DEFAULT.withTableBytes(8192));
         member.ask(adds("s", 1, 200));
         member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >");
@@ -299,16 +299,16 @@ class GroupCommandsTest {
         for (int i = 0; tableBytes() < 7168; i++) {
             assertEquals("$3 1-0", member.ask("XADD t" + i + " 1 f v"));
         }
-        for (final String creation :
-                List.of("XGROUP CREATECONSUMER s g new", "XGROUP CREATE s h 0", "XREADGROUP GROUP g new STREAMS s >")) {
-            member.assertError(Errors.REDIS_OOM + "streams and groups have filled table-bytes=8192", creation);
-        }
+        member.assertError(
+                Errors.REDIS_OOM + "streams and groups have filled table-bytes=8192", "XGROUP CREATE new g 0 MKSTREAM");
+        assertEquals(":1", member.ask("XGROUP CREATECONSUMER s g new"));
         int delivered = 1;
-        while (tableBytes() < 8192) {
-            assertEquals(List.of(++delivered), ids(member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >")));
+        while (ids(member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >")).equals(List.of(delivered + 1))) {
+            delivered++;
         }
+        assertTrue(delivered > 1 && tableBytes() < 8192);
         member.assertError(Errors.REDIS_OOM + "streams and groups", READ);
-        member.assertError(Errors.REDIS_OOM + "streams and groups", "XCLAIM s g a 0 1");
+        assertEquals(List.of(1), ids(member.ask("XCLAIM s g a 0 1")));
         assertEquals(range(1, delivered), ids(member.ask("XREADGROUP GROUP g a STREAMS s 0")));
         assertEquals(delivered, member.number("XACK s g " + words(range(1, delivered))));
         assertEquals(range(delivered + 1, 200), ids(member.ask(READ)));
