@@ -171,7 +171,7 @@ class TrimmedReplicaTest {
         final String entry = client.ask("READ " + IN_THE_MIDDLE + " COUNT 1");
         assertTrue(entry.contains("\r\n:" + status("first_timestamp_ms") + "\r\n"), entry);
         assertTrue(Long.parseLong(status("first_timestamp_ms")) > firstMs);
-        assertEquals("8", status("level"));
+        assertEquals(Integer.toString(Level.NEWEST), status("level"));
         assertEquals("3600000", status("retain_ms"));
         assertEquals("", status("kept_for"));
     }
@@ -437,7 +437,7 @@ class TrimmedReplicaTest {
                 client.ask("TRIM 5"));
 
         start(Level.NEWEST);
-        assertEquals("*2\r\n:1\r\n:8", client.ask("LEVEL"));
+        assertEquals("*2\r\n:1\r\n:" + Level.NEWEST, client.ask("LEVEL"));
         assertEquals(
                 "-ERR the cluster is at feature level 1, but TRIM needs level 2: it rises automatically in 24 h; LEVEL 2 raises the level immediately",
                 client.ask("TRIM 5"));
@@ -445,7 +445,7 @@ class TrimmedReplicaTest {
         final String raised = client.ask("LEVEL 2");
         assertEquals(":" + log.lastIndex(), raised);
         assertEquals(raised, client.ask("LEVEL 2"), "the entry that has raised it");
-        assertEquals("*2\r\n:2\r\n:8", client.ask("LEVEL"));
+        assertEquals("*2\r\n:2\r\n:" + Level.NEWEST, client.ask("LEVEL"));
         assertEquals(":5", client.ask("TRIM 5"));
         client.ask("LEVEL 5");
         assertEquals("", status("level_rises_in_ms"));
