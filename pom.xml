@@ -629,7 +629,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/46b5767/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/aa89b9e/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -647,6 +647,20 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+            </execution>
+            <execution>
+              <id>api-of-46b5767</id>
+              <phase>${lint.phase}</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/46b5767/api.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
             <execution>
               <id>api-of-c505a60</id>
