@@ -2,7 +2,6 @@ package io.quorumlog.process;
 
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -246,10 +245,6 @@ final class FifthReleaseIT extends ReleaseFixture {
         assertEquals(List.of("4-0"), acknowledgeAndRead(target, "orders", 2));
     }
 
-    private static void assertHolds(final Object reply, final String text) {
-        assertTrue(reply.toString().contains(text), reply::toString);
-    }
-
     /** Creates an ordered group with one message for each account given, and a schedule with a message that is not due. */
     private static void createQueues(final ProcessCluster nodes, final String... accounts) {
         run(
@@ -270,28 +265,10 @@ final class FifthReleaseIT extends ReleaseFixture {
         return read(nodes, 1, stream);
     }
 
-    /** Returns the IDs that the group delivers now. */
-    private static List<Object> read(final ProcessCluster nodes, final int id, final String stream) {
-        final Object reply = call(nodes, id, "XREADGROUP GROUP ledger worker STREAMS " + stream + " >");
-        return reply == null ? List.of() : ids(element(element(reply, 0), 1));
-    }
-
-    private static List<Object> ids(final Object messages) {
-        return list(messages).stream().map(message -> element(message, 0)).toList();
-    }
-
     /** Returns the values of the field {@code job}, which follows {@code at}. */
     private static List<Object> jobs(final ProcessCluster nodes, final int id, final String stream) {
         return list(call(nodes, id, "XRANGE " + stream + " - +")).stream()
                 .map(message -> element(element(message, 1), 3))
                 .toList();
-    }
-
-    private static Object element(final Object reply, final int position) {
-        return list(reply).get(position);
-    }
-
-    private static List<?> list(final Object reply) {
-        return assertInstanceOf(List.class, reply, reply::toString);
     }
 }

@@ -48,6 +48,28 @@ abstract class ReleaseFixture {
         run(cluster, id, requests);
     }
 
+    static void assertHolds(final Object reply, final String text) {
+        assertTrue(reply.toString().contains(text), reply::toString);
+    }
+
+    /** Returns the IDs that the group {@code ledger} delivers now. */
+    static List<Object> read(final ProcessCluster nodes, final int id, final String stream) {
+        final Object reply = call(nodes, id, "XREADGROUP GROUP ledger worker STREAMS " + stream + " >");
+        return reply == null ? List.of() : ids(element(element(reply, 0), 1));
+    }
+
+    static List<Object> ids(final Object messages) {
+        return list(messages).stream().map(message -> element(message, 0)).toList();
+    }
+
+    static Object element(final Object reply, final int position) {
+        return list(reply).get(position);
+    }
+
+    static List<?> list(final Object reply) {
+        return assertInstanceOf(List.class, reply, reply::toString);
+    }
+
     final void startReleased() {
         ALL.forEach(id -> cluster.giveVersion(id, released));
         cluster.startAll();
