@@ -61,7 +61,6 @@ final class FifthReleaseIT extends ReleaseFixture {
 
     /** Each leader continues the ordered group and the schedule of the one before it, whichever version that was. */
     @Test
-    @Tag("core")
     void rollingUpgradeKeepsStreamsAndQueues() throws IOException {
         startReleased();
         cluster.lead(2);
