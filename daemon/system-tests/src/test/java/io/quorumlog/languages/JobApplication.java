@@ -53,7 +53,17 @@ enum JobApplication {
     }
 
     Built build(final Path parent, final UnaryOperator<String> edit) throws IOException {
-        final Path directory = copy(parent, edit);
+        return buildIn(copy(parent, edit));
+    }
+
+    /** Builds the application as a release shipped it. */
+    Built buildReleased(final Path parent, final Version release) throws IOException {
+        final Path jobs = Files.createTempDirectory(parent, "jobs").toAbsolutePath();
+        release.unpackJobs(jobs);
+        return buildIn(jobs.resolve(name().toLowerCase(Locale.ROOT)));
+    }
+
+    private Built buildIn(final Path directory) throws IOException {
         final List<String> command = switch (this) {
             case PYTHON -> {
                 Library.REDIS_PY.assume();

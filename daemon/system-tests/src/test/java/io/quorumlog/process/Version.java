@@ -200,6 +200,11 @@ public final class Version {
         return RELEASES.resolve(name).resolve(title + ".zip");
     }
 
+    /** Unpacks the release's {@code docs/examples/jobs} into a directory. */
+    public void unpackJobs(final Path directory) throws IOException {
+        unpack(archive("jobs"), directory);
+    }
+
     /** One of its scripts, such as {@code node} or {@code client}, to be started with the Java of the tests. */
     public ProcessBuilder script(final String script, final List<String> arguments) {
         final List<String> command = new ArrayList<>();
