@@ -44,6 +44,9 @@ public final class RequestState {
     /** Whether the current request is a library's {@code XREAD BLOCK 0}, whose caller expects only messages or a disconnect. */
     public boolean quitsWithoutLeader;
 
+    /** Whether the current request, or a command of the open transaction, has IDMP or IDMPAUTO. */
+    public boolean hasIdmp;
+
     /** Set by {@link #mayRetry}. */
     long retriesEndNs = Long.MIN_VALUE;
 

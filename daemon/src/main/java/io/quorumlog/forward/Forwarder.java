@@ -62,6 +62,8 @@ final class Forwarder implements LogListener, Router {
     private long lastId;
     /** Connections with forwarded requests. */
     private int busy;
+    /** Whether a connection must try again at the next tick. */
+    private boolean hasWithheld;
 
     private int leader;
     private boolean isOwnLeader;
@@ -393,6 +395,8 @@ final class Forwarder implements LogListener, Router {
             connection.isQueuedToSend = false;
             if (connection.session == null && connection.parts.pinnedIndex() <= log.baseIndex()) {
                 connection.giveUp(BEHIND);
+            } else if (connection.forwarded > 0 && connection.withholdsAfterStall()) {
+                hasWithheld = true;
             } else if (connection.forwarded > 0
                     && !connection.endIfCanceled()
                     && sessionOf(connection).send(out)) {
@@ -453,6 +457,10 @@ final class Forwarder implements LogListener, Router {
     /** It counts ticks and not time, so that a pause of this process fails no request. */
     private void onTick() {
         tickNs = consensus.nowNs() + consensus.electionTimeoutNs() / TICKS_PER_TIMEOUT;
+        if (hasWithheld) {
+            hasWithheld = false;
+            forEachConnection(this::wantsToSend);
+        }
         if (hasProbeSucceeded()) {
             restartProbe();
             earliestExpiryTick = ticks + MAX_SILENT_TICKS;

@@ -13,6 +13,7 @@ import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.LongRequest;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Presence;
 import io.quorumlog.request.RequestPart;
 import io.quorumlog.transaction.Transactions;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,8 @@ final class OriginConnection implements Origin {
     private int taken;
     /** Whether the newest request is not yet consumed. */
     private boolean hasCurrent;
+    /** The number of the newest request with IDMP. */
+    private long lastIdmp = -1;
     /** In which this node has last run a request. */
     private long term;
 
@@ -141,6 +144,7 @@ final class OriginConnection implements Origin {
             hasCurrent = requests.add(
                     request, restriction | (command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0));
         }
+        lastIdmp = hasCurrent && context.request().hasIdmp ? answered + taken : lastIdmp;
         return hasCurrent ? null : awaitMemory(command);
     }
 
@@ -252,6 +256,19 @@ final class OriginConnection implements Origin {
             }
         }
         return ends;
+    }
+
+    /** Whether nothing may be sent now, because a request with IDMP is due whose client may have left during a stall. */
+    boolean withholdsAfterStall() {
+        if (lastIdmp < answered + (session == null ? 0 : session.sentRequests()) || pending.longReplies() != null) {
+            return false;
+        }
+        final Presence presence = context.output().presence();
+        if (presence == Presence.GONE) {
+            failAll(Presence.REFUSAL, Errors.UNCERTAIN);
+            context.closing().quit();
+        }
+        return presence != Presence.PRESENT;
     }
 
     /** Whether the oldest request gets a disconnect in place of a reply without messages. */

@@ -10,6 +10,7 @@ import io.quorumlog.net.client.ClientConnection;
 import io.quorumlog.net.client.ClientConnections;
 import io.quorumlog.net.client.ClientHeap;
 import io.quorumlog.net.client.DeadClientDetector;
+import io.quorumlog.net.client.LoopStalls;
 import io.quorumlog.net.client.SocketTable;
 import io.quorumlog.net.io.Acceptor;
 import io.quorumlog.net.io.NetLimits;
@@ -60,6 +61,7 @@ public final class EventLoop implements AutoCloseable {
     private final PeerLinks links;
     private final ClusterClock clusterClock;
     private final ClientConnections clients;
+    private final LoopStalls stalls;
     private final Acceptor peerAcceptor;
     private final Acceptor clientAcceptor;
     /** Detects TLS on client connections and performs the handshakes; null if client TLS is off. */
@@ -71,6 +73,7 @@ public final class EventLoop implements AutoCloseable {
 
     private SelectionHandler[] ready = new SelectionHandler[64];
     private int readyCount;
+    private int seenStalls;
     private ReplicaPort replica;
     private ClockWatch clockWatch;
     private Flusher flusher;
@@ -108,7 +111,8 @@ public final class EventLoop implements AutoCloseable {
         this.clusterClock = new ClusterClock(settings.nodeId(), settings.peerIds(), links);
         final DeadClientDetector deadClientDetector = new DeadClientDetector(
                 new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
-        this.clients = new ClientConnections(selector, writes, memory, deadClientDetector, nanoClock);
+        this.stalls = new LoopStalls(settings.electionTimeoutNs());
+        this.clients = new ClientConnections(selector, writes, memory, deadClientDetector, stalls, nanoClock);
         this.clientHandshaker =
                 settings.tls().clients() == TlsMode.OFF ? null : TlsHandshaker.forClients(settings.tls(), this::wakeUp);
         this.peerAcceptor = new Acceptor(
@@ -185,6 +189,7 @@ public final class EventLoop implements AutoCloseable {
         clusterClock.time(nowNs, wallClock.time());
         clockWatch = new ClockWatch(clusterClock, target, new ClockLogger(nanoClock));
         links.start(target, clusterClock, nowNs);
+        stalls.start(nowNs);
         clients.start(target.sessions(), nowNs);
         if (clientHandshaker != null) {
             clientHandshaker.start();
@@ -218,6 +223,7 @@ public final class EventLoop implements AutoCloseable {
         statsRequests.onIteration(nowNs);
         advanceClocks(nowNs);
         takeDurable();
+        noticeStall(nowNs);
         int work = readAll(nowNs);
         final int served = clients.serve();
         fireTimers(nowNs);
@@ -249,6 +255,7 @@ public final class EventLoop implements AutoCloseable {
             // A timeout of 0 would block indefinitely.
             selector.selectNow(onSelected);
         } else {
+            stalls.beforeWait(waitMs * NANOS_PER_MS);
             selector.select(onSelected, waitMs);
         }
         isBlocking = false;
@@ -284,6 +291,17 @@ public final class EventLoop implements AutoCloseable {
         replica.time(nowNs, clusterClock.stampMs());
         links.time(nowNs);
         clients.time(nowNs);
+    }
+
+    /** Accepts the whole backlog at once, so that its connections count as having been through the stall. */
+    private void noticeStall(final long nowNs) {
+        final int count = stalls.check(nowNs);
+        if (count != seenStalls) {
+            seenStalls = count;
+            for (int i = 0; i <= NetLimits.ACCEPT_BACKLOG; i += NetLimits.ACCEPTS_PER_ITERATION) {
+                clientAcceptor.onReady(nowNs);
+            }
+        }
     }
 
     private void takeDurable() {

@@ -46,6 +46,11 @@ public interface Handler {
     /** The caller has checked the condition, so {@link #apply} must not. */
     default void dropCondition() {}
 
+    /** Whether the parsed request has IDMP or IDMPAUTO, so that its client may repeat it on another node. */
+    default boolean hasIdmp() {
+        return false;
+    }
+
     /** Whether the parsed request is a read with {@code BLOCK 0}. */
     default boolean blocksForever() {
         return false;

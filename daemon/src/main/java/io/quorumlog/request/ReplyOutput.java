@@ -36,6 +36,11 @@ public interface ReplyOutput {
     /** Whether even small replies have piled up so far that requests must wait. */
     boolean isOverfull();
 
+    /** After a stall of this node, it may read ahead in the input, but it does not call the session. */
+    default Presence presence() {
+        return Presence.PRESENT;
+    }
+
     /**
      * Closes the connection, because its reply keeps entries from being deleted. The default does nothing.
      *

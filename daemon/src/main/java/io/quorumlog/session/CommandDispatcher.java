@@ -17,6 +17,7 @@ import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Presence;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.Subcommands;
@@ -140,7 +141,35 @@ final class CommandDispatcher {
                 context.transaction().allowOnlyRepeats();
             }
         }
+        if (command == Command.XADD && context.remote() == null && !context.request().hasIdmp) {
+            final Handler handler = handlers.of(command, context);
+            handler.parse(context.node().arguments(request, 1));
+            context.request().hasIdmp = handler.hasIdmp();
+        }
         return transactions.queue(command, request, context);
+    }
+
+    /** A client that left during a stall has sent its job elsewhere, and the ID may be forgotten. Returns null to go on. */
+    private static Outcome refuseIfAbandoned(
+            final Command command, final Handler handler, final CommandContext context) {
+        if (!context.isInTransaction()) {
+            context.request().hasIdmp = handler.hasIdmp();
+        } else if (command != Command.EXEC) {
+            return null;
+        }
+        if (!context.request().hasIdmp || context.request().parts().changedParts() > 0) {
+            return null;
+        }
+        final Presence presence = context.output().presence();
+        if (presence != Presence.GONE) {
+            return presence == Presence.UNKNOWN ? Outcome.POLL_CLUSTER : null;
+        }
+        final Outcome outcome = context.fail(Presence.REFUSAL);
+        if (outcome == Outcome.TAKEN) {
+            context.transaction().end();
+            context.closing().quit();
+        }
+        return outcome;
     }
 
     private Outcome run(final Command command, final Request request, final CommandContext context) {
@@ -156,6 +185,10 @@ final class CommandDispatcher {
         if (denial != null) {
             onRefused(command, context);
             return context.fail(denial);
+        }
+        final Outcome abandoned = refuseIfAbandoned(command, handler, context);
+        if (abandoned != null) {
+            return abandoned;
         }
         final Route route = handler.route(request);
         if (context.mayForward() && router != null && (route == Route.LEADER || command == Command.EXEC)) {

@@ -100,6 +100,11 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     }
 
     @Override
+    public boolean hasIdmp() {
+        return idmpAt > 0;
+    }
+
+    @Override
     public void authorize(final Request request, final StreamAccess access) {
         access.require(StreamRight.ADD, request);
         if (trim.isGiven()) {

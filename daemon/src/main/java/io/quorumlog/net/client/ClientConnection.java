@@ -9,6 +9,7 @@ import io.quorumlog.net.io.OutputBuffer;
 import io.quorumlog.net.io.PendingWrites;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.Transport;
+import io.quorumlog.request.Presence;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import io.quorumlog.session.Sessions;
@@ -53,6 +54,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     /** Whether {@link #pipeline} takes no input until {@link #resumePipeline}. */
     private boolean isPipelinePaused;
 
+    /** The number of the last stall after which the client was found present. */
+    private int survivedStall;
+
+    private boolean isGone;
     private boolean inputEnded;
     private boolean isFinished;
     private boolean isLingering;
@@ -94,6 +99,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                 writes);
         this.clients = clients;
         this.heapShare = clients.heap().open(transport.isEncrypted());
+        this.survivedStall = clients.stalls().past();
         this.begunNs = clients.nowNs();
         this.lastMovedNs = clients.nowNs();
     }
@@ -176,6 +182,37 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         } else if (isPipelinePaused) {
             clients.addPausedPipeline(this, stalledNs >= NetLimits.PIPELINE_CHECK_NS);
         }
+    }
+
+    @Override
+    public Presence presence() {
+        final int stall = clients.countStalls();
+        if (!isGone && stall != survivedStall && clients.stalls().isRecent()) {
+            isGone = inputEnded || findsEnd();
+            if (isGone) {
+                clients.logClosed(this, "the client left while this node was stalled, so its XADD IDMP is refused");
+            } else if (clients.stalls().isWaking()) {
+                return Presence.UNKNOWN;
+            }
+        }
+        survivedStall = stall;
+        return isGone ? Presence.GONE : Presence.PRESENT;
+    }
+
+    /** Buffers the input, as far as there is memory, to see whether it ends. */
+    private boolean findsEnd() {
+        pipeline = pipeline == null ? new PipelineBuffer(clients.pipelines(), clients.outputs()) : pipeline;
+        try {
+            pipeline.fill(this, NetLimits.READ_BYTES_PER_ITERATION);
+        } catch (IOException e) {
+            return true;
+        } finally {
+            pipeline.releaseUnused();
+        }
+        if (hasBufferedRequests()) {
+            clients.addReady(this);
+        }
+        return pipeline.hasEnded();
     }
 
     void resumePipeline() {

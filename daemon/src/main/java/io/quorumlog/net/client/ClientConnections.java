@@ -45,6 +45,7 @@ public final class ClientConnections {
     private final BufferPool pipelines;
     private final ClientHeap heap = new ClientHeap(Runtime.getRuntime().maxMemory() - NetMemory.extraHeapBytes());
     private final DeadClientDetector deadClientDetector;
+    private final LoopStalls stalls;
     private final NanoClock clock;
     private final Chunk sharedInput = new Chunk(NetLimits.SHARED_INPUT_BYTES);
     /** Separate from {@link #waitingForSmall}, because a small request must not wait for a large one. */
@@ -87,10 +88,12 @@ public final class ClientConnections {
             final PendingWrites writes,
             final NetMemory memory,
             final DeadClientDetector deadClientDetector,
+            final LoopStalls stalls,
             final NanoClock clock) {
         this.selector = selector;
         this.writes = writes;
         this.deadClientDetector = deadClientDetector;
+        this.stalls = stalls;
         this.clock = clock;
         this.smallInputs = new BufferPool(memory.smallInputBytes(), NetLimits.CACHED_BYTES / 2);
         this.largeInputs = new BufferPool(memory.largeInputBytes(), NetLimits.CACHED_BYTES / 2);
@@ -550,6 +553,15 @@ public final class ClientConnections {
                     name,
                     unknownCertificates.omitted());
         }
+    }
+
+    LoopStalls stalls() {
+        return stalls;
+    }
+
+    /** Reads the clock, because a stall can begin in the middle of an iteration. */
+    int countStalls() {
+        return stalls.check(clock.nanoTime());
     }
 
     long nowNs() {

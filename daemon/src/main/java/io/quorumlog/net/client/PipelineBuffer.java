@@ -87,6 +87,13 @@ final class PipelineBuffer {
         return target.position() == start && pieces.isEmpty() && hasEnded ? -1 : target.position() - start;
     }
 
+    void releaseUnused() {
+        if (!pieces.isEmpty() && pieces.getLast().chunk().length() == 0) {
+            final Piece last = pieces.removeLast();
+            last.pool().release(last.chunk());
+        }
+    }
+
     void release() {
         pieces.forEach(piece -> piece.pool().release(piece.chunk()));
         pieces.clear();
