@@ -46,6 +46,8 @@ final class EraseCommand {
     private long lastIndex;
     /** The log must be trimmed to here, because the members' files end at different indexes. */
     private long trimIndex;
+    /** The highest first index that a member has reported. */
+    private long firstIndex;
 
     private String delay = "";
     private final Set<Integer> awaited = new HashSet<>();
@@ -68,15 +70,18 @@ final class EraseCommand {
         check();
         errors.line(
                 "erase copies all live messages, and deletes the log's current files on all members. READ ... ALL then starts after"
-                        + " them, and the next backup is a full one");
+                        + " them. Producers of plain entries must be stopped until it ends");
         if (!isConfirmed.getAsBoolean()) {
             throw new CommandFailure("nothing was erased; to confirm without a terminal, add " + Confirmation.YES);
         }
         check();
         awaitDeletion();
         output.line("erased: no member's log files hold a message that was deleted before index " + (lastIndex + 1));
+        output.line("a READ ... ALL that gets TRIMMED can continue from index " + firstIndex
+                + "; messages before it that it had not read are only in their streams");
         output.line(
                 "not erased: backups, damaged-N directories, the disks of removed members, and dead letters, which are messages of their own");
+        output.line("run backup --full now, and then delete the older chains, which may keep the deleted messages");
     }
 
     private void check() throws IOException {
@@ -87,12 +92,26 @@ final class EraseCommand {
                             "nothing was erased: upgrade member " + member.id() + ", whose version can't erase");
                 }
             } catch (IOException e) {
-                throw new CommandFailure(
-                        "nothing was erased: " + absent(member, e) + "; start it, or remove it from the cluster");
+                throw new CommandFailure("nothing was erased: " + absent(member, e) + "; " + remedy(member));
             }
         }
         try (NodeConnection leader = nodes.openLeader()) {
             lastIndex = ask(leader, "CHECK");
+        }
+    }
+
+    /** Only the leader can tell a member that is down from one that is out of this client's reach. */
+    private String remedy(final Member member) {
+        final String reach = "run erase where every member's own client address can be reached";
+        try (NodeConnection leader = nodes.openLeader()) {
+            return "leader".equals(leader.status().get("role"))
+                            && leader.status()
+                                    .getOrDefault("member_" + member.id(), "")
+                                    .contains(",connected=no")
+                    ? "the leader can't reach it either, so start it, or remove it from the cluster"
+                    : reach;
+        } catch (IOException | UnavailableException e) {
+            return reach;
         }
     }
 
@@ -178,6 +197,7 @@ final class EraseCommand {
     private boolean isErased(final int id, final NodeConnection node, final Map<Integer, Long> stored)
             throws IOException {
         final long first = Words.number(node.status().getOrDefault(FIRST_STORED, ""));
+        firstIndex = Math.max(firstIndex, Words.number(node.status().getOrDefault("first_index", "")));
         if (first > 0) {
             stored.put(id, Math.min(first, lastIndex + 1));
         }
