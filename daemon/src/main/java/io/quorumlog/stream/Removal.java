@@ -204,7 +204,9 @@ public final class Removal {
 
     private boolean isNeeded(final StreamId id) {
         for (boolean has = groups.first(); has; has = groups.next()) {
-            if (id.compare(groups.row().lastId()) > 0 || isPending(id)) {
+            if (id.compare(groups.row().lastId()) > 0
+                    || isPending(id)
+                    || groups.queues().awaitsReplay(id)) {
                 return true;
             }
         }
@@ -291,7 +293,7 @@ public final class Removal {
             groups.select(group);
             for (int i = 0; i < ids.size(); i++) {
                 if (group.equals(acknowledging)) {
-                    groups.writer().acknowledge(ids.get(i));
+                    acknowledgeReserved(ids.get(i));
                 } else {
                     groups.writer().dropRemoved(ids.get(i));
                 }
@@ -307,6 +309,15 @@ public final class Removal {
         streams.reader().reads().defer(wasDeferring);
         if (maxDeleted.compare(streams.row().maxDeletedId) > 0) {
             streams.row().maxDeletedId.set(maxDeleted);
+        }
+    }
+
+    /** ACKED keeps a message for a replay, and the other modes delete it. */
+    private void acknowledgeReserved(final StreamId id) {
+        if (mode == Mode.ACKED) {
+            groups.writer().finish(id);
+        } else {
+            groups.writer().acknowledge(id);
         }
     }
 }

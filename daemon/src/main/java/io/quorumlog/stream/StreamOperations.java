@@ -281,7 +281,7 @@ public final class StreamOperations {
                 if (areRemoved) {
                     groupWriter.dropRemoved(id);
                 } else {
-                    groupWriter.acknowledge(id);
+                    groupWriter.finish(id);
                 }
             }
         }

@@ -125,12 +125,16 @@ public final class GroupWriter {
 
     /** For acknowledging this many messages. */
     public int acknowledgeBytes(final long messages) {
-        return bytes(STORE_BYTES, messages, ACKNOWLEDGE_BYTES + queueBytes());
+        return bytes(STORE_BYTES, messages, bytesPerAcknowledgment());
     }
 
     /** For {@link #setPolicy}. */
     public static int policyBytes() {
         return FIXED_BYTES + TableEntry.MAX_ROW_BYTES;
+    }
+
+    private int bytesPerAcknowledgment() {
+        return group.policy.isOrdered() ? ASSIGN_BYTES + QUEUE_BYTES : ACKNOWLEDGE_BYTES;
     }
 
     private int queueBytes() {
@@ -163,7 +167,7 @@ public final class GroupWriter {
 
     /** Whether the reservation covers another {@link #acknowledge}. */
     public boolean mayAcknowledge() {
-        return hasRoom(ACKNOWLEDGE_BYTES + queueBytes());
+        return hasRoom(bytesPerAcknowledgment());
     }
 
     private boolean hasRoom(final int bytes) {
@@ -411,7 +415,23 @@ public final class GroupWriter {
     /** Makes SETID $ keep a message whose delivery count does not show that a consumer has received it. */
     public void markRequeued(final StreamId id) {
         if (group.policy.isOrdered() && queues.contains(id)) {
-            queues.putOrigin(queues.foundHash(), id, false, effects);
+            queues.putOrigin(queues.foundHash(), id, KeyQueues.MAYBE_REQUEUED, effects);
+        }
+    }
+
+    /** A replay passes a pending message. If a worker has received it before, it must be delivered once more. */
+    public void markReplayed(final StreamId id) {
+        if (isPending(id)
+                && (deliveries() > 0 || consumerOfPending() != PendingCursor.RELEASED)
+                && queues.contains(id)) {
+            queues.putOrigin(queues.foundHash(), id, KeyQueues.REPLAYED, effects);
+        }
+    }
+
+    /** The replay has delivered or skipped a message. */
+    public void endReplay(final StreamId id) {
+        if (queues.awaitsReplay(id)) {
+            queues.putOrigin(queues.foundHash(), id, KeyQueues.NEW, effects);
         }
     }
 
@@ -514,6 +534,22 @@ public final class GroupWriter {
         }
         if (messages > 0) {
             unreported.add(group.number);
+        }
+    }
+
+    /** Like {@link #acknowledge}, but a message that a replay has yet to deliver waits for that, with all its attempts. */
+    public void finish(final StreamId id) {
+        if (!queues.awaitsReplay(id)) {
+            acknowledge(id);
+            return;
+        }
+        final long hash = queues.foundHash();
+        final boolean wasHead = isPending(id) && !group.isWaiting(deliveredMs());
+        setPending(id, PendingCursor.RELEASED, PendingCursor.WAITING, 0);
+        if (wasHead) {
+            group.waiting++;
+            hasMadeRoom = true;
+            promoteFirst(hash);
         }
     }
 

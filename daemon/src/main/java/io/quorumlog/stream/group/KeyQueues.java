@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  ... | 'k' | hash of the key (8) | ID (16)
- *  ... | 'o' | ID (16)                         the hash of its key (8) | whether it joined as a new message (1)
+ *  ... | 'o' | ID (16)                         the hash of its key (8) | its origin (1)
  * </pre>
  *
  * With the second row, XACK need not read the message. Version 0.5 neither writes nor reads its last byte.
@@ -27,6 +27,13 @@ public final class KeyQueues {
 
     /** The hash of all messages that lack the field. */
     public static final long NO_KEY = 0;
+
+    // Origins. Version 0.6 only tells the first from the others.
+    static final int MAYBE_REQUEUED = 0;
+    static final int NEW = 1;
+
+    /** A replay has passed it while a worker had it, so that worker's acknowledgment does not finish it. */
+    static final int REPLAYED = 2;
 
     private static final int ID_OFFSET = GroupKey.OF_KIND + Long.BYTES;
 
@@ -65,7 +72,15 @@ public final class KeyQueues {
         // Version 0.5 did not say, but only a dead letter is requeued.
         return key.row.valueLength() == Long.BYTES
                 ? group.deadLetters > 0
-                : key.row.buffer().getByte(key.row.valueOffset() + Long.BYTES) == 0;
+                : key.row.buffer().getByte(key.row.valueOffset() + Long.BYTES) == MAYBE_REQUEUED;
+    }
+
+    /** Whether a replay has yet to deliver a message. If so, {@link #foundHash} is that of its key. */
+    public boolean awaitsReplay(final StreamId message) {
+        return group.policy.isOrdered()
+                && contains(message)
+                && key.row.valueLength() > Long.BYTES
+                && key.row.buffer().getByte(key.row.valueOffset() + Long.BYTES) == REPLAYED;
     }
 
     /** Whether a message is in a queue that has a lower ID too. */
@@ -120,13 +135,13 @@ public final class KeyQueues {
 
     void add(final long hash, final StreamId message, final boolean isNew, final GroupEffects effects) {
         effects.put(key.begin(group, GroupKey.KEY_QUEUE).add(hash).add(message), 0);
-        putOrigin(hash, message, isNew, effects);
+        putOrigin(hash, message, isNew ? NEW : MAYBE_REQUEUED, effects);
         group.queued++;
     }
 
-    void putOrigin(final long hash, final StreamId message, final boolean isNew, final GroupEffects effects) {
+    void putOrigin(final long hash, final StreamId message, final int origin, final GroupEffects effects) {
         key.begin(group, GroupKey.KEY_OF_MESSAGE).add(message).setField(0, hash);
-        key.setField(1, isNew ? 1 : 0);
+        key.setField(1, origin);
         effects.put(key, Long.BYTES + 1);
     }
 

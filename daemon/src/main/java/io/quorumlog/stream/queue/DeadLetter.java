@@ -43,7 +43,7 @@ public final class DeadLetter {
         if (obstacle == null) {
             final GroupWriter writer = streams.groups().writer();
             writer.useReserved(bytes);
-            writer.acknowledge(id);
+            writer.finish(id);
             streams.groups().row().deadLetters++;
             writer.store();
         }

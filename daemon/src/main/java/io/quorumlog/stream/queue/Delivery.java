@@ -210,7 +210,7 @@ public final class Delivery {
             fresh = isLast ? 1 : 0;
         }
         if (fresh > 0 && policy.isLimited()) {
-            intake = new Intake(streams, gate).planNew(fresh);
+            intake = new Intake(streams, gate).planNew(fresh, again);
             fresh = intake.deliveries();
             isLast &= fresh > 0;
             if (intake.isBlocked()) {
@@ -266,6 +266,7 @@ public final class Delivery {
             final DueIndex.Due due = again.get(i);
             if (isTracked || claimMs != NO_CLAIM) {
                 writer.assign(due.id(), groups.nowMs(), Policy.increment(due.deliveries()));
+                writer.endReplay(due.id());
             } else {
                 writer.acknowledge(due.id());
             }

@@ -4,6 +4,7 @@ import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -96,8 +97,8 @@ final class Intake {
         return this;
     }
 
-    /** Takes new messages, until this many can be delivered. */
-    Intake planNew(final int wanted) {
+    /** Takes new messages, until this many can be delivered beside the redelivered ones. */
+    Intake planNew(final int wanted, final List<DueIndex.Due> redelivered) {
         final StreamTree tree = streams.tree();
         areNew = true;
         firstRank = tree.rankAfter(group.lastId());
@@ -113,7 +114,7 @@ final class Intake {
                 final long index = tree.iterate(rank);
                 final StreamId id = tree.id().copy();
                 lastExamined.set(id);
-                final Step step = groups.writer().isPending(id) ? new Step(id, 0, Action.SKIP) : step(id, index);
+                final Step step = staysPending(id, redelivered) ? new Step(id, 0, Action.SKIP) : step(id, index);
                 if (!admit(step)) {
                     break;
                 }
@@ -127,6 +128,15 @@ final class Intake {
         }
         endsRefusals = keys != null && gate.hasPendingUpTo(lastExamined);
         return this;
+    }
+
+    /** Without ORDERBY, a replay takes a message from its worker, as in Redis. Other pending ones get their retry anyway. */
+    private boolean staysPending(final StreamId id, final List<DueIndex.Due> redelivered) {
+        final PendingState state = groups.stateOf(id);
+        return state != null
+                && (keys != null
+                        || state != PendingState.IN_FLIGHT
+                        || redelivered.stream().anyMatch(due -> due.id().compare(id) == 0));
     }
 
     /** Adds a step, unless the table has no room for it. */
@@ -205,6 +215,8 @@ final class Intake {
             }
             if (keys != null && step.action() != Action.SKIP) {
                 writer.enqueue(step.id(), step.hash(), step.action() == Action.LEAD, areNew);
+            } else if (keys != null && areNew) {
+                writer.markReplayed(step.id());
             }
             if (areNew && step.action() == Action.LEAD) {
                 if (isTracked) {

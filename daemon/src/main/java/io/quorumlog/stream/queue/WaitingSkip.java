@@ -19,8 +19,12 @@ public final class WaitingSkip {
     private final Groups groups;
     private final StreamId after;
     private final StreamId lastExamined;
-    private final IdList unread = new IdList();
+
+    /** The messages to drop, and those that a worker has received and a replay would deliver again. */
+    private final IdList affected = new IdList();
+
     private boolean hasMore;
+    private int done;
     private int skipped;
 
     /** @param after earlier parts have examined the messages up to this ID; {@link #apply} moves it on */
@@ -31,13 +35,14 @@ public final class WaitingSkip {
         lastExamined = after.copy();
         final PendingCursor pending = groups.pending();
         final StreamId from = after.copy();
-        hasMore = from.increment() && pending.seek(from, PendingCursor.RELEASED, PendingCursor.ANY_TIME);
+        hasMore = from.increment() && pending.seek(from, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int i = 0; hasMore && i < MAX_EXAMINED; i++) {
             lastExamined.set(pending.id());
-            if (pending.deliveries() == 0
-                    && groups.queues().contains(pending.id())
-                    && !groups.queues().mayFoundBeRequeued()) {
-                unread.add(pending.id());
+            if (groups.queues().awaitsReplay(pending.id())
+                    || (groups.row().isUndelivered(pending.consumer(), pending.deliveries())
+                            && groups.queues().contains(pending.id())
+                            && !groups.queues().mayFoundBeRequeued())) {
+                affected.add(pending.id());
             }
             hasMore = pending.next();
         }
@@ -50,14 +55,20 @@ public final class WaitingSkip {
      */
     public boolean apply(final long entriesRead, final long skippedBefore) {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(writer.changeBytes(unread.size()))) {
+        if (!writer.reserve(writer.changeBytes(affected.size()))) {
             return false;
         }
         // Each part moves the group, so that workers do not refill the queues meanwhile.
         writer.moveTo(streams.row().lastId(), entriesRead);
         writer.setLag(0);
-        while (skipped < unread.size() && writer.mayAcknowledge()) {
-            writer.acknowledge(unread.get(skipped++));
+        while (done < affected.size() && writer.mayAcknowledge()) {
+            final StreamId id = affected.get(done++);
+            if (writer.isPending(id) && groups.row().isUndelivered(writer.consumerOfPending(), writer.deliveries())) {
+                writer.acknowledge(id);
+                skipped++;
+            } else {
+                writer.endReplay(id);
+            }
         }
         // They lie between finished messages, so TRIMACKED could not tell them from those. Another group may still
         // receive them.
@@ -65,7 +76,7 @@ public final class WaitingSkip {
             groups.skipped().countAsUnread(skippedBefore + skipped);
         }
         writer.store();
-        after.set(skipped < unread.size() ? unread.get(skipped - 1) : lastExamined);
+        after.set(done < affected.size() ? affected.get(done - 1) : lastExamined);
         return true;
     }
 
@@ -74,6 +85,6 @@ public final class WaitingSkip {
     }
 
     public boolean isLast() {
-        return !hasMore && skipped == unread.size();
+        return !hasMore && done == affected.size();
     }
 }
