@@ -108,15 +108,16 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
-    public void auditRemoval(final Request request, final int to) {
-        if (!mayAudit(AuditKind.REMOVAL)) {
+    public void auditRemoval(final long removed, final long length, final Request request, final int to) {
+        final AuditKind kind = AuditKind.ofRemoval(removed, length);
+        if (removed == 0 || !mayAudit(kind)) {
             return;
         }
         final String text = AuditText.of(request, 1, to);
         if (isInTransaction()) {
-            ports.proposer().staged().unlessDiscarded(() -> write(AuditKind.REMOVAL, text));
+            ports.proposer().staged().unlessDiscarded(() -> write(kind, text));
         } else {
-            write(AuditKind.REMOVAL, text);
+            write(kind, text);
         }
     }
 

@@ -42,8 +42,8 @@ public interface Call {
     /** The same, with a remark after the arguments. */
     void audit(Request request, int from, int to, String remark);
 
-    /** Logs a removal that may be routine, with the arguments before {@code to}. It allocates only if the rate limit allows the line. */
-    void auditRemoval(Request request, int to);
+    /** Logs a removal from a stream of this length, with the arguments before {@code to}. It allocates only if the rate limit allows the line. */
+    void auditRemoval(long removed, long length, Request request, int to);
 
     /** Wakes the blocked readers of a stream, after a change that does not show in its row. */
     void wakeReaders(byte[] name);

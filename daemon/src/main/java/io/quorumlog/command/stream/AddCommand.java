@@ -203,7 +203,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             addAndTrim(length, token, exists ? trim.removal : null, call, result);
             // A stream at its MAXLEN loses one message with each XADD.
             if (streams.row().length() < messages) {
-                Lookups.auditTrim(messages + 1 - streams.row().length(), messages, request, firstField, call);
+                call.auditRemoval(messages + 1 - streams.row().length(), messages, request, firstField);
             }
             return result;
         }

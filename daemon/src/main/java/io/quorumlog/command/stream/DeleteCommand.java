@@ -56,6 +56,7 @@ public final class DeleteCommand implements Handler {
             return exists ? result.error(Errors.INVALID_ID) : parts.end(0, true, result);
         }
         final int from = Math.max(FIRST_ID, parts.position());
+        final long deletedBefore = parts.total();
         final long length = call.streams().row().length();
         if (call.streams().groups().limitedWithPending().isEmpty()) {
             parts.end(
@@ -65,7 +66,11 @@ public final class DeleteCommand implements Handler {
         } else {
             deleteWithBacklogs(request, from, call, result);
         }
-        Lookups.auditTrim(length - call.streams().row().length(), length, request, request.argumentCount(), call);
+        // The first part that deletes something stands for the whole request, which a failover may interrupt.
+        if (deletedBefore == 0 && parts.total() > 0) {
+            final long most = parts.total() + request.argumentCount() - parts.position();
+            call.auditRemoval(Math.min(most, length), length, request, request.argumentCount());
+        }
         return result;
     }
 

@@ -102,7 +102,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
         // It is logged before it runs, because its later parts no longer have the request.
         if (parts.position() == 0 && select()) {
-            call.auditRemoval(request, request.argumentCount());
+            final long length = streams.row().length();
+            // XACKDEL deletes only finished messages, which is routine in any number.
+            call.auditRemoval(group == null ? Math.min(count, length) : 1, length, request, request.argumentCount());
         }
         return result.blocking(this);
     }

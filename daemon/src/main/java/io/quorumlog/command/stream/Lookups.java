@@ -51,15 +51,6 @@ final class Lookups {
         return isAccepted;
     }
 
-    /** Logs an accepted trim or deletion, with the arguments before {@code to}. One that removes half of a stream is no routine. */
-    static void auditTrim(final long removed, final long length, final Request request, final int to, final Call call) {
-        if (removed > 1 && 2 * removed >= length) {
-            call.audit(request, 1, to);
-        } else if (removed > 0) {
-            call.auditRemoval(request, to);
-        }
-    }
-
     static String noStreamOrGroup(final Request request) {
         return noStreamOrGroup(request.argumentBytes(1), request.argumentBytes(2));
     }

@@ -7,6 +7,7 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
@@ -50,7 +51,7 @@ public final class TrimCommand implements Handler {
             return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
         }
         smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
-        final long length = streams.row().length();
+        final long length = streams.row().length() + call.parts().total();
         if (removal != null) {
             options.applyPart(removal, options.isComplete, call, result);
         } else if (excess == 0) {
@@ -58,7 +59,9 @@ public final class TrimCommand implements Handler {
         } else {
             result.integer(excess).changed(streams.operations().trim(excess));
         }
-        Lookups.auditTrim(length - streams.row().length(), length, request, request.argumentCount(), call);
+        if (result.outcome() == Outcome.TAKEN) {
+            call.auditRemoval(length - streams.row().length(), length, request, request.argumentCount());
+        }
         return result;
     }
 }

@@ -40,10 +40,6 @@ public final class AuditLogger {
         }
     }
 
-    private static boolean isRoutine(final AuditKind kind) {
-        return kind == AuditKind.REMOVAL || kind == AuditKind.LOGIN;
-    }
-
     /** Reports the lines that were left out, if no later line of their kind has. */
     public void onIteration(final long timeNs) {
         nowNs = timeNs;
@@ -60,7 +56,7 @@ public final class AuditLogger {
     private static void report(
             final AuditKind kind, final Map<String, LogRateLimiter> clients, final boolean restarts) {
         clients.forEach((client, limit) -> {
-            final String omitted = isRoutine(kind) && !restarts ? "" : limit.omitted();
+            final String omitted = kind.isRoutine() && !restarts ? "" : limit.omitted();
             if (!omitted.isEmpty()) {
                 LOG.info(
                         "audit={} client=\"{}\"{}",
@@ -80,7 +76,7 @@ public final class AuditLogger {
         final String key = clients.size() < MAX_CLIENTS || clients.containsKey(client) ? client : OTHER_CLIENTS;
         lastLimit = clients.get(key);
         if (lastLimit == null) {
-            lastLimit = isRoutine(kind)
+            lastLimit = kind.isRoutine()
                     ? new LogRateLimiter(ROUTINE_BURST, ROUTINE_INTERVAL_NS)
                     : new LogRateLimiter(BURST, INTERVAL_NS);
             clients.put(key, lastLimit);
