@@ -172,6 +172,9 @@ groups:
             max by (job, stream, group) (changes(quorumlog_group_deliveries_total[5m]))
             or max by (job, stream, group) (resets(quorumlog_group_lag_messages[5m]))
           ) == 0
+          unless max by (job, stream, group) (
+            last_over_time(quorumlog_group_deferred[2m]) or last_over_time(quorumlog_group_paused_timestamp_seconds[2m])
+          )
         for: 15m
         labels:
           severity: warning
@@ -221,15 +224,16 @@ groups:
           summary: "Messages {{ if $labels.group }}of stream {{ $labels.stream }} were removed before group {{ $labels.group }} acknowledged them{{ else }}were removed while they were pending{{ end }}"
 
       - alert: QuorumlogGroupHeldUp
-        # Only a few groups have series of their own. The second line covers the others.
+        # Only a few groups have series of their own. The last line covers the others.
         expr: |
           max by (job, stream, group, key) (last_over_time(quorumlog_group_key_waiting_messages[2m])) > 0
+          or on (job, stream, group) max by (job, stream, group) (last_over_time(quorumlog_group_held_up[2m])) > 0
           or on (job) max by (job) (last_over_time(quorumlog_groups_held_up[2m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ if $labels.group }}Key {{ $labels.key }} holds up group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}One key holds up a group{{ end }}"
+          summary: "{{ if $labels.group }}{{ if $labels.key }}Key {{ $labels.key }} holds{{ else }}Its pending messages hold{{ end }} up group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}One key or many retries hold up a group{{ end }}"
 
       - alert: QuorumlogGroupPaused
         # Only a few groups have series of their own. The second line covers the others.

@@ -92,6 +92,9 @@ interface Delivery {
     /** Negative if it was released. */
     idleMs: number;
     deliveries: number;
+    state: 'in-flight' | 'ready' | 'waiting-for-key' | 'delayed' | 'retrying' | 'exhausted';
+    /** 0 if there is none, or it is unknown. */
+    nextAttemptMs: number;
     message?: Message;
 }
 

@@ -254,6 +254,12 @@ public final class MetricsText {
         samples.accept(GroupLags.Group::lag);
         metric("group_pending_messages", GAUGE, "On the leader: unacknowledged messages.");
         samples.accept(GroupLags.Group::pending);
+        metric("group_deferred", GAUGE, "On the leader: 1 while the group is not meant to deliver.");
+        for (int i = 0; i < labels.size(); i++) {
+            if (groups.get(i).isDeferred()) {
+                sample(labels.get(i), 1);
+            }
+        }
         labels.subList(Math.max(1, labelsThatFit(groups, DETAIL_LABEL_BYTES).size()), labels.size())
                 .clear();
         metric("group_oldest_pending_age_seconds", GAUGE, "On the leader: age of the oldest pending message.");
@@ -274,7 +280,11 @@ public final class MetricsText {
                 GAUGE,
                 "On the leader: messages that wait for their ORDERBY key.",
                 all.messages());
-        single("groups_held_up", GAUGE, "On the leader: groups that one key holds up.", all.heldUpGroups());
+        single(
+                "groups_held_up",
+                GAUGE,
+                "On the leader: groups that one key or their retries hold up.",
+                all.heldUpGroups());
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.WaitingGroup group : all.groups()) {
@@ -285,6 +295,9 @@ public final class MetricsText {
         }
         metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
         groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
+        groups.removeIf(group -> !group.isHeldUp());
+        metric("group_held_up", GAUGE, "On the leader: 1 for such a group.");
+        groups.forEach(group -> sample(labels(group.stream(), group.name()), 1));
         groups.removeIf(group -> group.keyMessages() == 0);
         metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
         groups.forEach(group -> sample(

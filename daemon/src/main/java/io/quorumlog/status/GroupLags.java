@@ -15,7 +15,7 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
     /**
      * The messages that wait for their ORDERBY key, or for the end of a pause.
      *
-     * @param heldUpGroups the groups that can look no further ahead, with a tenth of their pending messages under one key
+     * @param heldUpGroups the groups that can look no further ahead, because of one key or of their retries
      * @param groups at most {@link #MAX_WAITING_LISTED}; those that are held up come first
      */
     public record Waiting(long messages, int heldUpGroups, List<WaitingGroup> groups, Pauses pauses) {
@@ -30,7 +30,8 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
     public record PausedGroup(String stream, String name, long sinceMs) {}
 
     /** The key is that which holds the group up, if {@code keyMessages} wait for it; that number is otherwise 0. */
-    public record WaitingGroup(String stream, String name, long messages, String key, long keyMessages) {}
+    public record WaitingGroup(
+            String stream, String name, long messages, String key, long keyMessages, boolean isHeldUp) {}
 
     public static final int MAX_WAITING_LISTED = 10;
 
@@ -42,7 +43,7 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
     public static final int MAX_LISTED = 50;
     public static final GroupLags NONE = new GroupLags(0, 0, 0, Trouble.NONE, List.of(), Waiting.NONE);
 
-    /** The names are those of {@link #text}. */
+    /** The names are those of {@link #text}. A group is deferred if it is not meant to deliver anything now. */
     public record Group(
             String stream,
             String name,
@@ -52,7 +53,8 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
             long deliveries,
             long deadLetters,
             long removedUnread,
-            long removedPending) {}
+            long removedPending,
+            boolean isDeferred) {}
 
     /**
      * A name as printable text. A name that is not, or that has a backslash, gets {@code \xNN} for each byte outside

@@ -116,13 +116,13 @@ class MetricsTextTest {
                 900,
                 80,
                 GroupLags.Trouble.NONE,
-                List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0, 0)),
+                List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0, 0, true)),
                 new GroupLags.Waiting(
                         12,
                         1,
                         List.of(
-                                new GroupLags.WaitingGroup("s", "g", 7, "a\"b", 6),
-                                new GroupLags.WaitingGroup("s", "h", 5, "", 0)),
+                                new GroupLags.WaitingGroup("s", "g", 7, "a\"b", 6, true),
+                                new GroupLags.WaitingGroup("s", "h", 5, "", 0, false)),
                         new GroupLags.Pauses(2, List.of(new GroupLags.PausedGroup("s", "p", 7500)))));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
@@ -159,7 +159,8 @@ class MetricsTextTest {
                         Long.MAX_VALUE,
                         1,
                         1,
-                        1))
+                        1,
+                        true))
                 .toList();
         final String text = text(
                 "leader",

@@ -55,7 +55,10 @@ class BacklogTest extends QueueFixture {
 
         assertEquals(
                 new GroupLags.Waiting(
-                        750, 1, List.of(new GroupLags.WaitingGroup("s", "g", 750, "a", 750)), GroupLags.Pauses.NONE),
+                        750,
+                        1,
+                        List.of(new GroupLags.WaitingGroup("s", "g", 750, "a", 750, true)),
+                        GroupLags.Pauses.NONE),
                 member.replica.figures().groups().waiting());
         assertEquals(
                 1,

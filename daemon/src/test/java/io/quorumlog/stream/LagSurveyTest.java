@@ -46,7 +46,7 @@ class LagSurveyTest {
 
     /** {@link PolicyTest} covers the other figures. */
     private static Group group(final String stream, final String name, final long lag, final long pending) {
-        return new Group(stream, name, lag, pending, 0, 0, 0, 0, 0);
+        return new Group(stream, name, lag, pending, 0, 0, 0, 0, 0, false);
     }
 
     private void askEach(final int count, final IntFunction<String> request) {

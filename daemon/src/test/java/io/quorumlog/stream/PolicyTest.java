@@ -207,7 +207,7 @@ class PolicyTest {
                         member.replica.figures().groups())
                 .largest()
                 .get(0);
-        assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105, 4), group);
+        assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105, 4, false), group);
         assertEquals(8500, (double) group.oldestPendingMs(), 1000);
     }
 

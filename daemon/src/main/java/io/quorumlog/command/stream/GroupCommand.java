@@ -214,7 +214,7 @@ public final class GroupCommand implements Handler {
         final Parts parts = call.parts();
         final WaitingSkip skip = new WaitingSkip(call.streams(), parts.lastId());
         final StreamId from = call.streams().groups().row().lastId().copy();
-        if (!recordSkip(skip.apply(entriesRead, parts.total()), from, call)) {
+        if (!recordSkip(skip.apply(entriesRead, hasEntriesRead, parts.total()), from, call)) {
             return result.changed(false);
         }
         if (!skip.isLast()) {

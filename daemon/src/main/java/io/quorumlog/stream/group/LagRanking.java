@@ -31,6 +31,7 @@ public final class LagRanking {
         long removedUnread;
         long removedPending;
         long rank;
+        boolean isDeferred;
 
         GroupLags.Group toGroup() {
             return new GroupLags.Group(
@@ -42,7 +43,8 @@ public final class LagRanking {
                     deliveries,
                     deadLetters,
                     removedUnread,
-                    removedPending);
+                    removedPending,
+                    isDeferred);
         }
     }
 
@@ -61,7 +63,12 @@ public final class LagRanking {
     }
 
     /** The earlier group wins a tie, so that the same groups stay listed. */
-    public void add(final StreamRow stream, final GroupRow group, final long unread, final long oldestPendingMs) {
+    public void add(
+            final StreamRow stream,
+            final GroupRow group,
+            final long unread,
+            final long oldestPendingMs,
+            final boolean isDeferred) {
         final long lag = unread + group.undeliveredBeforeLag();
         int at = listed();
         final Place place = places[at];
@@ -83,6 +90,7 @@ public final class LagRanking {
         place.nameLength = group.key.length - GroupKey.OF_STREAM;
         group.key.buffer.getBytes(GroupKey.OF_STREAM, place.name, 0, place.nameLength);
         place.lag = lag;
+        place.isDeferred = isDeferred;
         place.pending = group.pending;
         groups++;
         totalLag += lag;

@@ -11,6 +11,7 @@ import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.LagRanking;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.BackgroundTask;
@@ -34,7 +35,7 @@ public final class LagCollector implements BackgroundTask {
 
     private static final long PASS_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long NONE = -1;
-    private static final StreamId LOWEST = new StreamId();
+    private static final int DELAYED_RUNS_PER_SLICE = 8192;
 
     private final Raft raft;
     private final ReplicaLog log;
@@ -57,6 +58,11 @@ public final class LagCollector implements BackgroundTask {
 
     /** Whether the last visited group is unfinished, for example because it has waited for the disk. */
     private boolean repeatsGroup;
+
+    // Where the search for the oldest active message continues in the next slice.
+    private long searchedGroup = NONE;
+    private final StreamId searchFrom = new StreamId();
+    private boolean hasActive;
 
     private int rowsLeft;
     private long sliceNs;
@@ -189,13 +195,17 @@ public final class LagCollector implements BackgroundTask {
             }
             losses.check(group, sliceNs);
             final long lag = group.lag(streams.tree());
-            if (group.waiting > 0 && streams.groups().select(group)) {
+            streams.groups().select(group);
+            if (!findOldestActive()) {
+                return false;
+            }
+            if (group.pending > 0) {
                 rowsLeft -= (int) (survey.add(streams, sliceNs) / ROWS_PER_COUNT);
             }
             if (group.isPaused()) {
                 survey.addPaused(streams.row(), group);
             }
-            current.add(streams.row(), group, lag, oldestPendingMs());
+            current.add(streams.row(), group, lag, hasActive ? oldestPendingMs() : 0, isDeferred(lag));
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;
@@ -204,11 +214,42 @@ public final class LagCollector implements BackgroundTask {
         return true;
     }
 
+    /**
+     * Moves to the oldest pending message that waits for neither its DELAY nor its key. One that waits for its key is as healthy as
+     * the message before it. Returns false if the slice must end.
+     */
+    private boolean findOldestActive() {
+        if (searchedGroup != group.number) {
+            searchFrom.set(0, 0);
+        }
+        searchedGroup = NONE;
+        hasActive =
+                group.pending > 0 && pending.seekRun(searchFrom, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        for (int runs = 1;
+                hasActive && (pending.waitsForKey() || streams.groups().stateOf(pending) == PendingState.DELAYED);
+                runs++) {
+            if (runs == DELAYED_RUNS_PER_SLICE) {
+                searchedGroup = group.number;
+                searchFrom.set(pending.id());
+                return false;
+            }
+            rowsLeft -= runs % ROWS_PER_COUNT == 0 ? 1 : 0;
+            hasActive = pending.nextRun();
+        }
+        return true;
+    }
+
+    /** Whether the group's lag waits on purpose, so that the lack of deliveries is no fault of its workers. */
+    private boolean isDeferred(final long unread) {
+        final DeliveryGate gate = new DeliveryGate(streams);
+        final boolean areAllDelayed = group.pending > 0 && !hasActive;
+        return gate.roomForRead(1) == 0
+                || (areAllDelayed && (unread == 0 || group.policy().maxPending() == 1 || gate.isAtTableLimit()));
+    }
+
     /** Since it was added, so that redeliveries do not hide it; or since its last delivery if its ID does not say. */
     private long oldestPendingMs() {
-        if (group.pending == 0 || !pending.seek(LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)) {
-            return 0;
-        }
+
         final long idleMs = pending.consumer() == PendingCursor.RELEASED
                 ? 0
                 : streams.groups().idleMs(pending.deliveredMs(), group.policy());

@@ -51,9 +51,10 @@ public final class WaitingSkip {
     /**
      * Returns false if Raft accepts nothing now.
      *
+     * @param isPurge whether the command had ENTRIESREAD, so that the messages are not reported as lost
      * @param skippedBefore by the earlier parts
      */
-    public boolean apply(final long entriesRead, final long skippedBefore) {
+    public boolean apply(final long entriesRead, final boolean isPurge, final long skippedBefore) {
         final GroupWriter writer = groups.writer();
         if (!writer.reserve(writer.changeBytes(affected.size()))) {
             return false;
@@ -72,7 +73,7 @@ public final class WaitingSkip {
         }
         // They lie between finished messages, so TRIMACKED could not tell them from those. Another group may still
         // receive them.
-        if (streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL && groups.count() == 1) {
+        if (!isPurge && streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL && groups.count() == 1) {
             groups.skipped().countAsUnread(skippedBefore + skipped);
         }
         writer.store();

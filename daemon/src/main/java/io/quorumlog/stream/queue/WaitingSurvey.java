@@ -6,6 +6,7 @@ import io.quorumlog.stream.WarningLimit;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
+import io.quorumlog.stream.group.PendingCounts;
 import io.quorumlog.stream.index.StreamRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,8 +21,9 @@ public final class WaitingSurvey {
     private static final int HOLDING_SHARE = 10;
 
     private static final int MAX_KEY_BYTES = 64;
-    private static final Comparator<GroupLags.WaitingGroup> WORST_FIRST = Comparator.comparingLong(
-                    GroupLags.WaitingGroup::keyMessages)
+    private static final Comparator<GroupLags.WaitingGroup> WORST_FIRST = Comparator.comparing(
+                    GroupLags.WaitingGroup::isHeldUp)
+            .thenComparingLong(GroupLags.WaitingGroup::keyMessages)
             .thenComparingLong(GroupLags.WaitingGroup::messages)
             .reversed();
 
@@ -41,6 +43,9 @@ public final class WaitingSurvey {
     long add(final Streams streams, final long nowNs) {
         final GroupRow group = streams.groups().row();
         final boolean isAtLimit = new DeliveryGate(streams).isAtTableLimit();
+        if (!isAtLimit && group.waiting == 0) {
+            return 0;
+        }
         final KeyQueues.Queue longest = !isAtLimit
                 ? null
                 : streams.groups().queues().longest(1).stream()
@@ -54,7 +59,8 @@ public final class WaitingSurvey {
                 GroupLags.text(name, name.length),
                 group.waiting,
                 key == null ? "" : GroupLags.text(key, Math.min(key.length, MAX_KEY_BYTES)),
-                longest == null ? 0 : longest.length() - 1);
+                longest == null ? 0 : longest.length() - 1,
+                longest != null || (isAtLimit && isHeldUpByRetries(streams.groups())));
         warnOfMissingField(found, streams.groups(), nowNs);
         if (longest != null && warningLimit.allows(group.number, nowNs)) {
             warnings.accept(
@@ -64,13 +70,25 @@ public final class WaitingSurvey {
                             + " has no room to look past them, so later messages with other keys wait too."
                             + " Run 'waiting' in the CLI to see which message they wait for, or raise the setting on all members");
         }
+        if (found.isHeldUp() && longest == null && warningLimit.allows(group.number, nowNs)) {
+            warnings.accept(
+                    describe(found) + " is held up: its " + group.pending()
+                            + " pending messages have used its share of table-bytes=" + streams.tableLimitText()
+                            + ", so new messages wait until those are finished. Fix what makes them fail, or raise the setting on all members");
+        }
         worst.add(found);
         worst.sort(WORST_FIRST);
         worst.subList(Math.min(worst.size(), GroupLags.MAX_WAITING_LISTED), worst.size())
                 .clear();
         messages += group.waiting;
-        heldUpGroups += longest == null ? 0 : 1;
+        heldUpGroups += found.isHeldUp() ? 1 : 0;
         return isAtLimit ? group.queued : 0;
+    }
+
+    /** At its limit, an ordered group still works normally unless half of its keys wait for a retry. */
+    private static boolean isHeldUpByRetries(final Groups groups) {
+        final GroupRow group = groups.row();
+        return !group.policy().isOrdered() || 2 * new PendingCounts(groups).retrying >= group.pending() - group.waiting;
     }
 
     void addPaused(final StreamRow stream, final GroupRow group) {

@@ -68,12 +68,6 @@ public final class GroupReader {
             return pending.deliveries() >= (maxDeliveries == 0 ? Long.MAX_VALUE : maxDeliveries);
         }
 
-        /** Whether a delivery has taken longer than its timeout, which BACKOFF doubles with each attempt. */
-        public boolean hasTimedOut(final Pending pending) {
-            final double doubled = redeliverMs * Math.pow(2, (double) Math.max(0, pending.deliveries() - 1));
-            return redeliverMs > 0 && pending.idleMs() >= Math.min(doubled, (double) Math.max(redeliverMs, backoffMs));
-        }
-
         public boolean isOff() {
             return redeliverMs == 0 && maxDeliveries == 0;
         }
@@ -151,10 +145,12 @@ public final class GroupReader {
     }
 
     /** In the order of their IDs. */
-    public List<Pending> pendingAfter(byte[] group, MessageId after, long count) {
-        return array(client.command(StreamReplies.words("XPENDING", stream, group, "(" + after, "+", count)), 0)
-                .stream()
-                .map(Pending::of)
-                .toList();
+    public List<PendingJob> pendingAfter(byte[] group, MessageId after, long count) {
+        final Reply reply = client.command(StreamReplies.words("XINFO", "PENDING", stream, group, "(" + after, count));
+        // XPENDING also has the error for a missing stream that scripts know.
+        return PendingJob.listOf(
+                reply instanceof Reply.Failure
+                        ? client.command(StreamReplies.words("XPENDING", stream, group, "(" + after, "+", count))
+                        : reply);
     }
 }

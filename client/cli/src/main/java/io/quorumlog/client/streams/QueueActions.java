@@ -34,18 +34,21 @@ public final class QueueActions {
     /**
      * Drops the jobs that wait for an attempt. It removes no message, which another group may need. The group is paused meanwhile, or
      * a worker could receive a job just before it is dropped, and its key would be free too early.
+     *
+     * @return whether the group is still paused, because it was paused before
      */
-    public void purge() {
+    public boolean purge() {
         final boolean wasActive = setPaused(true);
         try {
             dropWaiting();
+            if (wasActive) {
+                setPaused(false);
+            }
         } catch (StreamException | QuorumLogException e) {
             throw new StreamException(
                     e.getMessage() + "; the purge is incomplete, and the group is paused until you resume it");
         }
-        if (wasActive) {
-            setPaused(false);
-        }
+        return !wasActive;
     }
 
     private void dropWaiting() {
@@ -56,10 +59,12 @@ public final class QueueActions {
         }
         // With ENTRIESREAD, the skipped jobs are not reported as lost once they are trimmed.
         actions.change("XGROUP", "SETID", stream, group, "$", "ENTRIESREAD", info.added());
-        List<GroupReader.Pending> page = reader.pendingAfter(group, MessageId.ZERO, PAGE);
+        List<PendingJob> page = reader.pendingAfter(group, MessageId.ZERO, PAGE);
         while (!page.isEmpty()) {
             final List<MessageId> ids = page.stream()
-                    .filter(job -> !policy.isExhausted(job) && (job.idleMs() < 0 || policy.hasTimedOut(job)))
+                    .filter(job -> !job.isInFlight())
+                    .map(PendingJob::pending)
+                    .filter(job -> !policy.isExhausted(job))
                     .map(GroupReader.Pending::id)
                     .toList();
             if (!ids.isEmpty()) {
@@ -68,7 +73,7 @@ public final class QueueActions {
             }
             page = page.size() < PAGE
                     ? List.of()
-                    : reader.pendingAfter(group, page.get(PAGE - 1).id(), PAGE);
+                    : reader.pendingAfter(group, page.get(PAGE - 1).pending().id(), PAGE);
         }
     }
 
@@ -91,6 +96,7 @@ public final class QueueActions {
 
     private GroupReader.Pending pending(final MessageId id) {
         return reader.pendingAfter(group, id.previous(), 1).stream()
+                .map(PendingJob::pending)
                 .filter(job -> job.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new StreamException(id + " is no longer pending"));

@@ -5,6 +5,7 @@ import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +33,10 @@ final class GroupState {
     /** Of the oldest message that is pending or unread; 0 if that is unknown. */
     long ageMs;
 
-    private GroupReader.@Nullable Pending oldest;
+    /** Whether {@link #onOldestPending} has been called. */
+    boolean knowsPending;
+
+    private @Nullable PendingJob oldest;
     private long unreadAgeMs;
 
     GroupState(byte[] stream, GroupReader.Group group) {
@@ -41,10 +45,17 @@ final class GroupState {
         counts = GroupCounts.of(group);
     }
 
-    void onOldestPending(GroupReader.Pending pending) {
-        oldest = pending;
-        ageMs = Math.max(ageMs, pending.idleMs());
-        ageMs = Math.max(ageMs, ageOf(pending.id()));
+    /** The oldest job may only wait for its retry, while a later one is stuck. */
+    void onOldestPending(List<PendingJob> jobs) {
+        knowsPending = true;
+        if (!jobs.isEmpty()) {
+            oldest = jobs.stream().filter(PendingJob::isAbandoned).findFirst().orElse(jobs.get(0));
+            ageMs = Math.max(
+                    ageMs,
+                    Math.max(
+                            oldest.pending().idleMs(),
+                            ageOf(jobs.get(0).pending().id())));
+        }
     }
 
     void onOldestUnread(final MessageId id) {
@@ -61,12 +72,13 @@ final class GroupState {
         final List<String> reasons = new ArrayList<>();
         final boolean hasTimeout = policy.redeliverMs() > 0;
         final boolean isStuck = oldest != null
-                && ((hasTimeout ? policy.hasTimedOut(oldest) : oldest.idleMs() >= OLD_MS)
-                        || oldest.deliveries() >= MANY_DELIVERIES);
+                && ((hasTimeout ? oldest.isAbandoned() : oldest.pending().idleMs() >= OLD_MS)
+                        || oldest.pending().deliveries() >= MANY_DELIVERIES);
         // The age of a message that is stuck, or that has a timeout, is no reason of its own.
-        final boolean isBehind = group.lag() >= LARGE_LAG
+        final boolean isBehind = counts.ready() >= LARGE_LAG
+                || waiting.isBacklogFull()
                 || (isStuck || hasTimeout ? unreadAgeMs : ageMs) >= OLD_MS
-                || (group.lag() > 0 && group.consumers() == 0);
+                || (counts.ready() > 0 && group.consumers() == 0);
         if (counts.isPaused()) {
             reasons.add("paused");
         } else {

@@ -98,10 +98,8 @@ final class StreamEdits {
         return switch (request.path()) {
             case "/pause" -> queue.setPaused(true) ? "The group is paused." : "The group was paused already.";
             case "/resume" -> queue.setPaused(false) ? "The group is resumed." : "The group was not paused.";
-            case "/purge" -> {
-                queue.purge();
-                yield "The ready and retrying jobs are dropped.";
-            }
+            case "/purge" ->
+                "The ready and retrying jobs are dropped." + (queue.purge() ? " The group is still paused." : "");
             case "/retry" -> {
                 queue.retryNow(request.id("id"));
                 yield request.id("id") + " is due now.";

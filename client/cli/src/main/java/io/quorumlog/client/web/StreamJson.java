@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.PendingJob;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -38,11 +39,14 @@ final class StreamJson {
         head(json, name, name.length);
     }
 
-    static void pending(JsonGenerator json, GroupReader.Pending pending) throws IOException {
+    static void pending(JsonGenerator json, PendingJob job) throws IOException {
+        final GroupReader.Pending pending = job.pending();
         json.writeStringField("id", pending.id().toString());
         name(json, "consumer", pending.consumer());
         json.writeNumberField("idleMs", pending.idleMs());
         json.writeNumberField("deliveries", pending.deliveries());
+        json.writeStringField("state", job.state());
+        json.writeNumberField("nextAttemptMs", job.nextAttemptMs());
     }
 
     static void message(JsonGenerator json, Message message, StreamRights rights) throws IOException {

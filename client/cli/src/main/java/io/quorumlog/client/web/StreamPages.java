@@ -7,6 +7,7 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
@@ -204,12 +205,13 @@ final class StreamPages {
                         json.writeNumberField("pending", consumer.pending());
                         json.writeNumberField("idleMs", consumer.idleMs());
                     });
-            List<GroupReader.Pending> deliveries = reader.pendingAfter(name, after, LENGTH + 1);
+            List<PendingJob> deliveries = reader.pendingAfter(name, after, LENGTH + 1);
             json.writeBooleanField("hasMore", deliveries.size() > LENGTH);
             StreamJson.objects(
-                    json, "deliveries", deliveries.stream().limit(LENGTH).toList(), pending -> {
-                        StreamJson.pending(json, pending);
-                        Message message = new StreamReader(client.get(), stream).message(pending.id());
+                    json, "deliveries", deliveries.stream().limit(LENGTH).toList(), job -> {
+                        StreamJson.pending(json, job);
+                        Message message = new StreamReader(client.get(), stream)
+                                .message(job.pending().id());
                         if (message != null) {
                             json.writeObjectFieldStart("message");
                             StreamJson.message(json, message, rights);

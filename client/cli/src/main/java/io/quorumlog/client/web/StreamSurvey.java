@@ -1,6 +1,5 @@
 package io.quorumlog.client.web;
 
-import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
@@ -8,6 +7,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.StreamSettings;
@@ -218,37 +218,39 @@ final class StreamSurvey {
                 log,
                 groups.stream().filter(state -> state.group.pending() > 0).toList(),
                 StreamNames.MAX_COUNT,
-                state -> words("XPENDING", state.stream, state.group.name(), "-", "+", 1),
-                (state, reply) ->
-                        array(reply, 0).forEach(first -> state.onOldestPending(GroupReader.Pending.of(first))));
-        // The oldest job may only wait for its retry, while a later one is stuck.
+                StreamSurvey::oldestPending,
+                (state, reply) -> state.onOldestPending(PendingJob.listOf(reply)));
+        // Versions before 0.7 refuse XINFO PENDING.
         ask(
                 log,
                 groups.stream()
-                        .filter(state -> state.counts.retrying() > state.counts.delayedRetries()
-                                && state.policy.redeliverMs() > 0)
+                        .filter(state -> state.group.pending() > 0 && !state.knowsPending)
                         .toList(),
                 StreamNames.MAX_COUNT,
-                state -> words(
-                        "XPENDING",
-                        state.stream,
-                        state.group.name(),
-                        "IDLE",
-                        state.policy.redeliverMs(),
-                        "-",
-                        "+",
-                        IDLE_JOBS_EXAMINED),
-                (state, reply) -> array(reply, 0).stream()
-                        .map(GroupReader.Pending::of)
-                        .filter(state.policy::hasTimedOut)
-                        .findFirst()
-                        .ifPresent(state::onOldestPending));
+                state -> words("XPENDING", state.stream, state.group.name(), "-", "+", 1),
+                (state, reply) -> state.onOldestPending(PendingJob.listOf(reply)));
         ask(
                 log,
                 groups.stream().filter(state -> state.group.lag() > 0).toList(),
                 READS_AT_ONCE,
                 state -> words("XRANGE", state.stream, "(" + state.group.lastDeliveredId(), "+", "COUNT", 1),
                 (state, reply) -> StreamReplies.messages(reply).forEach(first -> state.onOldestUnread(first.id())));
+    }
+
+    /** Jobs that wait for their DELAY or their key are neither old nor stuck. */
+    private static byte[][] oldestPending(final GroupState state) {
+        final int count = state.counts.retrying() > state.counts.delayedRetries() ? IDLE_JOBS_EXAMINED : 1;
+        return words(
+                "XINFO",
+                "PENDING",
+                state.stream,
+                state.group.name(),
+                "-",
+                count,
+                PendingJob.IN_FLIGHT,
+                PendingJob.READY,
+                PendingJob.RETRYING,
+                PendingJob.EXHAUSTED);
     }
 
     /** Pipelines a request per item. One that was deleted meanwhile, that the user may not read, or whose reply is too long, must not hide the others. */

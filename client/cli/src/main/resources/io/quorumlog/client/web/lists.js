@@ -63,9 +63,16 @@ export const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_
     : note('Not all streams have been examined yet.');
 
 /** Who has a pending message. @param {Delivery} delivery */
-export function holder({consumer, idleMs, deliveries}) {
+export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}) {
     const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
-    return idleMs < 0 ? [deliveries ? `awaits its retry${times}` : 'awaits its first attempt'] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
+    if (idleMs >= 0) {
+        return ['with ', named(consumer), ` for ${duration(idleMs)}${times}${state === 'in-flight' ? '' : ', timed out'}`];
+    }
+    if (state === 'waiting-for-key' || state === 'exhausted') {
+        return [state === 'exhausted' ? `gets no further attempt${times}` : `waits for its key${times}`];
+    }
+    const next = nextAttemptMs > Date.now() ? `, due at ${dateAndTime(nextAttemptMs)}` : '';
+    return [`${deliveries ? `awaits its retry${times}` : 'awaits its first attempt'}${next}`];
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */

@@ -77,8 +77,12 @@ public final class QueueCommand {
         if (!options.has(Confirmation.YES) && !session.confirmation().ask("Drop the " + jobs + "?")) {
             throw new CommandFailure("nothing was dropped; to drop the " + jobs + ", add " + Confirmation.YES);
         }
-        actions.purge();
+        final boolean isPaused = actions.purge();
         printer.line("purged " + subject + "; jobs in flight, delayed jobs and dead letters remain");
+        if (isPaused) {
+            printer.flush();
+            session.errors().line("the group is still paused; to let its workers get new jobs, run queue resume");
+        }
     }
 
     /** The named group, or else the stream's only one, or the default for a stream without any. */

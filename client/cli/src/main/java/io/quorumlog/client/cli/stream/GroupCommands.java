@@ -5,6 +5,7 @@ import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
@@ -40,11 +41,10 @@ public final class GroupCommands {
         StreamReader messages = new StreamReader(client, stream);
         MessageId after = MessageId.ZERO;
         for (long left = count; left > 0; ) {
-            List<GroupReader.Pending> page =
-                    new GroupReader(client, stream).pendingAfter(group, after, Math.min(left, PAGE));
-            for (GroupReader.Pending pending : page) {
-                printer.pending(pending, messages.message(pending.id()));
-                after = pending.id();
+            List<PendingJob> page = new GroupReader(client, stream).pendingAfter(group, after, Math.min(left, PAGE));
+            for (PendingJob job : page) {
+                after = job.pending().id();
+                printer.pending(job, messages.message(after));
             }
             left = page.size() < PAGE ? 0 : left - PAGE;
         }

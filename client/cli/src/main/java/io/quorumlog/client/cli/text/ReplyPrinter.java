@@ -5,6 +5,7 @@ import io.quorumlog.client.Leader;
 import io.quorumlog.client.Member;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
@@ -189,15 +190,22 @@ public final class ReplyPrinter {
     }
 
     /** The message is null if it was deleted. */
-    public void pending(GroupReader.Pending pending, Message message) {
+    public void pending(PendingJob job, Message message) {
+        final GroupReader.Pending pending = job.pending();
         if (isJson()) {
             out.bytes(JsonLine.pending(pending, message)).endLine();
             return;
         }
         String head = forPerson
-                ? inWords(pending) + (message == null ? " (deleted)" : "")
+                ? inWords(pending) + stateInWords(job) + (message == null ? " (deleted)" : "")
                 : tabbed(pending.id(), escaped(pending.consumer()), pending.idleMs(), pending.deliveries());
         message(head, message == null ? new Message(pending.id(), List.of()) : message);
+    }
+
+    private static String stateInWords(final PendingJob job) {
+        final String next =
+                job.nextAttemptMs() == 0 ? "" : ", next attempt at " + Instant.ofEpochMilli(job.nextAttemptMs());
+        return job.isInFlight() ? "" : " (" + job.state() + next + ")";
     }
 
     /** Either form of the reply to XPENDING. */
