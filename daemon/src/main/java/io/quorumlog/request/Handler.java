@@ -46,6 +46,11 @@ public interface Handler {
     /** The caller has checked the condition, so {@link #apply} must not. */
     default void dropCondition() {}
 
+    /** Whether the parsed request makes its transaction run nothing if any of the commands fails. */
+    default boolean guardsTransaction() {
+        return false;
+    }
+
     /** Whether the parsed request has IDMP or IDMPAUTO, so that its client may repeat it on another node. */
     default boolean hasIdmp() {
         return false;

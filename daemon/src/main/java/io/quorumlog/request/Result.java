@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * queues it, and EXEC collects it. It is reused, so that pipelined commands do not allocate.
  */
 public final class Result {
+    /** The reply to XADD NOMKSTREAM if the stream does not exist. */
+    public static final Reply NOT_ADDED = Replies::nullBulk;
+
     private Outcome outcome = Outcome.TAKEN;
 
     /** A {@link Pending}, {@link Reply}, {@link ReplyPlan}, {@link CommandError} or {@link Blocking}; null if there is none. */

@@ -32,6 +32,7 @@ import io.quorumlog.command.stream.KeysCommand;
 import io.quorumlog.command.stream.NackCommand;
 import io.quorumlog.command.stream.PendingCommand;
 import io.quorumlog.command.stream.RangeCommand;
+import io.quorumlog.command.stream.RequireCommand;
 import io.quorumlog.command.stream.ScanCommand;
 import io.quorumlog.command.stream.SetIdCommand;
 import io.quorumlog.command.stream.SymfonyCommands;
@@ -99,6 +100,7 @@ final class Handlers {
             case XGROUP -> new GroupCommand();
             case XPENDING -> new PendingCommand();
             case XCLAIM, XAUTOCLAIM -> new ClaimCommand(command == Command.XAUTOCLAIM, connection.call());
+            case XREQUIRE -> new RequireCommand();
             case XLEN -> KeyCommands::xlen;
             case DEL, UNLINK -> deleteKeys;
             case EXISTS -> KeyCommands::exists;

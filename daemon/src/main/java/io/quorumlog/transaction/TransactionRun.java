@@ -70,6 +70,7 @@ final class TransactionRun {
     private long appendIndex;
     private int deletedIds;
     private boolean isWritingNodes;
+    private boolean isGuarded;
     private int position;
     // The command at that position, once it has started.
     private @Nullable Request current;
@@ -150,6 +151,7 @@ final class TransactionRun {
         final Handler handler = handlers.apply(request.command(), context);
         // An invalid request fails when it runs.
         final boolean isValid = syntaxError(handler, request) == null;
+        isGuarded |= handler.guardsTransaction();
         final String missingRight = isValid ? context.streamDenial(handler, request) : null;
         if (missingRight != null) {
             return context.fail(missingRight);
@@ -308,8 +310,11 @@ final class TransactionRun {
                 ? attempt(current, context.node().newResult())
                 : Prefetch.poll(blocking, context.node().newResult(), context);
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
-        if (result.value() instanceof CommandError error && error.abortsTransaction()) {
+        if (result.value() instanceof CommandError error && (isGuarded || error.abortsTransaction())) {
             return abort(DISCARDED + error.text());
+        }
+        if (isGuarded && result.value() == Result.NOT_ADDED) {
+            return abort(DISCARDED + "ERR no such key '" + current.echo(1) + "' for XADD NOMKSTREAM");
         }
         if (result.outcome() != Outcome.AFTER_DISK_READ && exceedsMemory()) {
             transaction.startReads().cache().clear(); // The next step needs the room.

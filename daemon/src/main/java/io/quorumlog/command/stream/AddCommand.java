@@ -175,7 +175,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.error(CommandError.limit(tooBig)).atOnce();
         }
         if (!exists && !mayCreate) {
-            return result.reply(Replies::nullBulk);
+            return result.reply(Result.NOT_ADDED);
         }
         final DirectBuffer token = token();
         if (token != null && streams.idmp().find(token, id)) {

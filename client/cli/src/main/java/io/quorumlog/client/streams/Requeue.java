@@ -9,15 +9,15 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Returns the dead letters of one stream to their groups, and only then deletes them. It throws a {@link StreamException} if it may not. */
+/** Returns the dead letters of one stream to their groups, and deletes them in the same transaction. It throws a {@link StreamException} if it may not. */
 public final class Requeue {
     /**
      * What the operator has asked for.
@@ -31,15 +31,21 @@ public final class Requeue {
         public static final Options NONE = new Options(null, null, false);
     }
 
-    /** The ID of a dead letter, and the stream and the ID under which its message has returned. */
+    /** The ID of a dead letter, and the stream and the ID under which its message has returned. {@code expiresInMs} is 0 unless MAXAGE will remove it early. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Returned(MessageId letter, byte[] stream, MessageId id) {}
+    public record Returned(MessageId letter, byte[] stream, MessageId id, long expiresInMs) {}
+
+    public static final int BATCH_LETTERS = 100;
+
+    /** With its commands, a batch stays within the limits of a small node's transactions. */
+    private static final int BATCH_BYTES = 128 * 1024;
 
     private final QuorumLogClient client;
     private final StreamActions actions;
     private final byte[] deadLetters;
     private final Options options;
-    private boolean mayDelete;
+    private final List<Message> batch = new ArrayList<>();
+    private long left;
 
     public Requeue(final QuorumLogClient client, final byte[] deadLetters, final Options options) {
         this.client = client;
@@ -49,14 +55,11 @@ public final class Requeue {
     }
 
     public Returned one(final MessageId id) {
-        final Message letter = new StreamReader(client, deadLetters).message(id);
-        if (letter == null) {
+        final Returned returned = alone(id, true);
+        if (returned == null) {
             throw new StreamException("there is no message " + id);
         }
-        if (!isWanted(letter)) {
-            throw new StreamException("message " + id + " is not a dead letter of that group");
-        }
-        return requeue(letter);
+        return returned;
     }
 
     /**
@@ -66,23 +69,17 @@ public final class Requeue {
      */
     public long all(final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
         final String end = options.target() == null ? "+" : endOfOneOrigin().toString();
-        final long[] left = {0};
         new StreamReader(client, deadLetters).forward("-", end, Long.MAX_VALUE, letter -> {
-            try {
-                if (isWanted(letter)) {
-                    requeued.accept(requeue(letter));
-                }
-            } catch (StreamException e) {
-                // Continuing would make the stream forget the idempotent ID that a second run needs.
-                if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
-                    throw new StreamException("stopped at " + letter.id() + ": " + e.getMessage());
-                }
-                if (left[0]++ == 0) {
-                    firstRefusal.accept(String.valueOf(e.getMessage()));
-                }
+            if (batch.size() == BATCH_LETTERS
+                    || letter.bytes() + batch.stream().mapToLong(Message::bytes).sum() > BATCH_BYTES) {
+                sendBatch(requeued, firstRefusal);
+            }
+            if (isWanted(letter)) {
+                batch.add(letter);
             }
         });
-        return left[0];
+        sendBatch(requeued, firstRefusal);
+        return left;
     }
 
     private boolean isWanted(final Message message) {
@@ -120,105 +117,118 @@ public final class Requeue {
         return last[0];
     }
 
-    private Returned requeue(final Message message) {
-        final DeadLetter letter = DeadLetter.of(message);
+    private void sendBatch(final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
+        final RequeuePlanner planner = new RequeuePlanner(client, deadLetters, options);
+        final List<RequeuePlanner.Move> moves = new ArrayList<>();
+        batch.forEach(letter -> leaveIfRefused(letter.id(), firstRefusal, () -> moves.add(planner.plan(letter))));
+        batch.clear();
+        if (moves.isEmpty()) {
+            return;
+        }
+        final Reply outcome = transaction(moves);
+        for (int i = 0; i < moves.size(); i++) {
+            final MessageId id = moves.get(i).letter();
+            if (outcome instanceof Reply.Array results) {
+                requeued.accept(returned(moves.get(i), results.values().get(1 + i)));
+            } else {
+                leaveIfRefused(
+                        id,
+                        firstRefusal,
+                        () -> Optional.ofNullable(alone(id, true)).ifPresent(requeued));
+            }
+        }
+    }
+
+    private void leaveIfRefused(final MessageId id, final Consumer<String> firstRefusal, final Runnable step) {
+        try {
+            step.run();
+        } catch (StreamException e) {
+            // Continuing would make the stream forget the idempotent ID that a second run needs.
+            if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
+                throw new StreamException("stopped at " + id + ": " + e.getMessage());
+            }
+            if (left++ == 0) {
+                firstRefusal.accept(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Returns null if the dead letter is gone, as when another run has taken it. */
+    private @Nullable Returned alone(final MessageId id, final boolean mayRepeat) {
+        final Message letter = new StreamReader(client, deadLetters).message(id);
         if (letter == null) {
-            throw new StreamException("message " + message.id() + " is not a dead letter");
+            return null;
         }
-        final byte[] stream = Objects.requireNonNullElse(options.target(), letter.stream());
-        final List<GroupReader.Group> groups = new GroupReader(client, stream).groups();
-        final boolean hasGroup =
-                groups != null && groups.stream().anyMatch(found -> Arrays.equals(found.name(), letter.group()));
-        if (options.target() == null) {
-            checkOrigin(message.id(), letter, hasGroup);
+        if (!isWanted(letter)) {
+            throw new StreamException("message " + id + " is not a dead letter of that group");
         }
-        if (groups == null || Arrays.equals(stream, deadLetters)) {
+        final RequeuePlanner.Move move = new RequeuePlanner(client, deadLetters, options).plan(letter);
+        final Reply outcome = transaction(List.of(move));
+        final String error = outcome instanceof Reply.Failure failure ? failure.text() : "";
+        if (mayRepeat && error.contains("CONFLICT")) {
+            return alone(id, false);
+        }
+        final boolean isTooLarge = move.original() == null
+                && letter.bytes() > BATCH_BYTES
+                && !error.isEmpty()
+                && !error.contains("CONFLICT");
+        return isTooLarge || error.startsWith("ERR unknown command")
+                ? inTwoSteps(move)
+                : returned(move, StreamReplies.array(outcome, 2).get(1));
+    }
+
+    /** It changes nothing unless all dead letters and originals exist, and all jobs return. */
+    private Reply transaction(final List<RequeuePlanner.Move> moves) {
+        final List<byte[][]> commands = new ArrayList<>();
+        commands.add(forLetters("XREQUIRE", moves));
+        moves.forEach(move -> commands.add(move.command()));
+        for (final RequeuePlanner.Move move : moves) {
+            if (move.original() != null) {
+                commands.add(words("XREQUIRE", move.stream(), move.original()));
+            }
+        }
+        commands.add(forLetters("XDEL", moves));
+        final Reply outcome = client.transaction(commands);
+        if (outcome instanceof Reply.Failure failure && failure.code().equals("UNCERTAIN")) {
             throw new StreamException(
-                    "--to needs another stream that exists, and " + quoted(stream) + " is none; try streams");
+                    failure.text() + "; the dead letters that are gone have returned, so requeue the rest");
         }
-        requireRightToDelete();
-        // A copy is the last message that a trim removes, so it is the better choice if no other group gets it.
-        final boolean prefersOriginal = !letter.id().isTime() || groups.size() > 1;
-        final String obstacle =
-                !hasGroup ? quoted(stream) + " lacks its group" : prefersOriginal ? redeliver(stream, letter) : "";
-        final MessageId id =
-                obstacle == null ? letter.id() : addCopy(message.id(), letter, stream, groups.size(), obstacle);
-        if (obstacle == null && client.status().getOrDefault("version", "").startsWith("0.4.")) {
-            throw new StreamException(
-                    "message " + id + " is pending in its group again, but version 0.4 would not report it if a trim"
-                            + " removes it first; xdel its dead letter " + message.id() + " once it is processed");
+        return outcome;
+    }
+
+    private byte[][] forLetters(final String command, final List<RequeuePlanner.Move> moves) {
+        return words(
+                Stream.concat(Stream.of(command, deadLetters), moves.stream().map(RequeuePlanner.Move::letter))
+                        .toArray());
+    }
+
+    /** For a leader before version 0.7, and for a copy that exceeds a small node's transactions. Only its IDMP prevents a duplicate. */
+    private Returned inTwoSteps(final RequeuePlanner.Move move) {
+        final Returned returned = returned(move, actions.change((Object[]) move.command()));
+        if (move.original() != null
+                && client.status().getOrDefault("version", "").startsWith("0.4.")) {
+            throw new StreamException("message " + returned.id()
+                    + " is pending in its group again, but version 0.4 would not report it if a trim"
+                    + " removes it first; xdel its dead letter " + move.letter() + " once it is processed");
         }
         try {
-            actions.change("XDEL", deadLetters, message.id());
+            actions.change("XDEL", deadLetters, move.letter());
         } catch (StreamException | QuorumLogException e) {
-            throw new StreamException("UNCERTAIN " + message.id() + " is requeued as " + id
+            throw new StreamException("UNCERTAIN " + move.letter() + " is requeued as " + returned.id()
                     + ", but may still need xdel: " + e.getMessage());
         }
-        return new Returned(message.id(), stream, id);
+        return returned;
     }
 
-    /** After an import with a prefix, or from a producer that imitates the fields, a dead letter names a stream that is not its own. */
-    private void checkOrigin(final MessageId id, final DeadLetter letter, final boolean hasGroup) {
-        final String advice = "; to choose the stream that gets it, use requeue --to STREAM";
-        if (!hasGroup) {
-            throw new StreamException("the group of dead letter " + id + " no longer exists in stream "
-                    + quoted(letter.stream()) + advice);
+    private static Returned returned(final RequeuePlanner.Move move, final Reply reply) {
+        final MessageId original = move.original();
+        if (original != null && number(reply) != 1) {
+            throw new StreamException("the original " + original + " is no longer in the stream");
         }
-        if (!Arrays.equals(
-                new GroupReader(client, letter.stream()).policy(letter.group()).deadLetters(), deadLetters)) {
-            throw new StreamException("message " + id + " names group " + quoted(letter.group()) + " of stream "
-                    + quoted(letter.stream()) + ", whose policy has no dead letters in this stream" + advice);
-        }
-    }
-
-    private MessageId addCopy(
-            final MessageId id, final DeadLetter letter, final byte[] stream, final int groups, final String obstacle) {
-        actions.requireTimeIds(stream);
-        if (groups > 1 && !options.mayReachAllGroups()) {
-            throw new StreamException(
-                    "dead letter " + id + " can return only as a copy, because " + obstacle + ". All " + groups
-                            + " groups of the stream would get that; use requeue --to with a retry stream that only its group reads, or allow"
-                            + " it with requeue --all-groups");
-        }
-        // Dead letters of two streams can have the same IDs, and share a target.
-        final String idempotentId =
-                id + "/" + letter.id() + "/" + HexFormat.of().formatHex(deadLetters);
-        final List<Object> add =
-                new ArrayList<>(List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", idempotentId, "*"));
-        add.addAll(letter.fields());
-        return StreamReplies.id(actions.change(add.toArray()));
-    }
-
-    /** A dead letter that was returned but not deleted would be returned again. No message has the ID 0-0. */
-    private void requireRightToDelete() {
-        if (!mayDelete
-                && client.command(words("XDEL", deadLetters, MessageId.ZERO)) instanceof Reply.Failure failure
-                && failure.code().equals("NOPERM")) {
-            throw new StreamException(failure.text());
-        }
-        mayDelete = true;
-    }
-
-    /** Makes the original pending in the group again. Returns null, or why it could not. */
-    private @Nullable String redeliver(final byte[] stream, final DeadLetter letter) {
-        if (new GroupReader(client, stream).policy(letter.group()).isOff()) {
-            return "its group has no policy that would deliver the original";
-        }
-        final Message stored = new StreamReader(client, stream).message(letter.id());
-        final boolean isPending = stored != null
-                && letter.isCopyOf(stored)
-                && number(actions.change(
-                                "XNACK",
-                                stream,
-                                letter.group(),
-                                "FAIL",
-                                "IDS",
-                                1,
-                                letter.id(),
-                                "RETRYCOUNT",
-                                0,
-                                "FORCE"))
-                        == 1;
-        return isPending ? null : "the original " + letter.id() + " is no longer in the stream";
+        return new Returned(
+                move.letter(),
+                move.stream(),
+                original == null ? StreamReplies.id(reply) : original,
+                move.expiresInMs());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The settings that make a stream a queue or a list of delayed messages. The names are null without SCHEDULE. */
 @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
 public record StreamSettings(
-        boolean trimsAcknowledged, byte @Nullable [] scheduleField, byte @Nullable [] scheduleTarget) {
+        long maxAgeMs, boolean trimsAcknowledged, byte @Nullable [] scheduleField, byte @Nullable [] scheduleTarget) {
     /** A stream that does not exist, or that the user may not read, has none. */
     public static StreamSettings of(final QuorumLogClient client, final byte[] stream) {
         return of(client.command(StreamReplies.words("XINFO", "CONFIG", stream)));
@@ -20,6 +20,7 @@ public record StreamSettings(
     public static StreamSettings of(final Reply reply) {
         final List<Reply> map = reply instanceof Reply.Array array ? array.values() : List.of();
         return new StreamSettings(
+                optional(map, "maxage") instanceof Reply.Number age ? age.value() : 0,
                 optional(map, "trimacked") != null,
                 optional(map, "schedule-field") instanceof Reply.Bulk field ? field.bytes() : null,
                 optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null);

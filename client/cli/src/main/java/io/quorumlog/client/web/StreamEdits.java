@@ -8,6 +8,7 @@ import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.QueueActions;
 import io.quorumlog.client.streams.Requeue;
+import io.quorumlog.client.streams.RequeueTally;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
@@ -49,7 +50,10 @@ final class StreamEdits {
             case "/requeue" -> {
                 final Requeue.Returned returned =
                         new Requeue(client, stream, Requeue.Options.NONE).one(request.id("id"));
-                yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + ".";
+                final RequeueTally tally = new RequeueTally();
+                tally.add(returned);
+                yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + "."
+                        + deadline(tally);
             }
             case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
             case "/run-scheduled" ->
@@ -120,13 +124,17 @@ final class StreamEdits {
     }
 
     private static String requeueAll(final Requeue requeue) throws Refusal {
-        final long[] requeued = {0};
+        final RequeueTally tally = new RequeueTally();
         final StringBuilder reason = new StringBuilder();
-        final long left = requeue.all(returned -> requeued[0]++, reason::append);
+        final long left = requeue.all(tally::add, reason::append);
         if (left > 0) {
-            throw new Refusal(409, requeued[0] + " requeued, but " + left + " left: " + reason);
+            throw new Refusal(409, tally.count() + " requeued, but " + left + " left: " + reason + deadline(tally));
         }
-        return "Dead letters requeued: " + requeued[0] + ".";
+        return "Dead letters requeued: " + tally.count() + "." + deadline(tally);
+    }
+
+    private static String deadline(final RequeueTally tally) {
+        return tally.deadline().map(text -> " " + text + ".").orElse("");
     }
 
     private static String ifPending(long changed, String verb, Request request) throws Refusal {

@@ -7,6 +7,7 @@ import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Requeue;
+import io.quorumlog.client.streams.RequeueTally;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
@@ -67,6 +68,17 @@ public final class GroupCommands {
 
     /** Without IDs, it takes all that exist at the start, and reports at the end if it has left any. */
     public void requeue(final List<String> ids, final Requeue.Options options, final ErrorLines errors) {
+        final RequeueTally tally = new RequeueTally();
+        try {
+            requeue(ids, options, tally, errors);
+        } finally {
+            printer.flush();
+            tally.deadline().ifPresent(errors::line);
+        }
+    }
+
+    private void requeue(
+            final List<String> ids, final Requeue.Options options, final RequeueTally tally, final ErrorLines errors) {
         final Requeue requeue = new Requeue(client, stream, options);
         final Set<String> targets = new HashSet<>();
         final Consumer<Requeue.Returned> report = returned -> {
@@ -76,6 +88,11 @@ public final class GroupCommands {
                 errors.line("requeuing to stream '" + ReplyPrinter.escaped(returned.stream()) + "'");
             }
             printer.line(returned.letter() + "\t" + returned.id());
+            tally.add(returned);
+            if (tally.count() % Requeue.BATCH_LETTERS == 0) {
+                printer.flush();
+                errors.line(tally.count() + " requeued so far");
+            }
         };
         ids.stream().map(GroupCommands::id).toList().forEach(id -> report.accept(requeue.one(id)));
         if (!ids.isEmpty()) {
