@@ -51,6 +51,7 @@ public final class Removal {
     private long oldest;
 
     private int pendingBytes;
+    private long owner = PendingCursor.ANY_CONSUMER;
 
     /** The group of XACKDEL. */
     private @Nullable UnsafeBuffer acknowledging;
@@ -65,6 +66,11 @@ public final class Removal {
         groups = streams.groups();
         tree = streams.tree();
         lastStep = streams.work().endOfSlice();
+    }
+
+    /** Makes XACKDEL treat the messages of other consumers as not pending. */
+    public void requireOwner(final long consumer) {
+        owner = consumer;
     }
 
     public boolean isFull() {
@@ -87,7 +93,8 @@ public final class Removal {
 
     /** Plans one ID of XDELEX or, with a group, of XACKDEL.  */
     public int delete(final StreamId id, final @Nullable UnsafeBuffer group) {
-        if (group != null && !(groups.select(group) && isPending(id))) {
+        if (group != null
+                && !(groups.select(group) && isPending(id) && groups.writer().isPendingFor(owner, id))) {
             return ABSENT;
         }
         final long rank = tree.canFind(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;

@@ -3,6 +3,7 @@ package io.quorumlog.stream;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdCursor;
 import io.quorumlog.stream.index.IdList;
@@ -260,21 +261,21 @@ public final class StreamOperations {
         return true;
     }
 
-    /** Takes as many IDs as fit a batch and an iteration. Returns how many of them were pending. */
-    public int acknowledge(final IdCursor ids) {
-        return removePending(ids, false);
+    /** Takes as many IDs as fit a batch and an iteration. Returns how many of them were pending for the owner, which may be any. */
+    public int acknowledge(final IdCursor ids, final long owner) {
+        return removePending(ids, owner, false);
     }
 
     /** Like {@link #acknowledge}, for messages that have left the stream. */
     public int dropRemoved(final IdCursor ids) {
-        return removePending(ids, true);
+        return removePending(ids, PendingCursor.ANY_CONSUMER, true);
     }
 
-    private int removePending(final IdCursor ids, final boolean areRemoved) {
+    private int removePending(final IdCursor ids, final long owner, final boolean areRemoved) {
         int count = 0;
         while (ids.remaining() > 0 && groupWriter.maySearch() && (count == 0 || groupWriter.mayAcknowledge())) {
             final StreamId id = ids.id();
-            if (groupWriter.isPending(id)) {
+            if (groupWriter.isPendingFor(owner, id)) {
                 if (count++ == 0 && !groupWriter.reserve(groupWriter.acknowledgeBytes(ids.remaining() + 1L))) {
                     return NOT_ACCEPTED;
                 }

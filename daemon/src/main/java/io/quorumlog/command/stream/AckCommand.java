@@ -1,28 +1,69 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
+import org.jspecify.annotations.Nullable;
 
 /** XACK. It allocates only for an error. */
 public final class AckCommand implements Handler {
-    private static final int FIRST_ID = 3;
+    private static final int AFTER_GROUP = 3;
+
+    private final OwnerCheck owner = new OwnerCheck();
+    private int firstId;
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        owner.reset();
+        if (owner.accept(arguments.at(AFTER_GROUP)) && !arguments.hasNext()) {
+            arguments.fail(Errors.wrongNumberOfArguments(Command.XACK));
+        }
+        firstId = arguments.position();
+        // The other commands take the option at their end.
+        arguments.require(
+                arguments.remaining() < 2
+                        || !Keyword.IFOWNER.isAt(
+                                arguments.request(), arguments.request().argumentCount() - 2),
+                "ERR IFOWNER must come before the IDs of XACK");
+        owner.endOptions(arguments, false);
+    }
+
+    @Override
+    public boolean guardsTransaction() {
+        return owner.isGiven();
+    }
+
+    @Override
+    public @Nullable String conflict(final Request request, final Call call) {
+        return owner.conflict(request, firstId, request.argumentCount(), call);
+    }
 
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
+        final String tooLow = owner.levelError(call);
+        if (tooLow != null) {
+            return result.error(tooLow);
+        }
         final Parts parts = call.parts();
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return parts.end(0, true, result);
         }
-        final ArgumentCursor ids = call.arguments(request, Math.max(FIRST_ID, parts.position()));
+        final ArgumentCursor ids = call.arguments(request, Math.max(firstId, parts.position()));
         // Redis reports an invalid ID only if the group exists.
         if (parts.position() == 0 && !ids.hasOnlyIds()) {
             return result.error(Errors.INVALID_ID);
         }
-        return parts.end(call.streams().operations().acknowledge(ids), ids, result);
+        return parts.end(
+                call.streams()
+                        .operations()
+                        .acknowledge(ids, owner.consumer(call.streams().groups())),
+                ids,
+                result);
     }
 }

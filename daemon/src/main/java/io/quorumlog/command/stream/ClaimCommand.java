@@ -45,6 +45,7 @@ public final class ClaimCommand implements Handler, LongRequest {
     private final boolean isAuto;
     private final Streams streams;
     private final Claim claim;
+    private final OwnerCheck owner = new OwnerCheck();
 
     // Where XAUTOCLAIM starts, and the ID after its candidates.
     private final StreamId start = new StreamId();
@@ -90,6 +91,7 @@ public final class ClaimCommand implements Handler, LongRequest {
         while (arguments.acceptId(cursor)) {
             claim.candidates.add(cursor);
         }
+        final int optionWords = arguments.remaining();
         claim.takesAtOnce = claim.minIdleMs <= 0;
         claim.mayRenew = claim.takesAtOnce && !arguments.hasNext();
         while (arguments.hasNext()) {
@@ -106,13 +108,33 @@ public final class ClaimCommand implements Handler, LongRequest {
                 claim.timeMs = arguments.integer("ERR Invalid TIME option argument for XCLAIM");
             } else if (arguments.accept(Keyword.RETRYCOUNT, 1)) {
                 claim.deliveries = arguments.integer("ERR Invalid RETRYCOUNT option argument for XCLAIM");
-            } else {
+            } else if (!owner.accept(arguments)) {
                 arguments.fail(
                         "ERR Unrecognized XCLAIM option '" + arguments.request().echo(arguments.position()) + "'");
             }
         }
+        owner.endOptions(arguments, claim.isForced);
+        claim.onlyRenews = owner.isGiven();
+        arguments.require(
+                !owner.isGiven()
+                        || (claim.takesAtOnce
+                                && optionWords == (claim.isJustId ? 3 : 2)
+                                && owner.names(arguments.request().argumentBytes(CONSUMER))),
+                "ERR XCLAIM with IFOWNER is a renewal: name the same consumer, an idle time of 0, and no other option than JUSTID");
         // The client may have computed the time from a clock that is ahead.
         claim.timeMs = claim.timeMs < 0 ? nowMs : Math.min(claim.timeMs, nowMs);
+    }
+
+    @Override
+    public boolean guardsTransaction() {
+        return owner.isGiven();
+    }
+
+    @Override
+    public @Nullable String conflict(final Request request, final Call call) {
+        return error == null
+                ? owner.conflict(request, MIN_IDLE + 1, MIN_IDLE + 1 + claim.candidates.size(), call)
+                : null;
     }
 
     private void parseAuto(final ArgumentCursor arguments) {
@@ -138,6 +160,7 @@ public final class ClaimCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
+        error = error == null ? owner.levelError(call) : error;
         final String refusal = Lookups.selectWithGroup(request, 1, streams) ? error : Lookups.noStreamOrGroup(request);
         if (refusal != null) {
             return result.error(refusal);
@@ -195,7 +218,9 @@ public final class ClaimCommand implements Handler, LongRequest {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
-        CommandError limit = isNew && end > claim.examined ? Lookups.tableError(streams, TableRoom.Use.CONSUMER) : null;
+        CommandError limit = isNew && !owner.isGiven() && end > claim.examined
+                ? Lookups.tableError(streams, TableRoom.Use.CONSUMER)
+                : null;
         limit = limit == null && claim.isForced ? Lookups.pendingError(streams, end - claim.examined) : limit;
         if (limit != null) {
             return result.error(limit);

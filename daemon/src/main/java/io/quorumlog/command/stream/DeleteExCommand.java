@@ -37,6 +37,8 @@ public final class DeleteExCommand implements Handler, LongRequest {
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private @Nullable UnsafeBuffer group;
     private Removal.@Nullable Mode mode;
+    private final OwnerCheck owner = new OwnerCheck();
+    private int first;
     private int count;
     private final Parts parts;
 
@@ -53,7 +55,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
         group = command == Command.XACKDEL
                 ? new UnsafeBuffer(arguments.request().argumentBytes(arguments.skip()))
                 : null;
-        int first = 0;
+
         while (arguments.hasNext()) {
             if (arguments.accept(Keyword.IDS, 1)) {
                 final long number = arguments.integer(INVALID_COUNT);
@@ -64,12 +66,13 @@ public final class DeleteExCommand implements Handler, LongRequest {
                 count = (int) number;
                 first = arguments.position();
                 arguments.at(first + count);
-            } else {
+            } else if (group == null || !owner.accept(arguments)) {
                 mode = mode == null ? TrimOptions.acceptMode(arguments) : null;
                 arguments.require(mode != null, Errors.SYNTAX);
             }
         }
         arguments.require(first > 0, "ERR IDS option is required");
+        owner.endOptions(arguments, false);
         final StreamId id = new StreamId();
         for (arguments.at(first); ids.size() < count && arguments.acceptId(id); ) {
             ids.add(id);
@@ -84,6 +87,16 @@ public final class DeleteExCommand implements Handler, LongRequest {
         }
     }
 
+    @Override
+    public boolean guardsTransaction() {
+        return owner.isGiven();
+    }
+
+    @Override
+    public @Nullable String conflict(final Request request, final Call call) {
+        return owner.conflict(request, first, first + count, call);
+    }
+
     private boolean select() {
         return streams.select(key, 0, key.capacity())
                 && (group == null || streams.groups().select(group));
@@ -91,6 +104,10 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
+        final String tooLow = owner.levelError(call);
+        if (tooLow != null) {
+            return result.error(tooLow);
+        }
         // Redis reports an invalid ID only if the stream and the group exist.
         if (ids.size() < count && select()) {
             return result.error(Errors.INVALID_ID);
@@ -128,6 +145,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
     public Result poll(final Result result) {
         final boolean exists = ids.size() == count && select();
         final Removal removal = new Removal(streams, Objects.requireNonNullElse(mode, Removal.Mode.KEEPREF));
+        if (exists) {
+            removal.requireOwner(owner.consumer(streams.groups()));
+        }
         final ReplyPlan part = call.newPlan();
         final int end = plan(exists ? removal : null, part);
         // A part without a change is recorded too, because a later one can be resumed only with all earlier results.

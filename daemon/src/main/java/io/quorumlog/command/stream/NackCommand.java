@@ -38,6 +38,7 @@ public final class NackCommand implements Handler {
     /** Under MAXPENDING, those that have left the stream. They get no retry, so they must not hold their key until then. */
     private final IdList deleted = new IdList();
 
+    private final OwnerCheck owner = new OwnerCheck();
     private boolean isSilent;
     private boolean isFatal;
     private boolean isForced;
@@ -73,13 +74,24 @@ public final class NackCommand implements Handler {
                 reason = cut(arguments.request().argumentBytes(arguments.skip()));
             } else if (arguments.accept(Keyword.FORCE)) {
                 isForced = true;
-            } else {
+            } else if (!owner.accept(arguments)) {
                 arguments.fail(
                         "ERR Unrecognized XNACK option '" + arguments.request().echo(arguments.position()) + "'");
             }
         }
         arguments.require(first > 0, "ERR syntax error, expected IDS keyword");
+        owner.endOptions(arguments, isForced);
         error = arguments.deferError();
+    }
+
+    @Override
+    public boolean guardsTransaction() {
+        return owner.isGiven();
+    }
+
+    @Override
+    public @Nullable String conflict(final Request request, final Call call) {
+        return error == null ? owner.conflict(request, first, end, call) : null;
     }
 
     /** It does not end inside a UTF-8 character, which a consumer could not decode. */
@@ -106,6 +118,7 @@ public final class NackCommand implements Handler {
             rest.id();
             error = rest.error();
         }
+        error = error == null ? owner.levelError(call) : error;
         error = error == null ? refusal(call, streams.groups().row().policy()) : error;
         if (error == null) {
             choose(rest.at(Math.max(first, position)), call);
@@ -135,11 +148,12 @@ public final class NackCommand implements Handler {
     private void choose(final ArgumentCursor rest, final Call call) {
         final Streams streams = call.streams();
         final GroupWriter writer = streams.groups().writer();
+        final long consumer = owner.consumer(streams.groups());
         boolean isDeadLetter = false;
         next = Math.min(end, rest.position() + IDS_PER_PART);
         while (rest.position() < next) {
             final StreamId id = rest.id();
-            final boolean isPending = writer.isPending(id);
+            final boolean isPending = writer.isPendingFor(consumer, id);
             if (isPending
                     ? !isForced && streams.groups().stateOf(id) == PendingState.WAITING_FOR_KEY
                     : !isForced || !streams.tree().contains(id)) {

@@ -349,6 +349,11 @@ public final class GroupWriter {
 
     // Pending messages.
 
+    /** Like {@link #isPending}, for one consumer or {@link PendingCursor#ANY_CONSUMER}. */
+    public boolean isPendingFor(final long owner, final StreamId id) {
+        return isPending(id) && (owner == PendingCursor.ANY_CONSUMER || owner == consumerOfPending());
+    }
+
     /** Whether a message is pending. If so, the next three methods describe it. Needs no reservation. */
     public boolean isPending(final StreamId id) {
         return editor.find(id) != PendingEditor.NOBODY;

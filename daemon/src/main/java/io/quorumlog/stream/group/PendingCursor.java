@@ -15,6 +15,9 @@ import java.util.function.LongPredicate;
 public final class PendingCursor {
     public static final long ANY_CONSUMER = 0;
 
+    /** Stands for a consumer that does not exist, and so has no messages. */
+    public static final long UNKNOWN_CONSUMER = Long.MAX_VALUE;
+
     /** The consumer of released messages. Their time is negative and gives the order of release, unless they wait for a BACKOFF. */
     public static final long RELEASED = -1;
 

@@ -42,6 +42,9 @@ public final class Claim {
     /** Whether it is an XCLAIM with an idle time of 0, which a paused group allows for a consumer's own messages. */
     public boolean takesAtOnce;
 
+    /** Whether it has IFOWNER. */
+    public boolean onlyRenews;
+
     // The results of the last part.
     public IdList claimed = new IdList();
     public final IdList dropped = new IdList();
@@ -125,11 +128,17 @@ public final class Claim {
                     ? Action.ASSIGN
                     : Action.NONE;
         }
-        if (takesAtOnce && writer.consumerOfPending() == groups.consumer().number() && tree.contains(id)) {
+        final boolean isOwn = writer.consumerOfPending() == groups.consumer().number();
+        if (onlyRenews && !isOwn) {
+            return Action.NONE;
+        }
+        if (takesAtOnce && isOwn && tree.contains(id)) {
             if (!gate.mayReassign(id)) {
                 return Action.RENEW_RUN;
             }
-            if (!gate.allowsClaims() || (mayRenew && !groups.row().policy().isOff())) {
+            if (onlyRenews
+                    || !gate.allowsClaims()
+                    || (mayRenew && !groups.row().policy().isOff())) {
                 return Action.RENEW;
             }
         }
