@@ -269,6 +269,17 @@ public final class Parts {
         return nextResumed < resumed.size();
     }
 
+    /** The sum of the counts that an earlier leader has reached at the positions after the current one, without their signs. */
+    public long resumedAfterPosition() {
+        long sum = 0;
+        for (int i = resumed.size() - 1; i >= 0 && resumed.get(i).position() > position; i--) {
+            final boolean isLastPart = i == resumed.size() - 1
+                    || resumed.get(i + 1).position() != resumed.get(i).position();
+            sum += isLastPart ? Math.abs(resumed.get(i).count()) : 0;
+        }
+        return sum;
+    }
+
     /** The first such position, if its part has this count; otherwise -1. */
     public int resumedPositionWith(final long count) {
         return isResumed() && resumed.get(nextResumed).count() == count

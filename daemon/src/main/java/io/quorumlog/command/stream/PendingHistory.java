@@ -52,6 +52,10 @@ final class PendingHistory {
         wanted = Math.min(limit > 0 ? limit : Long.MAX_VALUE, listed + (exists ? consumer.pending(limit) : 0));
     }
 
+    int listed() {
+        return listed;
+    }
+
     /** Adds the array of the listed messages to a reply. */
     void addTo(final ReplyPlan reply) {
         reply.replies.arrayHeader(listed);

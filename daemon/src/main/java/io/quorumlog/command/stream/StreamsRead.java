@@ -29,6 +29,8 @@ abstract class StreamsRead implements Handler, LongRequest {
     static final int SOURCE_BYTES = 160;
 
     private static final int STREAM_BYTES = 144;
+    static final long NO_LIMIT = Long.MAX_VALUE;
+
     private static final long NOT_BLOCKING = -1;
 
     final Call call;
@@ -36,6 +38,9 @@ abstract class StreamsRead implements Handler, LongRequest {
 
     /** Not positive if there is no limit. */
     long count;
+
+    /** Of the whole reply. */
+    long maxCount = NO_LIMIT;
 
     boolean isNoAck;
     long claimMs = Delivery.NO_CLAIM;
@@ -76,6 +81,7 @@ abstract class StreamsRead implements Handler, LongRequest {
             arguments.checkName("group", groupAt, Groups.MAX_NAME_LENGTH);
             arguments.checkName("consumer", groupAt + 1, Groups.MAX_NAME_LENGTH);
         }
+        arguments.require(maxCount >= count, "ERR MAXCOUNT must be greater than or equal to COUNT");
         for (int key = arguments.position(); arguments.at(key + sources).hasNext(); key++) {
             final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(key));
             names.add(name);
@@ -89,6 +95,10 @@ abstract class StreamsRead implements Handler, LongRequest {
             blockMs = arguments.timeoutMs();
         } else if (arguments.accept(Keyword.COUNT, 1)) {
             count = arguments.integer();
+        } else if (arguments.accept(Keyword.MAXCOUNT, 1)) {
+            maxCount = arguments.atLeast(1, "ERR MAXCOUNT must be a positive integer");
+        } else if (arguments.accept(Keyword.MAXSIZE, 1)) {
+            arguments.fail("ERR MAXSIZE is not supported; limit the reply with MAXCOUNT");
         } else if (arguments.accept(Keyword.CLAIM, 1)) {
             arguments.require(
                     hasGroup, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
@@ -131,6 +141,11 @@ abstract class StreamsRead implements Handler, LongRequest {
     @Override
     public long untilNs(final long arrivedNs) {
         return hasBlockOption() ? ReadOptions.blocksUntilNs(arrivedNs, blockMs) : arrivedNs;
+    }
+
+    /** The most messages of one stream, if the reply has room for this many. */
+    long mostOfStream(final long room) {
+        return count > 0 ? Math.min(count, room) : room;
     }
 
     boolean hasBlockOption() {

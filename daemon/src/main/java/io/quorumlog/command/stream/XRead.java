@@ -32,6 +32,9 @@ public final class XRead extends StreamsRead {
 
     private int bytes;
 
+    /** What MAXCOUNT still allows in the current attempt. */
+    private long room;
+
     /** Whether a committed state has had no messages for it. That state fixes the meaning of {@code $} and {@code +}. */
     private boolean isSettled;
 
@@ -79,6 +82,7 @@ public final class XRead extends StreamsRead {
         }
         final ReplyPlan parts = call.newPlan();
         answeredStreams = 0;
+        room = maxCount;
         for (final Source source : sources) {
             streams.select(source.name(), 0, source.name().capacity());
             final MessageRange range = rangeOf(source);
@@ -104,16 +108,18 @@ public final class XRead extends StreamsRead {
                 source.after().set(tree.id()).decrement();
             }
         }
-        if (!tree.hasAfter(source.after())) {
+        if (room == 0 || !tree.hasAfter(source.after())) {
             return null;
         }
         if (source.start() == Start.AT_LAST) {
+            room--;
             return new MessageRange(streams.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, 1, true);
         }
+        final long most = mostOfStream(room);
+        room -= maxCount == NO_LIMIT ? 0 : Math.min(most, tree.countAfter(source.after()));
         final StreamId from = source.after().copy();
         from.increment();
-        return new MessageRange(
-                streams.snapshot(), from, MessageRange.HIGHEST, count > 0 ? count : Long.MAX_VALUE, false);
+        return new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, most, false);
     }
 
     @Override

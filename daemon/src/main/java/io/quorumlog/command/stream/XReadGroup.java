@@ -55,8 +55,11 @@ public final class XReadGroup extends StreamsRead {
     private final List<Source> sources = new ArrayList<>();
     private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
 
-    /** New messages per stream: an equal share of the most that a call returns, but at least one. */
+    /** New messages per stream: an equal share of the most that a call returns, but at least one. Under MAXCOUNT, each may take all. */
     private int share;
+
+    /** The messages of the sources that the current pass has served. */
+    private long replied;
 
     private int sourceBytes;
     private long planBytes;
@@ -136,7 +139,10 @@ public final class XReadGroup extends StreamsRead {
             if (error != null && !parts.isResumed()) {
                 return result.error(error);
             }
-            share = error == null ? share : 0; // An error must not hide what is delivered already.
+            // An error must not hide what is delivered already. Under MAXCOUNT, the earlier leader has chosen by
+            // priority.
+            share = error != null || (hasPriorities() && parts.isResumed()) ? 0 : share;
+            replied = 0;
             if (hasBlockOption() || parts.isResumed()) {
                 consumer.makeCreationOptional();
             }
@@ -171,12 +177,21 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private Outcome serve(final int position, final ReplyPlan planned) {
-        if (alone >= 0 && alone != position) {
+        if ((alone >= 0 && alone != position) || room() <= 0) {
             return Outcome.TAKEN;
         }
         final Source source = sources.get(position);
         final StreamId after = source.after();
         return after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
+    }
+
+    private boolean hasPriorities() {
+        return maxCount != NO_LIMIT;
+    }
+
+    /** What MAXCOUNT leaves for the current source. */
+    private long room() {
+        return hasPriorities() ? maxCount - replied - parts.resumedAfterPosition() : NO_LIMIT;
     }
 
     /** The search starts at a varying source, so that neither kind of delivery starves the other. */
@@ -186,7 +201,7 @@ public final class XReadGroup extends StreamsRead {
             return position < 0 ? NONE : position;
         }
         final int start = Hashing.hash(call.lastIndex()) >>> 1;
-        for (int i = 0; mayRedeliver && sources.size() > 1 && i < sources.size(); i++) {
+        for (int i = 0; mayRedeliver && !hasPriorities() && sources.size() > 1 && i < sources.size(); i++) {
             final int at = (start % sources.size() + i) % sources.size();
             if (sources.get(at).after() == null && select(sources.get(at))) {
                 final Delivery next = newDelivery();
@@ -223,7 +238,7 @@ public final class XReadGroup extends StreamsRead {
             if (source.after() != null
                     || hasNew()
                     || (redelivers && groups.row().pending() > 0)) {
-                final long pending = source.after() == null ? 0 : consumer.pending(count);
+                final long pending = source.after() == null ? 0 : consumer.pending(mostOfStream(maxCount));
                 answering++;
                 planBytes += 3 * ReplyPlan.PART_BYTES
                         + source.name().capacity()
@@ -231,9 +246,13 @@ public final class XReadGroup extends StreamsRead {
                         + (1 + pending / Lookups.MAX_MESSAGES) * (ReplyPlan.PART_BYTES + streams.snapshot().length);
             }
         }
-        share = Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering));
-        share = count > 0 ? (int) Math.min(count, share) : share;
-        planBytes += mayRedeliver ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
+        share = (int) mostOfStream(
+                hasPriorities()
+                        ? Math.min(maxCount, Lookups.MAX_MESSAGES)
+                        : Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering)));
+        planBytes += mayRedeliver
+                ? 2L * IdList.BYTES_PER_ID * Math.min(share * answering, Lookups.MAX_MESSAGES + answering)
+                : 0;
         return call.memoryError(planBytes);
     }
 
@@ -269,6 +288,7 @@ public final class XReadGroup extends StreamsRead {
         final ReplyPlan done = parts.beginPosition(MessageRange.LOWEST);
         if (done != null) {
             addStream(source.name(), planned).addAll(done);
+            replied += Math.abs(parts.total());
             return Outcome.TAKEN;
         }
         if (!select(source)) {
@@ -276,7 +296,10 @@ public final class XReadGroup extends StreamsRead {
         }
         final boolean isSeenDue = consumer.selectForRead();
         final Delivery delivery = newDelivery();
-        if (!delivery.plan(share, alone != NONE && answeredStreams == 0)) {
+        final int wanted = hasPriorities()
+                ? (int) Math.max(0, Math.min(share, Math.min(maxCount, Lookups.MAX_MESSAGES) - replied))
+                : share;
+        if (!delivery.plan(wanted, alone != NONE && (hasPriorities() ? replied : answeredStreams) == 0)) {
             return Outcome.YIELD;
         }
         final StreamId before = groups.row().lastId().copy();
@@ -295,6 +318,10 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.YIELD;
         }
         nextDueMs[parts.position()] = delivery.nextDueMs();
+        replied += delivery.delivered();
+        if (hasPriorities() && delivery.delivered() < wanted && delivery.holdsBack()) {
+            share = 0; // No later stream may overtake it.
+        }
         if (delivery.size() > 0) {
             consumer.makeCreationOptional();
             final ReplyPlan part = messages(delivery, before);
@@ -319,12 +346,14 @@ public final class XReadGroup extends StreamsRead {
 
     private Outcome deliverAgain(final Source source, final StreamId after, final ReplyPlan planned) {
         final boolean exists = select(source);
-        final PendingHistory listing =
-                history == null ? new PendingHistory(call, parts, consumer, after, count, exists) : history;
+        final PendingHistory listing = history == null
+                ? new PendingHistory(call, parts, consumer, after, mostOfStream(room()), exists)
+                : history;
         history = listing;
         final Outcome outcome = exists ? listing.listPart() : Outcome.TAKEN;
         if (outcome == Outcome.TAKEN) {
             listing.addTo(addStream(source.name(), planned));
+            replied += listing.listed();
             history = null;
         }
         return outcome;

@@ -57,6 +57,7 @@ public final class Delivery {
     private @Nullable Intake intake;
 
     private boolean takesTurns;
+    private boolean skipsLast;
 
     /** With NOACK, messages are not tracked. */
     public Delivery(final Streams streams, final long claimMs, final boolean isTracked) {
@@ -207,6 +208,7 @@ public final class Delivery {
         fresh = wanted;
         if (fresh > 0 && policy.isExhausted(1)) {
             isLast = mayBeLast;
+            skipsLast |= !mayBeLast;
             fresh = isLast ? 1 : 0;
         }
         if (fresh > 0 && policy.isLimited()) {
@@ -233,6 +235,8 @@ public final class Delivery {
             again.add(due);
             isLast = policy.isExhausted(Policy.increment(due.deliveries()));
             room -= isInFlight(due) ? 0 : 1;
+        } else {
+            skipsLast = true;
         }
     }
 
@@ -297,6 +301,15 @@ public final class Delivery {
         }
         writer.store();
         return true;
+    }
+
+    /** After a delivery of fewer messages than were wanted, whether the next read may get one that is deliverable already. */
+    public boolean holdsBack() {
+        return skipsLast
+                || delivered < size()
+                || deleted.size() + exhausted.size() + overtaking.size() > 0
+                || (intake != null && intake.isUnfinished())
+                || gate.hasCutBatch();
     }
 
     /** The number of messages that {@link #apply} has delivered. */

@@ -39,6 +39,7 @@ public final class DeliveryGate {
     private final GroupRow group;
     private final boolean mayRowsGrow;
     private long askAgainMs = Policy.NEVER;
+    private boolean hasCutBatch;
 
     public DeliveryGate(final Streams streams) {
         this.streams = streams;
@@ -79,10 +80,16 @@ public final class DeliveryGate {
             return group.pending() == 0 || (group.policy().isOrdered() && !hasPassedPending()) ? 1 : 0;
         }
         final int room = isTracked ? tableRoomForNew(wanted) : wanted;
+        hasCutBatch = room > 0 && room < wanted;
         if (room == 0) {
             onTableFull();
         }
         return room;
+    }
+
+    /** Whether the table allows new messages, but fewer at once than were wanted. */
+    boolean hasCutBatch() {
+        return hasCutBatch;
     }
 
     /** Whether a read of new messages gets an error. Under REDELIVER it waits instead, because retries will make room. */

@@ -56,6 +56,7 @@ final class Intake {
     private long backlogRoom = -1;
 
     private boolean isBlocked;
+    private boolean isUnfinished = true;
     private boolean endsRefusals;
 
     Intake(final Streams streams, final DeliveryGate gate) {
@@ -126,6 +127,7 @@ final class Intake {
                 throw e;
             }
         }
+        isUnfinished = rank < end && deliveries < wanted && !isBlocked;
         endsRefusals = keys != null && gate.hasPendingUpTo(lastExamined);
         return this;
     }
@@ -181,6 +183,11 @@ final class Intake {
     /** Whether it has stopped at a message for which the table has no room. */
     boolean isBlocked() {
         return isBlocked;
+    }
+
+    /** Whether it has stopped only because one step can examine no more. */
+    boolean isUnfinished() {
+        return isUnfinished;
     }
 
     /** Whether it reaches pending messages that {@link Delivery} has refused so far. */
