@@ -126,8 +126,10 @@ interface Group {
     undelivered: number;
     isAtMaxPending: boolean;
     isBacklogFull: boolean;
+    /** 0 unless it is at its rate limit. */
+    rateLimitedUntilMs: number;
     keys: WaitingKey[];
-    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes};
+    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes; rate?: string};
 }
 
 /** An ORDERBY key, and the message that its others wait for. */

@@ -82,6 +82,7 @@ public final class RowAudit {
                 checkQueues();
             }
             visitedRows += SkippedRange.exists(group, probe) ? 1 : 0;
+            visitedRows += group.hasRate() ? 1 : 0;
             groups++;
             pendingMessages += group.pending;
         }

@@ -242,6 +242,16 @@ public final class StreamOperations {
         return true;
     }
 
+    /** A limit of 0 removes it. */
+    public boolean setRate(final long limit, final long spanMs) {
+        if (!groupWriter.reserveWithRate(groupWriter.changeBytes(0))) {
+            return false;
+        }
+        groups.rate().set(limit, spanMs);
+        groupWriter.store();
+        return true;
+    }
+
     public boolean destroyGroup() {
         if (!groupWriter.reserve(groupWriter.changeBytes(0))) {
             return false;

@@ -22,6 +22,7 @@ public enum RowKind {
     KEY_OF_MESSAGE('G', 'o', "one per row of a key's queue", "the removal of the pending message"),
     DEAD_LETTER_NAME('G', 'd', "one per group", "a policy without DEADLETTER"),
     ORDER_FIELD('G', 'f', "one per group", "a policy without ORDERBY"),
+    RATE_LIMIT('G', 'r', "one per group", "XGROUP RATE OFF"),
     SKIPPED_RANGE('G', 'u', "one per group", "the deletion of the group"),
     WRITER('w', "TableLimits, and the share of all writers", "WRITEREND, and eviction"),
     WRITER_NAME('n', "TableLimits", "WRITEREND"),

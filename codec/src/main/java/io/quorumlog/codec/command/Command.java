@@ -156,6 +156,7 @@ public enum Command {
             .subcommand("POLICY", 2, ANY)
             .subcommand("PAUSE", 2, 2)
             .subcommand("RESUME", 2, 2)
+            .subcommand("RATE", 3, 4)
             .subcommand("HELP", 0, 0)
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(changesStreams(6, ANY, AFTER_STREAMS, DELIVERIES)

@@ -45,6 +45,8 @@ public final class GroupCommand implements Handler {
                 Stops deliveries and claims. Consumers can still finish their pending messages.
             XGROUP RESUME key group
                 Ends a pause.
+            XGROUP RATE key group n ms | OFF
+                Lets the group deliver at most n messages in any span of that many milliseconds.
             """;
 
     private static final String NO_STREAM =
@@ -66,12 +68,17 @@ public final class GroupCommand implements Handler {
     private long entriesRead = GroupRow.UNKNOWN_ENTRIES_READ;
     private @Nullable String idError;
     private @Nullable PolicyOptions policy;
+    private @Nullable RateOptions rate;
 
     @Override
     public void parse(final ArgumentCursor arguments) {
         subcommand = Subcommands.name(arguments.request());
         if (subcommand.equals("POLICY")) {
             policy = new PolicyOptions(arguments);
+            return;
+        }
+        if (subcommand.equals("RATE")) {
+            rate = new RateOptions(arguments);
             return;
         }
         final boolean isCreate = subcommand.equals("CREATE");
@@ -114,6 +121,10 @@ public final class GroupCommand implements Handler {
             policy.authorize(request, access);
             return;
         }
+        if (rate != null) {
+            access.requireForRepeat(request);
+            return;
+        }
         final boolean isForWorkers =
                 Set.of("CREATE", "CREATECONSUMER", "DELCONSUMER").contains(subcommand);
         access.require(isForWorkers ? StreamRight.CONSUME : StreamRight.MANAGE, request);
@@ -123,6 +134,8 @@ public final class GroupCommand implements Handler {
     public void authorizeChange(final Request request, final StreamAccess access) {
         if (policy != null) {
             policy.authorizeChange(request, access);
+        } else if (rate != null) {
+            access.require(StreamRight.MANAGE, request);
         }
     }
 
@@ -147,9 +160,9 @@ public final class GroupCommand implements Handler {
         final Streams streams = call.streams();
         final boolean hasStream = Lookups.select(request, KEY, streams);
         final boolean hasGroup = hasStream && Lookups.selectGroup(request, GROUP, streams);
-        final CommandError denial = policy != null && policy.changes(request, hasGroup, streams.groups())
-                ? call.changeDenial(this, request)
-                : null;
+        final boolean changesSetting = (policy != null && policy.changes(request, hasGroup, streams.groups()))
+                || (rate != null && !(hasGroup && rate.isCurrent(streams.groups())));
+        final CommandError denial = changesSetting ? call.changeDenial(this, request) : null;
         if (denial != null) {
             return result.error(call.refused(denial));
         }
@@ -164,6 +177,9 @@ public final class GroupCommand implements Handler {
         }
         if (policy != null) {
             return policy.apply(request, call, result);
+        }
+        if (rate != null) {
+            return rate.apply(request, call, result);
         }
         if (idError != null) {
             return result.error(idError);

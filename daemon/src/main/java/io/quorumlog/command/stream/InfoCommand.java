@@ -46,7 +46,7 @@ public final class InfoCommand implements Handler {
                 Counts the messages after an ID, which is the lag of a group that is reset to it.
             XINFO WAITING key [group [FULL]]
                 Tells why messages wait: for their time under SCHEDULE, or in a group for their ORDERBY key or MAXPENDING.
-                FULL also counts the group's messages by their state, and tells whether it is paused.
+                FULL also counts the group's messages by their state, and tells whether it is paused or has a rate limit.
             XINFO PENDING key group start count [state ...]
                 Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
             XINFO SCHEDULED key count

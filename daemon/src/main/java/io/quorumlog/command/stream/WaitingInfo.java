@@ -9,6 +9,7 @@ import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.KeyQueues;
 import io.quorumlog.stream.group.PendingCounts;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.RateLimit;
 import io.quorumlog.stream.queue.DeliveryGate;
 import io.quorumlog.stream.queue.MessageKeys;
 import java.util.ArrayList;
@@ -88,7 +89,9 @@ final class WaitingInfo {
         final Groups groups = streams.groups();
         final List<KeyQueues.Queue> queues =
                 groups.row().waiting == 0 ? List.of() : groups.queues().longest(MAX_KEYS);
-        replies.mapHeader(isFull ? 12 : 4);
+        final RateLimit rate = groups.rate();
+        final boolean showsRate = isFull && rate.limit() > 0;
+        replies.mapHeader((isFull ? 12 : 4) + (showsRate ? 3 : 0));
         replies.field("pending", groups.row().pending());
         replies.field("maxpending", groups.row().policy().maxPending());
         replies.field("waiting", groups.row().waiting);
@@ -107,6 +110,11 @@ final class WaitingInfo {
             replies.field("in-flight", counts.inFlight);
             replies.field("undelivered", groups.row().undelivered());
             replies.field("backlog-full", new DeliveryGate(streams).isAtTableLimit() ? 1 : 0);
+        }
+        if (showsRate) {
+            replies.field("rate", rate.limit());
+            replies.field("rate-ms", rate.spanMs());
+            replies.field("rate-limited-until", rate.limitedUntilMs());
         }
     }
 

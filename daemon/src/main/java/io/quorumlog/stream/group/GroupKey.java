@@ -22,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * 'G' | stream number (8) | group number (8) | 'd'                 the name of the dead-letter stream
  *  'G' | stream number (8) | group number (8) | 'f'                the name of the ORDERBY field
  *  'G' | stream number (8) | group number (8) | 'k' or 'o' | ...   {@link KeyQueues}
+ *  'G' | stream number (8) | group number (8) | 'r'                {@link RateLimit}
  *  'G' | stream number (8) | group number (8) | 'u'                {@link SkippedRange}
  * </pre>
  */
@@ -36,6 +37,7 @@ public final class GroupKey {
     static final byte ORDER_FIELD = RowKind.ORDER_FIELD.subtype;
     static final byte KEY_QUEUE = RowKind.KEY_QUEUE.subtype;
     static final byte KEY_OF_MESSAGE = RowKind.KEY_OF_MESSAGE.subtype;
+    static final byte RATE = RowKind.RATE_LIMIT.subtype;
     static final byte SKIPPED = RowKind.SKIPPED_RANGE.subtype;
 
     // The lengths of the prefixes.

@@ -58,6 +58,9 @@ public final class GroupRow {
     /** The Unix time in milliseconds, or 0 if the group is not paused. It needs level 8, and fills the field of prefersNew above its lowest bit. */
     long pausedSinceMs;
 
+    /** Whether the group has a {@link RateLimit}. It needs level 9, and is the highest bit of the same field. */
+    boolean hasRate;
+
     /** Under ORDERBY, the pending messages that are in the {@link KeyQueues}. */
     public long queued;
     /** Those of them that wait for another message with their key. */
@@ -140,7 +143,8 @@ public final class GroupRow {
         removedPending = optional(13);
         countedUpTo.set(optional(14), optional(15));
         prefersNew = (optional(16) & 1) != 0;
-        pausedSinceMs = optional(16) >>> 1;
+        pausedSinceMs = (optional(16) & Long.MAX_VALUE) >>> 1;
+        hasRate = optional(16) < 0;
         queued = optional(19);
         waiting = optional(20);
         unqueuedFrom.set(optional(21), optional(22));
@@ -263,6 +267,10 @@ public final class GroupRow {
         return policy;
     }
 
+    public boolean hasRate() {
+        return hasRate;
+    }
+
     public boolean isPaused() {
         return pausedSinceMs != 0;
     }
@@ -295,7 +303,7 @@ public final class GroupRow {
         key.setField(13, removedPending);
         key.setField(14, countedUpTo.ms());
         key.setField(15, countedUpTo.sequence());
-        key.setField(16, pausedSinceMs << 1 | (prefersNew ? 1 : 0));
+        key.setField(16, (hasRate ? Long.MIN_VALUE : 0) | pausedSinceMs << 1 | (prefersNew ? 1 : 0));
         if (policy.isLimited() || undelivered > 0) {
             key.setField(17, policy.maxPending());
             key.setField(18, policy.isOrdered() ? 1 : 0);
@@ -307,7 +315,7 @@ public final class GroupRow {
             key.setField(24, undelivered);
             return LIMITED_LENGTH;
         }
-        return policy.isOff() && removedPending == 0 && countedUpTo.isZero() && !isPaused()
+        return policy.isOff() && removedPending == 0 && countedUpTo.isZero() && !isPaused() && !hasRate
                 ? SHORT_LENGTH
                 : VALUE_LENGTH;
     }

@@ -155,6 +155,16 @@ public final class GroupWriter {
         return effects.reserve(effectBytes);
     }
 
+    /** Like {@link #reserve}, and also covers a change of the {@link RateLimit}. */
+    public boolean reserveWithRate(final int effectBytes) {
+        final int bytes = Math.min(MAX_EFFECT_BYTES, effectBytes + RateLimit.EFFECT_BYTES);
+        if (!reserve(bytes)) {
+            return false;
+        }
+        useReserved(bytes - RateLimit.EFFECT_BYTES);
+        return true;
+    }
+
     /** Like {@link #reserve}, for bytes that are part of a stream's reservation. */
     public void useReserved(final int effectBytes) {
         effects.useReserved(effectBytes);
@@ -212,6 +222,7 @@ public final class GroupWriter {
         group.countedUpTo.set(0, 0);
         group.prefersNew = false;
         group.pausedSinceMs = 0;
+        group.hasRate = false;
     }
 
     /** Starts to count the messages that are removed unread. */

@@ -37,6 +37,7 @@ public final class Groups {
     private final Outages outages = new Outages();
     private final DeletionMarks marks;
     private final SkippedRange skipped;
+    private final RateLimit rate;
     private final KeyQueues queues;
     private final Backlogs backlogs;
     private final GroupRow visited;
@@ -61,7 +62,13 @@ public final class Groups {
         writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks, backlogs, this::nowMs);
         queues = new KeyQueues(rows, group);
         probe = new GroupKey(rows);
+        rate = new RateLimit(this, rows, proposer);
         skipped = new SkippedRange(log, rows, proposer, group);
+    }
+
+    /** That of the selected group, valid until the next call. */
+    public RateLimit rate() {
+        return rate.load();
     }
 
     public SkippedRange skipped() {

@@ -11,6 +11,7 @@ public final class LagRanking {
     private final Place[] places = new Place[GroupLags.MAX_LISTED + 1];
 
     private int groups;
+    private boolean hasRate;
     private long totalLag;
     private long totalPending;
     private long maxPendingMs;
@@ -54,6 +55,7 @@ public final class LagRanking {
 
     public void clear() {
         groups = 0;
+        hasRate = false;
         totalLag = 0;
         totalPending = 0;
         maxPendingMs = 0;
@@ -93,6 +95,7 @@ public final class LagRanking {
         place.isDeferred = isDeferred;
         place.pending = group.pending;
         groups++;
+        hasRate |= group.hasRate();
         totalLag += lag;
         totalPending += group.pending;
         maxPendingMs = Math.max(maxPendingMs, oldestPendingMs);
@@ -115,7 +118,8 @@ public final class LagRanking {
                 waiting);
     }
 
-    public boolean hasPending() {
-        return totalPending > 0;
+    /** Whether the result can change although the log does not. */
+    public boolean changesWithTime() {
+        return totalPending > 0 || hasRate;
     }
 }

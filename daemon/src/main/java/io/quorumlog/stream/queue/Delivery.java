@@ -262,7 +262,7 @@ public final class Delivery {
     /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
     public boolean apply() {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(writer.changeBytes(isRange() && !isTracked ? 0 : changes()))) {
+        if (!writer.reserveWithRate(writer.changeBytes(isRange() && !isTracked ? 0 : changes()))) {
             return false;
         }
         writer.activateConsumer(groups.nowMs());
@@ -281,6 +281,7 @@ public final class Delivery {
         groups.row().deliveries += ids.size();
         final int redelivered = ids.size();
         deliverNew();
+        groups.rate().count(delivered);
         if (ids.size() > 0 || intake != null) {
             groups.row().prefersNew = takesTurns && intake == null && ids.size() == redelivered && hasRetries();
         }

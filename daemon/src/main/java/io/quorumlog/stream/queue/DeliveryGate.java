@@ -8,11 +8,12 @@ import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.InFlight;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.Policy;
+import io.quorumlog.stream.group.RateLimit;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.TableShare;
 
 /**
- * Says how many messages the selected group may deliver now, and when to ask again. It covers the pause, MAXPENDING and the table's
+ * Says how many messages the selected group may deliver now, and when to ask again. It covers the pause, the rate limit, MAXPENDING and the table's
  * room. An instance serves one step of a request.
  */
 public final class DeliveryGate {
@@ -57,7 +58,11 @@ public final class DeliveryGate {
 
     /** How many of the wanted messages a read may deliver, of any kind. */
     int roomForRead(final int wanted) {
-        return group.isPaused() ? 0 : wanted;
+        final RateLimit rate = groups.rate();
+        if (rate.room() == 0) {
+            askAgainMs = Math.min(askAgainMs, rate.limitedUntilMs());
+        }
+        return group.isPaused() ? 0 : (int) Math.min(wanted, rate.room());
     }
 
     /** How many of them may join those that are with workers. */
@@ -102,7 +107,7 @@ public final class DeliveryGate {
         return !group.isPaused() && mayRowsGrow && !streams.room().isFull();
     }
 
-    // Claims.
+    // Claims, which ignore the rate limit.
 
     /** Whether a claim may do anything but renew a consumer's own messages, which is always allowed. */
     boolean allowsClaims() {

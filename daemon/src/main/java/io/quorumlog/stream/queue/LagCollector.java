@@ -113,7 +113,7 @@ public final class LagCollector implements BackgroundTask {
             return;
         }
         if (term != raft.term()
-                || (!scan.isRunning() && (lastIndexAtStart != log.lastIndex() || complete.hasPending()))) {
+                || (!scan.isRunning() && (lastIndexAtStart != log.lastIndex() || complete.changesWithTime()))) {
             beginPass();
         }
         if (!scan.isRunning()) {
@@ -253,6 +253,9 @@ public final class LagCollector implements BackgroundTask {
         final long idleMs = pending.consumer() == PendingCursor.RELEASED
                 ? 0
                 : streams.groups().idleMs(pending.deliveredMs(), group.policy());
+        if (group.hasRate() && pending.deliveries() <= 1) {
+            return idleMs; // It was meant to wait for its first attempt.
+        }
         return Math.max(
                 idleMs,
                 pending.id().ms() < PolicyRows.FIRST_TIME_MS

@@ -66,7 +66,7 @@ class GroupCommandsTest {
                 member.ask("XREADGROUP GROUP h a STREAMS s >"));
         assertTrue(member.ask("XREADGROUP GROUP g a STREAMS s $")
                 .startsWith("-ERR The $ ID is meaningless in the context of XREADGROUP"));
-        assertTrue(member.ask("XGROUP HELP").startsWith("*16 +XGROUP CREATE"));
+        assertTrue(member.ask("XGROUP HELP").startsWith("*18 +XGROUP CREATE"));
         assertTrue(member.ask("XINFO HELP").startsWith("*17 +XINFO STREAM"));
     }
 

@@ -15,8 +15,8 @@ import java.util.List;
  * @param pausedSinceMs 0 unless the group is paused
  */
 public record GroupCounts(
-        long ready, long inFlight, long retrying, long delayedRetries, long exhausted, long pausedSinceMs) {
-    public static final GroupCounts NONE = new GroupCounts(0, 0, 0, 0, 0, 0);
+        long ready, long inFlight, long retrying, long delayedRetries, long exhausted, long pausedSinceMs, Rate rate) {
+    public static final GroupCounts NONE = new GroupCounts(0, 0, 0, 0, 0, 0, Rate.OFF);
 
     public static GroupCounts of(final Reply reply) {
         final List<Reply> map = array(reply, 0);
@@ -26,12 +26,13 @@ public record GroupCounts(
                 number(value(map, "retrying")),
                 number(value(map, "delayed-retries")),
                 number(value(map, "exhausted")),
-                number(value(map, "paused-since")));
+                number(value(map, "paused-since")),
+                Rate.of(map));
     }
 
     /** For a node before version 0.6, which does not tell pending messages apart. */
     public static GroupCounts of(final GroupReader.Group group) {
-        return new GroupCounts(group.lag(), group.pending(), 0, 0, 0, 0);
+        return new GroupCounts(group.lag(), group.pending(), 0, 0, 0, 0, Rate.OFF);
     }
 
     /** Whether the reply is from such a node. */

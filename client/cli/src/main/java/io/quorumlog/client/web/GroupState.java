@@ -72,6 +72,7 @@ final class GroupState {
         final List<String> reasons = new ArrayList<>();
         final boolean hasTimeout = policy.redeliverMs() > 0;
         final boolean isStuck = oldest != null
+                && (oldest.isInFlight() || !counts.rate().isReached())
                 && ((hasTimeout ? oldest.isAbandoned() : oldest.pending().idleMs() >= OLD_MS)
                         || oldest.pending().deliveries() >= MANY_DELIVERIES);
         // The age of a message that is stuck, or that has a timeout, is no reason of its own.
@@ -136,7 +137,11 @@ final class GroupState {
             StreamJson.name(json, "consumer", key.consumer());
             json.writeNumberField("deliveries", key.deliveries());
         });
+        json.writeNumberField("rateLimitedUntilMs", counts.rate().limitedUntilMs());
         json.writeObjectFieldStart("policy");
+        if (counts.rate().isOn()) {
+            json.writeStringField("rate", counts.rate().text());
+        }
         json.writeNumberField("maxPending", policy.maxPending());
         final byte[] field = policy.orderBy();
         if (field != null) {

@@ -79,7 +79,7 @@ export class GroupView {
 const exactly = ms => ms % 60_000 || ms > 3_600_000 ? `${ms / 1000} s` : `${ms / 60_000} min`;
 
 /** @param {Group['policy']} policy */
-function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy}) {
+function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy, rate}) {
     /** @type {[string, Node | string][]} */
     const rows = [
         ['Timeout', redeliverMs ? exactly(redeliverMs) : 'None, so a job stays with its worker until it is claimed'],
@@ -87,6 +87,7 @@ function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPen
         ['Attempts', maxDeliveries ? whole.format(maxDeliveries) : 'Unlimited'],
         ['Dead letters', deadLetters ? streamLink(deadLetters) : 'None'],
         ['Limit in flight', maxPending ? whole.format(maxPending) : 'None'],
+        ['Rate limit', rate ?? 'None'],
         ['Order by', orderBy ? named(orderBy) : 'None'],
     ];
     return make('dl', {class: 'policy'}, ...rows.flatMap(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]));

@@ -76,7 +76,7 @@ export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}) {
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull}) {
+export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull, rateLimitedUntilMs}) {
     const reasons = [
         pausedSinceMs ? [`Paused since ${dateAndTime(pausedSinceMs)}.`] : [],
         deadLetters === null && policy.deadLetters ? ['Its dead letters are unknown, because you may not read ', named(policy.deadLetters), '.'] : [],
@@ -84,11 +84,12 @@ export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, dea
         troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
         deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
         !deadLetters && mayHaveMoreDeadLetters ? ['It may have older dead letters, which queue list counts in the CLI.'] : [],
+        rateLimitedUntilMs ? [`The rate limit of ${policy.rate} has room again at ${dateAndTime(rateLimitedUntilMs)}.`] : [],
         isAtMaxPending ? [`MAXPENDING ${whole.format(policy.maxPending)} holds back all other messages.`] : [],
         isBacklogFull ? ['table-bytes has no room for more waiting messages, so later ones wait too.'] : [],
         keys.length ? keyInWords(keys[0]) : [],
     ];
-    return troubles.length || deadLetters === null || mayHaveMoreDeadLetters ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
+    return troubles.length || (rateLimitedUntilMs && lag) || deadLetters === null || mayHaveMoreDeadLetters ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
 /** @param {WaitingKey} waitingKey */

@@ -32,7 +32,7 @@ final class PolicyCopy {
                 : 0;
     }
 
-    /** Returns the commands that give the target the policies and pauses of the source's groups, and MAXAGE. */
+    /** Returns the commands that give the target the policies, pauses and rate limits of the source's groups, and MAXAGE. */
     static List<List<Object>> policies(final RemoteStream source, final String prefix) throws IOException {
         final List<Reply> settings = settings(source);
         final List<List<Object>> commands = new ArrayList<>();
@@ -40,7 +40,17 @@ final class PolicyCopy {
             commands.add(List.of("XCFGSET", prefix + source.key(), "MAXAGE", maxAgeMs(settings)));
         }
         for (final RemoteStream.Group group : settings.isEmpty() ? List.<RemoteStream.Group>of() : source.groups(0)) {
-            if (state(source, group.name()).isPaused()) {
+            final GroupCounts state = state(source, group.name());
+            if (state.rate().isOn()) {
+                commands.add(List.of(
+                        "XGROUP",
+                        "RATE",
+                        prefix + source.key(),
+                        group.name(),
+                        state.rate().messages(),
+                        state.rate().spanMs()));
+            }
+            if (state.isPaused()) {
                 commands.add(List.of("XGROUP", "PAUSE", prefix + source.key(), group.name()));
             }
             final List<Reply> policy = source.server().list("XINFO", "CONFIG", source.key(), group.name());
@@ -62,7 +72,7 @@ final class PolicyCopy {
         return commands;
     }
 
-    /** The number of pending messages that wait for the end of an XNACK DELAY. No command tells when that is. */
+    /** The number of pending messages that wait for the end of an XNACK DELAY.  */
     static long delayedRetries(final RemoteStream source) throws IOException {
         long count = 0;
         for (final String group : settings(source).isEmpty() ? List.<String>of() : source.groupNames()) {
@@ -72,7 +82,7 @@ final class PolicyCopy {
     }
 
     /** Version 0.5 refuses FULL, and has neither pauses nor delays. */
-    private static GroupCounts state(final RemoteStream source, final String group) throws IOException {
+    static GroupCounts state(final RemoteStream source, final String group) throws IOException {
         final Reply reply = source.server().attempt("XINFO", "WAITING", source.key(), group, "FULL");
         return GroupCounts.isRefused(reply)
                 ? GroupCounts.NONE

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli.migrate;
 
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamReplies;
@@ -98,20 +99,30 @@ final class Preflight {
                     "the SCHEDULE of " + stream
                             + " could move a message during the copy; run XCFGSET key SCHEDULE OFF on the source, and set it on the target afterwards");
         }
-        boolean needsLevel = isScheduled || StreamReplies.optional(settings, "trimacked") != null;
+        int level = isScheduled || StreamReplies.optional(settings, "trimacked") != null ? Level.VERSION_0_5 : 0;
         for (final String group : settings.isEmpty() ? List.<String>of() : source.groupNames()) {
             final GroupReader.Policy policy =
                     GroupReader.Policy.of(source.server().call("XINFO", "CONFIG", source.key(), group));
-            needsLevel |= policy.maxPending() > 0;
+            level = Math.max(level, levelOf(policy, PolicyCopy.state(source, group)));
             if (target.clusterId == null && policy.orderBy() != null && hasUndelivered(source, group)) {
                 obstacles.add(
                         "group " + Server.shown(group) + " of " + stream
                                 + " has messages that ORDERBY has held back, and Redis would never deliver them; stop its producers, and let its consumers catch up");
             }
         }
-        if (needsLevel && target.clusterId != null && target.figure("level") < Level.VERSION_0_5) {
-            obstacles.add(stream + " has settings that need LEVEL " + Level.VERSION_0_5 + " on " + target.name);
+        if (level > 0 && target.clusterId != null && target.figure("level") < level) {
+            obstacles.add(stream + " has settings that need LEVEL " + level + " on " + target.name);
         }
+    }
+
+    private static int levelOf(final GroupReader.Policy policy, final GroupCounts state) {
+        if (state.rate().isOn()) {
+            return Level.VERSION_0_7;
+        }
+        if (state.isPaused()) {
+            return Level.VERSION_0_6;
+        }
+        return policy.maxPending() > 0 ? Level.VERSION_0_5 : 0;
     }
 
     private static boolean hasUndelivered(final RemoteStream source, final String group) throws IOException {

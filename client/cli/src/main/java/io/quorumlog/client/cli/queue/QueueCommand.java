@@ -3,12 +3,14 @@ package io.quorumlog.client.cli.queue;
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 import static io.quorumlog.client.cli.text.Words.checkCount;
 
+import io.quorumlog.client.cli.Options;
 import io.quorumlog.client.cli.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.QueueActions;
@@ -34,13 +36,27 @@ public final class QueueCommand {
                         .print(others.size() == 2 ? session.payload(others.get(1)) : new byte[] {'*'});
             }
             case "create" -> {
+                if (words.stream().anyMatch(word -> Words.text(word).matches("--(max-)?retries(=.*)?"))) {
+                    throw new CommandFailure(
+                            "nothing was sent: use --attempts N, which also counts the first attempt, and --backoff for the longest wait",
+                            Options.WRONG);
+                }
                 final NamedOptions options =
                         new NamedOptions(words, Set.of(QueueCreation.TRIM_ACKED), QueueCreation.VALUED);
                 new QueueCreation(session, stream(session, words, options), options).run(printer);
             }
             case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
-            default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue");
+            default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
         }
+    }
+
+    private static String hint(final String subcommand) {
+        return switch (subcommand) {
+            case "retry", "requeue", "redrive" -> "; to retry a queue's dead letters, run requeue STREAM:dead";
+            case "delete", "remove", "destroy" ->
+                "; queue purge STREAM drops its waiting jobs, and del STREAM STREAM:dead deletes it with its dead letters. Delete its scheduled streams too";
+            default -> "";
+        };
     }
 
     private static byte[] stream(final Session session, final List<byte[]> words, final NamedOptions options) {

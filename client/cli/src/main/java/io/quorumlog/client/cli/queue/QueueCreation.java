@@ -12,7 +12,9 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.StreamSettings;
 import io.quorumlog.codec.record.Level;
@@ -26,6 +28,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,19 +42,23 @@ final class QueueCreation {
     static final String TRIM_ACKED = "--trim-acked";
 
     private static final String TIMEOUT = "--timeout";
+    private static final String BACKOFF = "--backoff";
+    private static final String RATE = "--rate";
     private static final String ATTEMPTS = "--attempts";
     private static final String MAX_IN_FLIGHT = "--max-in-flight";
     private static final String ORDER_BY = "--order-by";
     private static final String DELAY_STREAM = "--delay-stream";
 
     static final Set<String> VALUED =
-            Set.of(QueueCommand.GROUP, TIMEOUT, ATTEMPTS, MAX_IN_FLIGHT, ORDER_BY, DELAY_STREAM);
+            Set.of(QueueCommand.GROUP, TIMEOUT, BACKOFF, RATE, ATTEMPTS, MAX_IN_FLIGHT, ORDER_BY, DELAY_STREAM);
 
     private static final long DEFAULT_TIMEOUT_MS = 30_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
     private static final long DEFAULT_ATTEMPTS = 5;
     private static final long MAX_ORDERED_IN_FLIGHT = 100_000;
     private static final long MAX_TIMEOUT_DAYS = 36_500;
+    private static final Duration MIN_RATE_SPAN = Duration.ofMillis(100);
+    private static final Duration MAX_RATE_SPAN = Duration.ofDays(31);
     private static final String TIME_FIELD = "at";
 
     private final Session session;
@@ -59,6 +66,7 @@ final class QueueCreation {
     private final byte[] stream;
     private final NamedOptions options;
     private final List<byte[][]> commands = new ArrayList<>();
+    private int neededLevel = Level.VERSION_0_5;
 
     QueueCreation(final Session session, final byte[] stream, final NamedOptions options) {
         this.session = session;
@@ -72,7 +80,9 @@ final class QueueCreation {
         final List<GroupReader.Group> groups = reader.groups();
         final List<GroupReader.Group> known = groups == null ? List.of() : groups;
         final byte[] group = QueueCommand.groupName(session, stream, known, options);
-        final boolean hasGroup = known.stream().anyMatch(each -> Arrays.equals(each.name(), group));
+        final Optional<GroupReader.Group> existing =
+                known.stream().filter(each -> Arrays.equals(each.name(), group)).findFirst();
+        final boolean hasGroup = existing.isPresent();
         final StreamSettings settings = StreamSettings.of(client, stream);
         require(
                 settings.scheduleTarget() == null,
@@ -81,6 +91,11 @@ final class QueueCreation {
             commands.add(words("XGROUP", "CREATE", stream, group, 0, "MKSTREAM"));
         }
         planPolicy(group, hasGroup ? reader.policy(group) : GroupReader.Policy.OFF);
+        options.value(RATE)
+                .ifPresent(word -> planRate(
+                        group,
+                        rate(Words.text(word)),
+                        existing.map(reader::counts).orElse(GroupCounts.NONE).rate()));
         final boolean trims = settings.trimsAcknowledged() || groups == null || options.has(TRIM_ACKED);
         if (trims && !settings.trimsAcknowledged()) {
             commands.add(words("XCFGSET", stream, "TRIMACKED", 0));
@@ -102,11 +117,13 @@ final class QueueCreation {
         final byte[] orderBy = options.value(ORDER_BY).map(session::payload).orElse(old.orderBy());
         final long inFlight =
                 number(MAX_IN_FLIGHT, old.maxPending(), orderBy == null ? Integer.MAX_VALUE : MAX_ORDERED_IN_FLIGHT);
-        final boolean needsTimeout = old.isOff() || orderBy != null || inFlight > 0;
-        final long timeoutMs = options.value(TIMEOUT)
-                .map(QueueCreation::timeoutMs)
+        final boolean needsTimeout = old.isOff() || orderBy != null || inFlight > 0 || options.has(BACKOFF);
+        final long timeoutMs = durationMs(TIMEOUT)
                 .orElse(old.redeliverMs() == 0 && needsTimeout ? DEFAULT_TIMEOUT_MS : old.redeliverMs());
-        final long backoffMs = old.isOff() ? DEFAULT_BACKOFF_MS : old.backoffMs();
+        final long backoffMs = durationMs(BACKOFF).orElse(old.isOff() ? DEFAULT_BACKOFF_MS : old.backoffMs());
+        require(
+                !options.has(BACKOFF) || backoffMs >= timeoutMs,
+                BACKOFF + " is the longest wait, so it can't be below the timeout of " + timeoutMs + " ms");
         final long attempts = number(ATTEMPTS, old.isOff() ? DEFAULT_ATTEMPTS : old.maxDeliveries(), Integer.MAX_VALUE);
         final byte[] defaultDeadLetters =
                 (new String(stream, StandardCharsets.ISO_8859_1) + ":dead").getBytes(StandardCharsets.ISO_8859_1);
@@ -130,6 +147,16 @@ final class QueueCreation {
         }
         commands.add(words(Stream.concat(Stream.of("XGROUP", "POLICY", stream, group), policy.options().stream())
                 .toArray()));
+    }
+
+    private void planRate(final byte[] group, final Rate rate, final Rate old) {
+        if (!rate.text().equals(old.text())) {
+            neededLevel = Level.VERSION_0_7;
+            commands.add(
+                    rate.isOn()
+                            ? words("XGROUP", "RATE", stream, group, rate.messages(), rate.spanMs())
+                            : words("XGROUP", "RATE", stream, group, "OFF"));
+        }
     }
 
     private void planSchedule(final byte[] later) {
@@ -176,8 +203,9 @@ final class QueueCreation {
         final long level = StreamReplies.number(
                 StreamReplies.array(client.command("LEVEL"), 1).get(0));
         require(
-                level >= Level.VERSION_0_5,
-                "a queue needs feature level " + Level.VERSION_0_5 + ", and the cluster has level " + level);
+                level >= neededLevel,
+                (neededLevel > Level.VERSION_0_5 ? "with these options, " : "") + "a queue needs feature level "
+                        + neededLevel + ", and the cluster has level " + level);
         final List<Reply> replies = StreamReplies.array(
                 StreamWrites.checked(List.of(words("exec")), client.transaction(commands)), commands.size());
         commands.forEach(command ->
@@ -208,13 +236,36 @@ final class QueueCreation {
     }
 
     /** A bare 30 could be meant as seconds. */
-    private static long timeoutMs(final byte[] word) {
-        final Duration timeout = TimeText.duration(Words.text(word));
-        if (timeout == null || timeout.toDays() >= MAX_TIMEOUT_DAYS || timeout.toMillis() < 1) {
-            throw new CommandFailure(
-                    "nothing was sent: " + TIMEOUT + " needs a duration with a unit, such as 30s or 5m", Options.WRONG);
+    private Optional<Long> durationMs(final String option) {
+        return options.value(option).map(word -> {
+            final Duration duration = TimeText.duration(Words.text(word));
+            if (duration == null || duration.toDays() >= MAX_TIMEOUT_DAYS || duration.toMillis() < 1) {
+                throw new CommandFailure(
+                        "nothing was sent: " + option + " needs a duration with a unit, such as 30s or 5m",
+                        Options.WRONG);
+            }
+            return duration.toMillis();
+        });
+    }
+
+    private static Rate rate(final String text) {
+        if (text.equalsIgnoreCase("off")) {
+            return Rate.OFF;
         }
-        return timeout.toMillis();
+        final String[] parts = text.replaceFirst("/(?=[a-z])", "/1").split("/", -1);
+        final long messages = Words.number(parts[0]);
+        final Duration span = parts.length == 2 ? TimeText.duration(parts[1]) : null;
+        if (messages < 1
+                || messages > Integer.MAX_VALUE
+                || span == null
+                || span.compareTo(MIN_RATE_SPAN) < 0
+                || span.compareTo(MAX_RATE_SPAN) > 0) {
+            throw new CommandFailure(
+                    "nothing was sent: " + RATE
+                            + " needs a number of jobs and a span from 100ms to 31d, such as 10/1s, or off",
+                    Options.WRONG);
+        }
+        return new Rate(messages, span.toMillis(), 0);
     }
 
     private static void require(final boolean holds, final String otherwise) {

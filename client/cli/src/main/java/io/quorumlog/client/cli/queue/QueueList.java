@@ -84,6 +84,10 @@ final class QueueList {
                         json.writeNumberField("delayed", later);
                         json.writeObjectField("dead", dead);
                         json.writeBooleanField("paused", counts.isPaused());
+                        if (counts.rate().isOn()) {
+                            json.writeNumberField("rate", counts.rate().messages());
+                            json.writeNumberField("rate_ms", counts.rate().spanMs());
+                        }
                     }),
                     StandardCharsets.UTF_8));
         } else if (printer.isForPerson()) {
@@ -91,7 +95,8 @@ final class QueueList {
                 printer.line(COLUMNS.formatted(
                         "queue", "group", "ready", "in flight", "retrying", "delayed", "dead", "state"));
             }
-            printer.line(COLUMNS.formatted(columns));
+            printer.line(COLUMNS.formatted(columns)
+                    + (counts.rate().isOn() ? ", rate " + counts.rate().text() : ""));
         } else {
             printer.line(Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
         }

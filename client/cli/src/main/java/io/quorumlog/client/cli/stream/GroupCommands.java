@@ -15,6 +15,7 @@ import io.quorumlog.codec.text.TimeText;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -103,11 +104,26 @@ public final class GroupCommands {
         }
         final long left = requeue.all(report, errors::line);
         if (left > 0) {
-            throw new StreamException("dead letters that remain: " + left);
+            throw new StreamException(
+                    "dead letters that remain: " + left + (targets.isEmpty() ? deadLetterHint() : ""));
         }
         if (targets.isEmpty()) {
-            errors.line("there are no dead letters to requeue" + (options.group() == null ? "" : " for that group"));
+            errors.line("there are no dead letters to requeue" + (options.group() == null ? "" : " for that group")
+                    + deadLetterHint());
         }
+    }
+
+    /** For an operator who has named a queue instead of its dead-letter stream. */
+    private String deadLetterHint() {
+        final GroupReader reader = new GroupReader(client, stream);
+        return Objects.requireNonNullElse(reader.groups(), List.<GroupReader.Group>of()).stream()
+                .map(group -> reader.policy(group.name()).deadLetters())
+                .filter(Objects::nonNull)
+                .map(ReplyPrinter::escaped)
+                .findFirst()
+                .map(name -> "; '" + ReplyPrinter.escaped(stream)
+                        + "' is a queue, so for its dead letters, run requeue " + name)
+                .orElse("");
     }
 
     private static MessageId id(String text) {

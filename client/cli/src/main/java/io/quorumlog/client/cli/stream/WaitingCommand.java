@@ -8,7 +8,9 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.JsonLine;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.Waiting;
 import io.quorumlog.codec.resp.Reply;
@@ -20,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** {@code waiting}: tells why messages wait, a line for each schedule, each group at MAXPENDING and each ORDERBY key. */
+/** {@code waiting}: tells why messages wait, a line for each schedule, each group at a limit and each ORDERBY key. */
 @NullMarked
 final class WaitingCommand {
     private static final byte[] NONE = {};
@@ -55,7 +57,9 @@ final class WaitingCommand {
             final Reply reply = client.command(words("XINFO", "WAITING", stream));
             schedule(stream, StreamReplies.isNoStream(reply) ? Waiting.Schedule.NONE : Waiting.Schedule.of(reply));
         } else if (groups != null) {
-            groups.stream().filter(group -> group.pending() > 0).forEach(group -> group(stream, group.name()));
+            groups.stream()
+                    .filter(group -> group.pending() + group.lag() > 0)
+                    .forEach(group -> group(stream, group.name()));
         }
         return groups != null;
     }
@@ -90,6 +94,9 @@ final class WaitingCommand {
         // Version 0.5 refuses FULL.
         final Waiting.Group group = Waiting.Group.of(
                 full instanceof Reply.Failure ? client.command(words("XINFO", "WAITING", stream, name)) : full);
+        if (full instanceof Reply.Array map && StreamReplies.optional(map.values(), "rate") != null) {
+            rate(stream, name, GroupCounts.of(full));
+        }
         if (group.isFull()) {
             print(
                     stream,
@@ -116,6 +123,27 @@ final class WaitingCommand {
         if (others > 0) {
             print(stream, name, "other-keys", others, others + " waiting for other keys", List.of(), json -> {});
         }
+    }
+
+    private void rate(final byte[] stream, final byte[] group, final GroupCounts counts) {
+        final Rate rate = counts.rate();
+        final long messages = counts.ready() + counts.retrying() - counts.delayedRetries();
+        if (messages == 0) {
+            return;
+        }
+        print(
+                stream,
+                group,
+                "rate",
+                messages,
+                messages + " waiting under the rate limit of " + rate.text() + ", which has room "
+                        + (rate.isReached() ? "at " + Instant.ofEpochMilli(rate.limitedUntilMs()) : "now"),
+                List.of(rate.messages(), rate.spanMs(), rate.limitedUntilMs()),
+                json -> {
+                    json.writeNumberField("rate", rate.messages());
+                    json.writeNumberField("rate_ms", rate.spanMs());
+                    json.writeNumberField("limited_until_ms", rate.limitedUntilMs());
+                });
     }
 
     private void key(final byte[] stream, final byte[] group, final Waiting.Key key) {
