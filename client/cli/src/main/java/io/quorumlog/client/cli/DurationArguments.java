@@ -32,6 +32,7 @@ final class DurationArguments {
         return switch (Words.command(words)) {
             case "pexpire" -> List.of(2);
             case "xclaim", "xautoclaim" -> List.of(4);
+            case "xgroup" -> Keywords.at(words, 1).equals("rate") ? List.of(5) : after(BEFORE_MILLISECONDS, words);
             default -> after(BEFORE_MILLISECONDS, words);
         };
     }
