@@ -1,37 +1,28 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.command.stream.GroupSources.Source;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
-import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
-import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.Delivery;
-import io.quorumlog.stream.queue.DeliveryGate;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XREADGROUP. It is pipelined, so an XACK before it shares its commit. A long one runs in parts. */
 public final class XReadGroup extends StreamsRead {
-
-    private static final String MEANINGLESS_ID =
-            "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
-                    + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
-                    + " just return an empty result set.";
 
     /** As the count of a part: it is a message's last allowed delivery. */
     private static final int LAST_DELIVERY = -1;
@@ -42,18 +33,8 @@ public final class XReadGroup extends StreamsRead {
     private static final int ANY = -1;
     private static final int NONE = -2;
 
-    /**
-     * @param after null for new messages; otherwise the consumer's pending messages after this ID are wanted
-     * @param error of the ID, which Redis reports only if the group exists
-     */
-    private record Source(
-            UnsafeBuffer name,
-            @Nullable StreamId after,
-            @Nullable String error) {}
-
     private final Groups groups;
-    private final List<Source> sources = new ArrayList<>();
-    private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
+    private final GroupSources sources;
 
     /** New messages per stream: an equal share of the most that a call returns, but at least one. Under MAXCOUNT, each may take all. */
     private int share;
@@ -61,16 +42,12 @@ public final class XReadGroup extends StreamsRead {
     /** The messages of the sources that the current pass has served. */
     private long replied;
 
-    private int sourceBytes;
-    private long planBytes;
-
     /** For each source, when it may have a message although it does not change. */
     private long[] nextDueMs = {};
 
     /** The only source that may deliver, because it has a last allowed delivery; otherwise whether ANY or NONE may have one. */
     private int alone;
 
-    private boolean mayRedeliver;
     /** The messages that its deliveries have changed or looked past. */
     private long passed;
 
@@ -88,26 +65,19 @@ public final class XReadGroup extends StreamsRead {
         groups = streams.groups();
         parts = call.parts().perPosition();
         consumer = new GroupConsumer(groups);
+        sources = new GroupSources(this, consumer);
     }
 
     @Override
     void parseSource(final UnsafeBuffer name, final ArgumentCursor id) {
-        if (sources.isEmpty()) {
-            group.wrap(id.request().argumentBytes(groupAt));
-            consumer.name.wrap(id.request().argumentBytes(groupAt + 1));
-        }
-        final StreamId after = id.accept('>') ? null : new StreamId();
-        final String error =
-                after == null || id.acceptId(after) ? null : id.accept('$') ? MEANINGLESS_ID : Errors.INVALID_ID;
-        sources.add(new Source(name, after, error));
-        sourceBytes += SOURCE_BYTES + name.capacity();
+        sources.parse(name, id);
     }
 
     @Override
     public byte[] group() {
-        return ByteBuffer.allocate(Long.BYTES + group.capacity())
+        return ByteBuffer.allocate(Long.BYTES + sources.group.capacity())
                 .putLong(claimMs)
-                .put(group.byteArray())
+                .put(sources.group.byteArray())
                 .array();
     }
 
@@ -122,7 +92,7 @@ public final class XReadGroup extends StreamsRead {
 
     @Override
     public int bytes() {
-        return group.capacity() + consumer.name.capacity() + sourceBytes + (served == null ? 0 : (int) planBytes);
+        return sources.bytes() + (served == null ? 0 : (int) sources.planBytes);
     }
 
     @Override
@@ -135,13 +105,13 @@ public final class XReadGroup extends StreamsRead {
     public Result poll(final Result result) {
         final boolean continues = served != null;
         if (served == null) {
-            final CommandError error = check();
+            final CommandError error = sources.check();
             if (error != null && !parts.isResumed()) {
                 return result.error(error);
             }
             // An error must not hide what is delivered already. Under MAXCOUNT, the earlier leader has chosen by
             // priority.
-            share = error != null || (hasPriorities() && parts.isResumed()) ? 0 : share;
+            share = error != null || (hasPriorities() && parts.isResumed()) ? 0 : equalShare();
             replied = 0;
             if (hasBlockOption() || parts.isResumed()) {
                 consumer.makeCreationOptional();
@@ -162,15 +132,10 @@ public final class XReadGroup extends StreamsRead {
         }
         served = null;
         // A message for a stream that an earlier part has passed would wake nobody again.
-        if (answeredStreams == 0
-                && parts.wasInterrupted()
-                && mayLookFurther()
-                && sources.stream()
-                        .anyMatch(source ->
-                                !select(source) || (hasNew() && newDelivery().hasWork()))) {
+        if (answeredStreams == 0 && parts.wasInterrupted() && mayLookFurther() && sources.mayHaveChanged()) {
             return parts.endSlice(result.outcome(Outcome.YIELD));
         }
-        if (continues && mayRedeliver) {
+        if (continues && sources.mayRedeliver) {
             Arrays.setAll(nextDueMs, i -> Math.min(nextDueMs[i], groups.nowMs() + 1000));
         }
         return parts.endSlice(reply(planned, result));
@@ -183,6 +148,11 @@ public final class XReadGroup extends StreamsRead {
         final Source source = sources.get(position);
         final StreamId after = source.after();
         return after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
+    }
+
+    private int equalShare() {
+        final int sharing = hasPriorities() ? 1 : Math.max(1, sources.answering);
+        return (int) mostOfStream(Math.max(1, Lookups.MAX_MESSAGES / sharing));
     }
 
     private boolean hasPriorities() {
@@ -201,10 +171,10 @@ public final class XReadGroup extends StreamsRead {
             return position < 0 ? NONE : position;
         }
         final int start = Hashing.hash(call.lastIndex()) >>> 1;
-        for (int i = 0; mayRedeliver && !hasPriorities() && sources.size() > 1 && i < sources.size(); i++) {
+        for (int i = 0; sources.mayRedeliver && !hasPriorities() && sources.size() > 1 && i < sources.size(); i++) {
             final int at = (start % sources.size() + i) % sources.size();
-            if (sources.get(at).after() == null && select(sources.get(at))) {
-                final Delivery next = newDelivery();
+            if (sources.get(at).after() == null && sources.select(sources.get(at))) {
+                final Delivery next = sources.newDelivery();
                 if (!next.plan(1, true)) {
                     break;
                 }
@@ -216,72 +186,8 @@ public final class XReadGroup extends StreamsRead {
         return ANY;
     }
 
-    private Delivery newDelivery() {
-        return new Delivery(streams, claimMs, !isNoAck);
-    }
-
     private boolean mayLookFurther() {
         return parts.canResume() || passed < MAX_PASSED_IN_TRANSACTION;
-    }
-
-    /** Sets {@link #share} and {@link #planBytes}, or returns the error. */
-    private @Nullable CommandError check() {
-        int answering = 0;
-        planBytes = ReplyPlan.PART_BYTES;
-        for (final Source source : sources) {
-            final CommandError error = check(source);
-            if (error != null) {
-                return error;
-            }
-            final boolean redelivers = Delivery.mayRedeliver(groups, claimMs);
-            mayRedeliver |= redelivers;
-            if (source.after() != null
-                    || hasNew()
-                    || (redelivers && groups.row().pending() > 0)) {
-                final long pending = source.after() == null ? 0 : consumer.pending(mostOfStream(maxCount));
-                answering++;
-                planBytes += 3 * ReplyPlan.PART_BYTES
-                        + source.name().capacity()
-                        + pending * IdList.BYTES_PER_ID
-                        + (1 + pending / Lookups.MAX_MESSAGES) * (ReplyPlan.PART_BYTES + streams.snapshot().length);
-            }
-        }
-        share = (int) mostOfStream(
-                hasPriorities()
-                        ? Math.min(maxCount, Lookups.MAX_MESSAGES)
-                        : Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering)));
-        planBytes += mayRedeliver
-                ? 2L * IdList.BYTES_PER_ID * Math.min(share * answering, Lookups.MAX_MESSAGES + answering)
-                : 0;
-        return call.memoryError(planBytes);
-    }
-
-    private @Nullable CommandError check(final Source source) {
-        if (!streams.select(source.name(), 0, source.name().capacity()) || !groups.select(group, 0, group.capacity())) {
-            return CommandError.of(Lookups.noStreamOrGroup(source.name().byteArray(), group.byteArray())
-                    + " in XREADGROUP with GROUP option");
-        }
-        if (source.error() != null) {
-            return CommandError.of(source.error());
-        }
-        if (isNoAck && source.after() == null && !Delivery.allowsNoAck(groups)) {
-            return CommandError.of(
-                    "ERR NOACK can't be used with ORDERBY, because only XACK frees a key for its next message");
-        }
-        if (!streams.room().has(TableRoom.Use.CONSUMER) && !consumer.select()) {
-            return Lookups.tableError(streams, TableRoom.Use.CONSUMER);
-        }
-        final boolean isRefused = source.after() == null && !isNoAck && new DeliveryGate(streams).refusesNew();
-        return isRefused && hasNew() && !newDelivery().hasWork() ? Lookups.pendingError(streams, 1) : null;
-    }
-
-    private boolean hasNew() {
-        return streams.tree().hasAfter(groups.row().lastId());
-    }
-
-    /** Returns false if the stream or the group was deleted after an earlier part. */
-    private boolean select(final Source source) {
-        return streams.find(source.name(), 0, source.name().capacity()) && groups.select(group, 0, group.capacity());
     }
 
     private Outcome deliverNew(final Source source, final ReplyPlan planned) {
@@ -291,11 +197,11 @@ public final class XReadGroup extends StreamsRead {
             replied += Math.abs(parts.total());
             return Outcome.TAKEN;
         }
-        if (!select(source)) {
+        if (!sources.select(source)) {
             return Outcome.TAKEN;
         }
         final boolean isSeenDue = consumer.selectForRead();
-        final Delivery delivery = newDelivery();
+        final Delivery delivery = sources.newDelivery();
         final int wanted = hasPriorities()
                 ? (int) Math.max(0, Math.min(share, Math.min(maxCount, Lookups.MAX_MESSAGES) - replied))
                 : share;
@@ -345,7 +251,7 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private Outcome deliverAgain(final Source source, final StreamId after, final ReplyPlan planned) {
-        final boolean exists = select(source);
+        final boolean exists = sources.select(source);
         final PendingHistory listing = history == null
                 ? new PendingHistory(call, parts, consumer, after, mostOfStream(room()), exists)
                 : history;
