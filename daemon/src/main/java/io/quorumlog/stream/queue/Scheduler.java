@@ -6,6 +6,7 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.ScheduleFigures;
+import io.quorumlog.stream.DueClock;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;

@@ -1,4 +1,4 @@
-package io.quorumlog.stream.queue;
+package io.quorumlog.stream;
 
 import java.util.concurrent.TimeUnit;
 
