@@ -23,6 +23,7 @@ public final class ClockWatch {
     private boolean hasSaidUnconfirmed;
     private int saidLeaps;
     private boolean isLogAhead;
+    private boolean hasMajority = true;
 
     public ClockWatch(final ClusterClock clock, final ReplicaPort replica, final ClockNews news) {
         this.clock = clock;
@@ -32,6 +33,10 @@ public final class ClockWatch {
 
     /** Looks once a turn, between the replica's timers and what it sends. */
     public void onIteration(final long nowNs) {
+        if (clock.hasMajority() != hasMajority) {
+            hasMajority = !hasMajority;
+            replica.onClockMajority(hasMajority);
+        }
         if (clock.isPending()) {
             return;
         }

@@ -363,6 +363,17 @@ public final class ClusterClock {
         return agreeing >= ENOUGH;
     }
 
+    /** Whether a majority of the voters' clocks agree with the time that stamps entries. A cluster of one or two can't compare them. */
+    boolean hasMajority() {
+        int lead = isContradicted ? -1 : 1;
+        for (final Peer peer : peers) {
+            if (isVoter.test(peer.id)) {
+                lead += agreesWithStamps(peer) ? 1 : -1;
+            }
+        }
+        return !canCompare() || (!isPending && lead > 0);
+    }
+
     /** How often the own clock has leapt by more than a minute and counted, as too few could be asked. */
     int unconfirmedLeaps() {
         return unconfirmedLeaps;

@@ -34,7 +34,6 @@ import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.space.SpaceManager;
 import io.quorumlog.status.LevelMessages;
-import io.quorumlog.stream.DueClock;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
@@ -97,7 +96,7 @@ public final class Replica implements ReplicaPort {
     private final BatchAssembler assembler;
 
     private final Streams streams;
-    private final DueClock dueClock = new DueClock();
+
     private final OutageTracker outages;
 
     private final List<BackgroundTask> tasks;
@@ -249,7 +248,7 @@ public final class Replica implements ReplicaPort {
                 new LagCollector(raft, log, table.rows(), streams, environment.listener()::onGroupWarning);
         streams.scheduleWarnings().logTo(environment.listener()::onGroupWarning);
         streams.room().logTo(environment.listener()::onGroupWarning);
-        final Scheduler scheduler = new Scheduler(raft, table.rows(), proposer, streams, dueClock, space::moveRefusal);
+        final Scheduler scheduler = new Scheduler(raft, table.rows(), proposer, streams, space::moveRefusal);
         measures = new ReplicaMetrics(config, raft, lags, scheduler);
         hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
         marks = new MarkTimer(log);
@@ -297,7 +296,7 @@ public final class Replica implements ReplicaPort {
         // The rest prepares what requests are checked against: free space, due times and rights.
         space.beforeRequests(now);
         streams.time(wallClockMs, !environment.settings().isReadOnly() && space.trustsClock(now, wallClockMs));
-        dueClock.time(now, wallClockMs);
+        streams.dueClock().time(now, wallClockMs);
         environment.listener().onIteration(now);
         outages.update();
         sessions.setPolicy(environment.host().accessPolicy());
@@ -305,7 +304,12 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onClockConfirmed(final long wallClockMs) {
-        dueClock.confirm(wallClockMs);
+        streams.dueClock().confirm(wallClockMs);
+    }
+
+    @Override
+    public void onClockMajority(final boolean agrees) {
+        streams.dueClock().setMajority(agrees);
     }
 
     @Override

@@ -27,6 +27,9 @@ public interface ReplicaPort {
     /** The clocks of two other members agree with this time, so a jump to it applies to scheduled messages at once. */
     void onClockConfirmed(long wallClockMs);
 
+    /** Whether a majority of the voters' clocks agree with this member's time has changed. It is true at first. */
+    void onClockMajority(boolean agrees);
+
     /**
      * More records are durable.
      *

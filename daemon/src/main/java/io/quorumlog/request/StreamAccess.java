@@ -54,14 +54,19 @@ public final class StreamAccess {
      * must ask {@link Call#changeDenial}.
      */
     public void requireForRepeat(final Request request) {
-        require(StreamRight.ADD, request);
-        if (denial != null) {
-            denial = null;
-            require(StreamRight.CONSUME, request);
-        }
+        requireEither(StreamRight.ADD, StreamRight.CONSUME, request);
         if (denial != null) {
             denial = null;
             require(StreamRight.MANAGE, request);
+        }
+    }
+
+    /** A refusal names the second right. */
+    public void requireEither(final StreamRight one, final StreamRight other, final Request request) {
+        require(one, request);
+        if (denial != null) {
+            denial = null;
+            require(other, request);
         }
     }
 

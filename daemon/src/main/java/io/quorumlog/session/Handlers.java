@@ -20,6 +20,7 @@ import io.quorumlog.command.log.ReadCommand;
 import io.quorumlog.command.log.RecordsCommand;
 import io.quorumlog.command.stream.AckCommand;
 import io.quorumlog.command.stream.AddCommand;
+import io.quorumlog.command.stream.CancelCommand;
 import io.quorumlog.command.stream.ClaimCommand;
 import io.quorumlog.command.stream.ConfigCommand;
 import io.quorumlog.command.stream.DeleteCommand;
@@ -91,6 +92,7 @@ final class Handlers {
             case XDEL -> deleteMessages;
             case XDELEX, XACKDEL -> new DeleteExCommand(command, connection.call());
             case XNACK -> new NackCommand();
+            case XCANCEL -> new CancelCommand();
             case XSETID -> new SetIdCommand();
             case XCFGSET -> new ConfigCommand();
             case XRANGE, XREVRANGE -> new RangeCommand();

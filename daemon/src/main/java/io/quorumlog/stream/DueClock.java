@@ -13,6 +13,7 @@ public final class DueClock {
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private boolean hasBegun;
+    private boolean hasMajority = true;
     private long nowNs;
     private boolean isDistrusted;
     private long jumpedNs;
@@ -37,6 +38,15 @@ public final class DueClock {
     public void confirm(final long wallMs) {
         isDistrusted &= !agree(wallMs - monotonicMs(), wallOffsetMs);
         trustedOffsetMs = isDistrusted ? trustedOffsetMs : wallOffsetMs;
+    }
+
+    public void setMajority(final boolean agrees) {
+        hasMajority = agrees;
+    }
+
+    /** Whether a majority of the voters' clocks agree with the wall clock. */
+    public boolean hasMajority() {
+        return hasMajority;
     }
 
     public long nowMs() {

@@ -12,6 +12,8 @@ import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableShare;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  't' | stream number (8)                        last ID read (16) | rows (8) | errors (8) | last ID when it was set (16) | names
- *  't' | stream number (8) | time (8) | ID (16)
+ *  't' | stream number (8) | time (8) | ID (16)   the hash of its key (16), if it has a row in {@link ScheduleKeys}
  * </pre>
  *
  * The names are those of the stream, the field and the target, each after its length (2). Times and IDs in keys are big-endian.
@@ -31,18 +33,24 @@ public final class ScheduleRows {
     public static final byte TYPE = RowKind.SCHEDULE.type;
     public static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
-    public static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
-    public static final int CONFIGURE_BYTES =
-            ROW_EFFECT_BYTES + TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES;
+    private static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
+    private static final int KEYED_EFFECT_BYTES = ROW_EFFECT_BYTES + ScheduleKey.LENGTH + ScheduleKeys.EFFECT_BYTES;
+    public static final int CONFIGURE_BYTES = 2 * (ROW_EFFECT_BYTES + TableEntry.MAX_ROW_BYTES);
 
-    /** Is added to the time of the next attempt to move a message that is too big. */
+    /** A message with a key counts as this many towards the {@link #limit}. */
+    public static final int KEYED_WEIGHT = 3;
+
+    /** Is added to the time of the next attempt to move a message that is too big, or whose rule can't be evaluated. */
     public static final long HELD = 1L << 62;
     /** The time of a message whose field can't be read. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final int STATE_LENGTH = 4 * Long.BYTES;
-    public static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
-    public static final int ADD_BYTES = ROW_EFFECT_BYTES + STORE_BYTES;
+    private static final int STORE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH + STATE_LENGTH;
+
+    /** Covers the change or the replacement of one message's rows, and {@link #store}. */
+    public static final int CHANGE_BYTES = 2 * KEYED_EFFECT_BYTES + STORE_BYTES;
+
     private static final int NAMES_OFFSET = STATE_LENGTH + 2 * Long.BYTES;
     private static final int NAME = 0;
     private static final int FIELD = 1;
@@ -51,10 +59,25 @@ public final class ScheduleRows {
     /** The rows may take the table's size divided by this. */
     private static final int TABLE_SHARE = 4;
 
-    /** A message's row. */
-    public record Entry(long timeMs, StreamId id) {
+    /** When a recurring message's next time was computed, and by which rule. */
+    public record Series(long computedMs, long ruleHash) {}
+
+    /** A message's rows. */
+    public record Entry(
+            long timeMs,
+            StreamId id,
+            @Nullable ScheduleKey key,
+            @Nullable Series series) {
         public static final Entry LOWEST = new Entry(0, new StreamId());
         public static final Entry BEFORE_HELD = new Entry(HELD, new StreamId());
+
+        public Entry(final long timeMs, final StreamId id) {
+            this(timeMs, id, null, null);
+        }
+
+        public Entry at(final long newTimeMs) {
+            return new Entry(newTimeMs, id, key, series);
+        }
 
         public boolean isHeld() {
             return timeMs >= HELD;
@@ -76,6 +99,7 @@ public final class ScheduleRows {
     private final RowMap rows;
     private final Proposer proposer;
     private final Streams streams;
+    private final ScheduleKeys keys;
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
@@ -87,6 +111,16 @@ public final class ScheduleRows {
         this.rows = rows;
         this.proposer = proposer;
         this.streams = streams;
+        keys = new ScheduleKeys(rows, proposer, streams.row());
+    }
+
+    public ScheduleKeys keys() {
+        return keys;
+    }
+
+    /** The time of a message that is tried again in a minute. */
+    public static long heldFrom(final long nowMs) {
+        return HELD + nowMs + TimeUnit.MINUTES.toMillis(1);
     }
 
     public boolean isOn() {
@@ -113,14 +147,24 @@ public final class ScheduleRows {
     }
 
     private UnsafeBuffer key(final Entry entry) {
-        buffer.putLong(SETTINGS_KEY_LENGTH, entry.timeMs(), BIG_ENDIAN);
-        buffer.putLong(SETTINGS_KEY_LENGTH + Long.BYTES, entry.id().ms(), BIG_ENDIAN);
-        buffer.putLong(SETTINGS_KEY_LENGTH + 2 * Long.BYTES, entry.id().sequence(), BIG_ENDIAN);
+        putTimeAndId(entry, buffer);
         return key();
     }
 
+    private static void putTimeAndId(final Entry entry, final UnsafeBuffer buffer) {
+        buffer.putLong(SETTINGS_KEY_LENGTH, entry.timeMs(), BIG_ENDIAN);
+        buffer.putLong(SETTINGS_KEY_LENGTH + Long.BYTES, entry.id().ms(), BIG_ENDIAN);
+        buffer.putLong(SETTINGS_KEY_LENGTH + 2 * Long.BYTES, entry.id().sequence(), BIG_ENDIAN);
+    }
+
+    /** Whether a row has the type and the stream of a key. */
+    static boolean hasPrefix(final Row found, final UnsafeBuffer key) {
+        return found.buffer().getByte(found.keyOffset()) == key.getByte(0)
+                && found.buffer().getLong(found.keyOffset() + 1) == key.getLong(1);
+    }
+
     /** Reads the state, and returns whether SCHEDULE is on. */
-    boolean load() {
+    public boolean load() {
         if (!isOn()) {
             return false;
         }
@@ -171,9 +215,11 @@ public final class ScheduleRows {
     /** The first row after another one; null if there is none. */
     public @Nullable Entry after(final @Nullable Entry previous) {
         if (!rows.findAfter(key(previous == null ? Entry.LOWEST : previous), 0, KEY_LENGTH, row)
-                || row.buffer().getByte(row.keyOffset()) != TYPE
-                || row.buffer().getLong(row.keyOffset() + 1) != buffer.getLong(1)) {
+                || !hasPrefix(row, buffer)) {
             return null;
+        }
+        if (row.valueLength() > 0) {
+            return Objects.requireNonNull(keys.find(ScheduleKey.read(row.buffer(), row.valueOffset())));
         }
         final int at = row.keyOffset() + SETTINGS_KEY_LENGTH;
         return new Entry(
@@ -191,28 +237,83 @@ public final class ScheduleRows {
         return streams.maxTableBytes() / TABLE_SHARE / (KEY_LENGTH + RowMap.ROW_OVERHEAD);
     }
 
+    /** How much of the limit the rows of all streams take. */
+    public long used() {
+        return rows.count(TYPE) + (KEYED_WEIGHT - 1L) * rows.count(ScheduleKeys.TYPE);
+    }
+
+    private long usedByStream() {
+        return load()
+                ? entries
+                        + (KEYED_WEIGHT - 1)
+                                * streams.room().bytesOfStream(RowKind.SCHEDULE_KEY)
+                                / ScheduleKeys.ROW_BYTES
+                : 0;
+    }
+
     /** Whether the selected stream may add a row after it has added this many. */
-    public boolean hasRoomAfter(final long added) {
-        final long used = rows.count(TYPE) + added;
+    private boolean hasRoomAfter(final long added) {
+        final long used = used() + added;
         return used < limit()
-                || (load() ? entries : 0) + added < TableShare.of(Math.max(used, limit() + 1), limit() + limit() / 7);
+                || usedByStream() + added < TableShare.of(Math.max(used, limit() + 1), limit() + limit() / 7);
+    }
+
+    /** Whether all messages of the selected stream fit if they get new rows. */
+    public boolean fitsAll(final boolean withKeys) {
+        return hasRoomAfter(streams.row().length * (withKeys ? KEYED_WEIGHT : 1) - usedByStream());
     }
 
     /** Whether the selected stream has a schedule, and one more message in it would exceed the {@link #limit}. */
     public boolean isAtLimit() {
-        return load() && !hasRoomAfter(Math.max(0, streams.row().length - entries));
+        if (!load()) {
+            return false;
+        }
+        // The rows of canceled messages are about to be dropped, so they do not count.
+        final long missingRows = streams.row().length - entries;
+        return !hasRoomAfter(missingRows > 0 && keys.hasField() ? KEYED_WEIGHT * missingRows : missingRows);
+    }
+
+    /** Covers adding or removing the rows of this many messages, and {@link #store}. Returns false if Raft accepts nothing now. */
+    public boolean reserve(final int messages) {
+        return proposer.reserve(
+                0, 0, messages * (keys.hasField() ? KEYED_EFFECT_BYTES : ROW_EFFECT_BYTES) + STORE_BYTES);
+    }
+
+    /** Gives a message other rows. Returns false if Raft accepts nothing now. */
+    public boolean replace(final Entry old, final Entry next) {
+        if (!reserve(2)) {
+            return false;
+        }
+        remove(old);
+        add(next);
+        store();
+        return true;
     }
 
     // Changes. The caller has reserved their effects.
 
+    /** Deletes the settings and the rows of a stream, which need not exist. */
+    public void clear(final long streamNumber) {
+        proposer.clear(key(streamNumber, buffer), SETTINGS_KEY_LENGTH);
+        keys.clear(streamNumber);
+    }
+
     /** The rows of the messages stay if only the target changes. */
-    public void configure(final @Nullable Schedule schedule) {
+    public void configure(final @Nullable Schedule schedule, final @Nullable UnsafeBuffer keyField) {
         final Schedule old = settings();
-        final boolean keepsRows = old != null && schedule != null && old.field().equals(schedule.field()) && load();
+        final boolean keepsRows = old != null
+                && schedule != null
+                && old.field().equals(schedule.field())
+                && Objects.equals(keys.field(), keyField)
+                && load();
         if (!keepsRows) {
-            if (old != null) {
-                proposer.clear(key(), SETTINGS_KEY_LENGTH);
+            if (keys.after(null) != null) {
+                streams.scheduleWarnings().onKeysCleared();
             }
+            if (old != null) {
+                clear(streams.row().number);
+            }
+            keys.setField(keyField);
             lastRead.set(0, 0);
             lastAtStart.set(streams.row().lastId());
             entries = 0;
@@ -241,13 +342,26 @@ public final class ScheduleRows {
         buffer.putLong(offset + 3 * Long.BYTES, errors, LITTLE_ENDIAN);
     }
 
+    /** Also removes the rows that had its key. */
     public void add(final Entry entry) {
-        proposer.put(key(entry), KEY_LENGTH, 0);
+        final ScheduleKey key = entry.key();
+        if (key != null) {
+            final Entry old = keys.find(key);
+            if (old != null) {
+                remove(old);
+            }
+            keys.put(key, entry);
+            key.write(buffer, KEY_LENGTH);
+        }
+        proposer.put(key(entry), KEY_LENGTH, key == null ? 0 : ScheduleKey.LENGTH);
         entries++;
         errors += entry.isHeld() ? 1 : 0;
     }
 
     public void remove(final Entry entry) {
+        if (entry.key() != null) {
+            keys.delete(entry.key());
+        }
         proposer.delete(key(entry), KEY_LENGTH);
         entries--;
         errors -= entry.isHeld() ? 1 : 0;
@@ -260,9 +374,9 @@ public final class ScheduleRows {
     }
 
     /** For the message that was added right after {@link #hasReadAll}. */
-    public void addNew(final long timeMs, final StreamId id) {
-        add(new Entry(timeMs, id));
-        lastRead.set(id);
+    public void addNew(final Entry entry) {
+        add(entry);
+        lastRead.set(entry.id());
         store();
     }
 
@@ -275,6 +389,7 @@ public final class ScheduleRows {
 
     /** Checks offline that each schedule has as many rows as it says. */
     public static void audit(final RowMap rows) {
+        auditKeys(rows);
         final long[] missing = {0};
         rows.forEach(TYPE, found -> {
             final boolean isSettings = found.keyLength() == SETTINGS_KEY_LENGTH;
@@ -284,5 +399,24 @@ public final class ScheduleRows {
                     : missing[0] - 1;
         });
         Invariant.check(missing[0] == 0, "a schedule has a wrong number of messages");
+    }
+
+    /** The rows of keys and those of times must name each other. */
+    private static void auditKeys(final RowMap rows) {
+        final UnsafeBuffer wanted = new UnsafeBuffer(new byte[KEY_LENGTH]);
+        final Row time = new Row();
+        final long[] keyed = {0};
+        rows.forEach(TYPE, found -> keyed[0] += found.valueLength() == ScheduleKey.LENGTH ? 1 : 0);
+        Invariant.check(keyed[0] == rows.count(ScheduleKeys.TYPE), "a schedule has a wrong number of keys");
+        rows.forEach(ScheduleKeys.TYPE, found -> {
+            final Entry entry = ScheduleKeys.decode(found);
+            putTimeAndId(entry, key(found.buffer().getLong(found.keyOffset() + 1, LITTLE_ENDIAN), wanted));
+            Invariant.check(
+                    rows.find(wanted, 0, KEY_LENGTH, time)
+                            && time.valueLength() == ScheduleKey.LENGTH
+                            && ScheduleKey.read(time.buffer(), time.valueOffset())
+                                    .equals(entry.key()),
+                    "a key names no scheduled message");
+        });
     }
 }

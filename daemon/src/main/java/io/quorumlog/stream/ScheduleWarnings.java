@@ -2,6 +2,7 @@ package io.quorumlog.stream;
 
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.index.StreamId;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,6 +15,9 @@ public final class ScheduleWarnings {
     private final WarningLimit unreadable = new WarningLimit(MINUTE_NS);
     private final WarningLimit late = new WarningLimit(MINUTE_NS);
     private final WarningLimit ended = new WarningLimit(MINUTE_NS);
+    private final WarningLimit keyless = new WarningLimit(MINUTE_NS);
+    private final WarningLimit keysCleared = new WarningLimit(MINUTE_NS);
+    private final WarningLimit distant = new WarningLimit(MINUTE_NS);
     private final WarningLimit maxAge = new WarningLimit(MINUTE_NS);
     /** A library repeats its option in every XADD. */
     private final WarningLimit trim = new WarningLimit(10 * MINUTE_NS);
@@ -41,6 +45,29 @@ public final class ScheduleWarnings {
                     + GroupLags.text(field.byteArray(), field.capacity()) + "' " + fault
                     + ". If SCHEDULE names the wrong field, set the right one. Otherwise, add the message again with a valid time, and"
                     + " XDEL this one");
+        }
+    }
+
+    public void onKeyless(final StreamId id, final String cause) {
+        if (allows(keyless)) {
+            log.accept("message " + id + " of " + stream() + " stays scheduled without a key, because " + cause
+                    + ". XADD does not replace it, and only XDEL cancels it");
+        }
+    }
+
+    void onKeysCleared() {
+        if (allows(keysCleared)) {
+            log.accept(
+                    "SCHEDULE or REPLACEBY of " + stream()
+                            + " has changed, so its keys are read again once both are set, and its recurring messages start from then");
+        }
+    }
+
+    public void onDistantTime(final long timeMs) {
+        if (allows(distant)) {
+            log.accept("a message of " + stream() + " is scheduled for "
+                    + (timeMs == 0 ? "a time before 2002" : Instant.ofEpochMilli(timeMs))
+                    + ". If the producer meant a delay, it must send a plus sign and a unit, such as +14d");
         }
     }
 

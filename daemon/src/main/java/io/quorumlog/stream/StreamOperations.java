@@ -120,7 +120,8 @@ public final class StreamOperations {
     /** Replaces the settings that {@link StreamSettings#of} has just read. Creates the stream if it does not exist. */
     public boolean configure(final StreamSettings old, final StreamSettings next) {
         final boolean isNew = streams.row().number == 0;
-        final boolean changesSchedule = !Objects.equals(old.schedule(), next.schedule());
+        final boolean changesSchedule =
+                !Objects.equals(old.schedule(), next.schedule()) || !Objects.equals(old.keyField(), next.keyField());
         if (!writer.reserve(IdmpRows.EFFECT_BYTES
                 + 2 * PolicyRows.EFFECT_BYTES
                 + Watches.MARK_BYTES
@@ -141,7 +142,7 @@ public final class StreamOperations {
             streams.policies().putKeptAcknowledged(next.keptAcknowledged());
         }
         if (changesSchedule) {
-            streams.schedules().configure(next.schedule());
+            streams.schedules().configure(next.schedule(), next.keyField());
         }
         streams.watches().onChange();
         return true;

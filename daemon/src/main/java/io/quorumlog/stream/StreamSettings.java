@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,13 +8,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxAgeMs 0 if there is no limit
  * @param keptAcknowledged the value of TRIMACKED, or {@link PolicyRows#KEEPS_ALL}
+ * @param keyField the value of REPLACEBY, which is suspended without a schedule
  */
 public record StreamSettings(
         int idmpSeconds,
         int idmpMaxIds,
         long maxAgeMs,
         long keptAcknowledged,
-        @Nullable Schedule schedule) {
+        @Nullable Schedule schedule,
+        @Nullable UnsafeBuffer keyField) {
     /** Those of the selected stream, or the defaults if it does not exist. */
     public static StreamSettings of(final Streams streams) {
         streams.idmp().readSettings();
@@ -22,7 +25,8 @@ public record StreamSettings(
                 streams.idmp().maxIds(),
                 streams.policies().maxAgeMs(),
                 streams.policies().keptAcknowledged(),
-                streams.schedules().settings());
+                streams.schedules().settings(),
+                streams.schedules().keys().field());
     }
 
     public boolean hasIdmpOf(final StreamSettings other) {

@@ -42,6 +42,7 @@ public final class StreamWriter {
     private final GroupWriter groups;
     private final Watches watches;
     private final IdmpRows idmp;
+    private final ScheduleKeys keys;
     private final int maxMessageBytes;
     private final NativeMemory memory;
     private final ExpandableArrayBuffer smallMessage = new ExpandableArrayBuffer();
@@ -60,6 +61,7 @@ public final class StreamWriter {
             final GroupWriter groups,
             final Watches watches,
             final IdmpRows idmp,
+            final ScheduleKeys keys,
             final NativeMemory memory,
             final int maxEntryBytes) {
         this.memory = memory;
@@ -70,6 +72,7 @@ public final class StreamWriter {
         this.groups = groups;
         this.watches = watches;
         this.idmp = idmp;
+        this.keys = keys;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -125,7 +128,11 @@ public final class StreamWriter {
 
     /** Covers one of the other changes. */
     public boolean reserveChange() {
-        return reserve(changeBytes() + Watches.MARK_BYTES + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES);
+        return reserve(changeBytes()
+                + Watches.MARK_BYTES
+                + IdmpRows.DELETE_BYTES
+                + ScheduleKeys.CLEAR_BYTES
+                + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
     /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
@@ -148,6 +155,7 @@ public final class StreamWriter {
                 + Watches.MARK_BYTES
                 + StreamIndex.dropBytes(stream)
                 + IdmpRows.DELETE_BYTES
+                + ScheduleKeys.CLEAR_BYTES
                 + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
@@ -242,6 +250,7 @@ public final class StreamWriter {
 
         watches.onChange();
         idmp.deleteOfStream();
+        keys.setField(null);
         index.drop(stream);
         groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
@@ -250,13 +259,16 @@ public final class StreamWriter {
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserveDeletion(
-                2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
+        if (!reserveDeletion(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1)
+                + IdmpRows.DELETE_BYTES
+                + ScheduleKeys.CLEAR_BYTES
+                + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
 
         watches.beforeDeleteAll();
         idmp.deleteAll();
+        keys.deleteAllFields();
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);

@@ -44,6 +44,7 @@ public final class Streams {
     private final ScheduleWarnings scheduleWarnings = new ScheduleWarnings(this);
     private final TrimmedPending trimmedPending;
     private final TableRoom room;
+    private final DueClock dueClock = new DueClock();
     private final Row row = new Row();
 
     /** The table's version if the selected stream was stored by the last request, and so equals its row. */
@@ -81,7 +82,16 @@ public final class Streams {
         table.observe(watches);
         idmp = new IdmpRows(rows, proposer, stream);
         writer = new StreamWriter(
-                log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);
+                log,
+                proposer,
+                stream,
+                index,
+                groups.writer(),
+                watches,
+                idmp,
+                schedules.keys(),
+                table.memory(),
+                maxEntryBytes);
         tree = new StreamTree(reader);
         operations = new StreamOperations(this);
         trimmedPending = new TrimmedPending(this);
@@ -293,6 +303,10 @@ public final class Streams {
 
     public ScheduleRows schedules() {
         return schedules;
+    }
+
+    public DueClock dueClock() {
+        return dueClock;
     }
 
     public ScheduleWarnings scheduleWarnings() {

@@ -80,7 +80,7 @@ public final class TableRoom {
             case CONSUMER ->
                 groups.row().policy().isLimited() || groups.consumerBytes() < Math.max(share, limit / CONSUMER_SHARE);
             case IDEMPOTENT_ID -> bytesOfStream(RowKind.IDEMPOTENT_ID) < share;
-            case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) < share;
+            case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;
             case PENDING_MESSAGE -> hasForGroup(0);
         };
@@ -109,7 +109,7 @@ public final class TableRoom {
         return bytes(RowKind.STREAM, 1) + bytes(RowKind.INDEX_LEVEL, 1);
     }
 
-    private long bytesOfStream(final RowKind kind) {
+    long bytesOfStream(final RowKind kind) {
         return bytes(kind, prefix.capacity());
     }
 

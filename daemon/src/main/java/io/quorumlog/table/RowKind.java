@@ -13,6 +13,8 @@ public enum RowKind {
     TRIM_ACKED('a', "one per stream", "TRIMACKED OFF, and PolicySweeper"),
     IDEMPOTENT_ID('d', "the share of the stream's IDs", "IdmpSweeper after IDMP-DURATION, and IDMP-MAXSIZE"),
     SCHEDULE('t', "the stream's share, both of the table and of all schedules", "the move or the cancellation"),
+    KEY_FIELD('k', "one per stream", "REPLACEBY OFF, and the deletion of the stream"),
+    SCHEDULE_KEY('K', "one per row of a schedule, towards whose limit it counts", "the removal of that row"),
     DELETION_MARK('x', "the share of the stream's marks", "DeletionMarkSweeper, once the ID is not pending"),
     GROUP('g', "the share of all groups", "XGROUP DESTROY, and the deletion of the stream"),
     CONSUMER_NAME('G', 'c', "one per consumer", "the deletion of the consumer"),

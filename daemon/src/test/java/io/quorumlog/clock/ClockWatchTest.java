@@ -59,6 +59,7 @@ final class ClockWatchTest {
         return switch (method.getName()) {
             case "isLeader" -> leads;
             case "lastTimestampMs" -> lastTimestampMs;
+            case "onClockMajority" -> null;
             case "onClockConfirmed" -> confirmedLieMs = (long) arguments[0] - trueMs();
             case "handOver" -> {
                 handovers.add(IntStream.of(2, 3)

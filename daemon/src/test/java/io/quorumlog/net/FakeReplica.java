@@ -68,6 +68,9 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     public void onClockConfirmed(final long wallClockMs) {}
 
     @Override
+    public void onClockMajority(final boolean agrees) {}
+
+    @Override
     public void time(final long now, final long wallClockMs) {
         nowNs = now;
         latestWallMs = Math.max(latestWallMs, wallClockMs);

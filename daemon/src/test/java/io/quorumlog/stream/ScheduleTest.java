@@ -518,12 +518,15 @@ class ScheduleTest {
         final Streams streams = member.replica.sessions().node().ports().streams();
         final UnsafeBuffer name = new UnsafeBuffer("later".getBytes(StandardCharsets.US_ASCII));
         streams.find(name);
-        assertTrue(streams.writer().reserve(ScheduleRows.CONFIGURE_BYTES + 2 * ScheduleRows.ADD_BYTES));
+        assertTrue(streams.writer().reserve(ScheduleRows.CONFIGURE_BYTES + 2 * ScheduleRows.CHANGE_BYTES));
         streams.schedules()
-                .configure(new Schedule(
-                        new UnsafeBuffer(new byte[] {'a', 't'}), new UnsafeBuffer(new byte[] {'j', 'o', 'b', 's'})));
-        streams.schedules().addNew(0, new StreamId().set(1, 0));
-        streams.schedules().addNew(0, new StreamId().set(2, 0));
+                .configure(
+                        new Schedule(
+                                new UnsafeBuffer(new byte[] {'a', 't'}),
+                                new UnsafeBuffer(new byte[] {'j', 'o', 'b', 's'})),
+                        null);
+        streams.schedules().addNew(new ScheduleRows.Entry(0, new StreamId().set(1, 0)));
+        streams.schedules().addNew(new ScheduleRows.Entry(0, new StreamId().set(2, 0)));
         member.idle(1);
         assertEquals(
                 "*8 $9 scheduled :2 $9 next-time :1800000000000 $10 overdue-ms :0 $6 errors :1",

@@ -145,6 +145,10 @@ public enum Command {
             .right(StreamRight.TRIM)
             .flags(STARTS_BATCH, BOUNDED_WORK, DELETES_LISTED_IDS)
             .help("key id ...", "removes messages from a stream")),
+    XCANCEL(changesStreams(2, 2, FIRST, UPDATES)
+            .right(StreamRight.ADD)
+            .flags(STARTS_BATCH, SEARCHES)
+            .help("key value", "cancels the scheduled message that has this REPLACEBY key")),
     XSETID(changesStreams(2, ANY, FIRST, UPDATES).help("key id", "sets a stream's last ID")),
     XGROUP(changesStreams(1, ANY, AFTER_SUBCOMMAND, UPDATES)
             .flags(STARTS_BATCH, SEARCHES, GROWS_GROUP)
@@ -197,7 +201,7 @@ public enum Command {
             .subcommand("CONFIG", 1, 2)
             .subcommand("WAITING", 1, 3)
             .subcommand("PENDING", 4, ANY)
-            .subcommand("SCHEDULED", 2, 2)
+            .subcommand("SCHEDULED", 2, 4)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),

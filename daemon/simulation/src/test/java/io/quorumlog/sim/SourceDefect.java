@@ -1082,15 +1082,15 @@ enum SourceDefect implements KnownMistake {
             "a scheduled message is added in one batch, and deleted in the next",
             Mix.of(QUEUES),
             Set.of("SchedulesKeepTheirTimes"),
-            "stream/queue/Scheduler.java",
+            "stream/queue/ScheduleMover.java",
             "removal.applyReserved();",
-            "proposer.endBatch(); proposer.reserve(0, 0, bytes); removal.applyReserved();"),
+            "streams.writer().endBatch(); streams.writer().reserve(bytes); removal.applyReserved();"),
     MESSAGE_THAT_IS_READ_WITHOUT_A_ROW(
             "68",
             "the scheduler stores how far it has read before the rows",
             Mix.of(QUEUES),
             Set.of("SchedulesKeepTheirTimes"),
-            "stream/queue/Scheduler.java",
+            "stream/queue/ScheduleIndexer.java",
             "found.forEach(schedule::add);",
             "found.stream().skip(1).forEach(schedule::add);"),
     MOVE_BEFORE_ITS_TIME(
@@ -1098,7 +1098,7 @@ enum SourceDefect implements KnownMistake {
             "a scheduled message moves a tenth of a second early",
             Mix.of(QUEUES),
             Set.of("SchedulesKeepTheirTimes"),
-            "stream/queue/Scheduler.java",
+            "stream/queue/ScheduleMover.java",
             "start.timeMs() + clock.nowMs()",
             "start.timeMs() + clock.nowMs() + 100"),
     UNREADABLE_TIME_THAT_MEANS_NOW(

@@ -46,7 +46,15 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     private Generated generated = Generated.ALL;
     private boolean isConditional;
     private boolean mayCreate;
+    private boolean hasTwoKeyOptions;
     private int firstField;
+
+    /** EARLIEST, NOKEY or null. */
+    private @Nullable Keyword keyOption;
+
+    // What prefetch has found.
+    private boolean isExisting;
+    private @Nullable ScheduledMessage planned;
 
     /** The position of IDMP or IDMPAUTO; 0 if there is none. */
     private int idmpAt;
@@ -62,6 +70,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         trim.reset();
         isConditional = false;
         mayCreate = true;
+        keyOption = null;
         idmpAt = 0;
         generated = Generated.ALL;
         arguments.skip();
@@ -89,6 +98,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         final int at = arguments.position();
         if (arguments.accept(Keyword.NOMKSTREAM)) {
             mayCreate = false;
+        } else if (arguments.accept(Keyword.EARLIEST) || arguments.accept(Keyword.NOKEY)) {
+            hasTwoKeyOptions = keyOption != null;
+            keyOption = Keyword.NOKEY.isAt(request, at) ? Keyword.NOKEY : Keyword.EARLIEST;
         } else if (arguments.accept(Keyword.IFLAST, 1)) {
             arguments.require(!isConditional, Errors.SYNTAX);
             expectedLast.set(arguments.id());
@@ -144,22 +156,27 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     @Override
     public boolean prefetch(final Request request, final Call call) {
-        return trim.prefetch(request, call);
+        if (!trim.prefetch(request, call)) {
+            return false;
+        }
+        final Streams streams = call.streams();
+        isExisting = Lookups.select(request, 1, streams);
+        final Schedule schedule = isExisting ? streams.schedules().settings() : null;
+        planned = schedule == null
+                ? null
+                : ScheduledMessage.of(request, firstField, schedule, streams.nowMs())
+                        .plan(keyOption, streams);
+        return true;
     }
 
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
-        final Streams streams = call.streams();
-        final boolean exists = Lookups.select(request, 1, streams);
-        final Schedule schedule = exists ? streams.schedules().settings() : null;
-        final ScheduledMessage scheduled =
-                schedule == null ? null : ScheduledMessage.of(request, firstField, schedule, streams.nowMs());
-        return add(exists, scheduled, call, result);
+        return add(isExisting, planned, call, result);
     }
 
-    /** Adds to the selected stream, as an XADD with the ID * and no options does. */
+    /** Adds to the selected stream, as an XADD with the ID * and NOKEY does. */
     static Result addScheduled(final ScheduledMessage message, final Call call, final Result result) {
-        return new AddCommand().add(true, message, call, result);
+        return new AddCommand().add(true, message.plan(Keyword.NOKEY, call.streams()), call, result);
     }
 
     private Result add(
@@ -181,9 +198,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (token != null && streams.idmp().find(token, id)) {
             return result.reply(new KnownId(id.ms(), id.sequence()));
         }
-        final CommandError wrongTime = scheduled == null ? null : scheduled.timeError();
-        if (wrongTime != null) {
-            return result.error(wrongTime);
+        final CommandError refusal = scheduleError(scheduled, call);
+        if (refusal != null) {
+            return result.error(refusal);
         }
         // The last of the disk space is for the commands that remove messages.
         final String diskError = call.diskError(DiskUse.MESSAGES);
@@ -194,7 +211,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (wrongId != null) {
             return result.error(wrongId);
         }
-        final CommandError noRoom = tableError(streams, exists, scheduled != null);
+        final CommandError noRoom = tableError(streams, exists, scheduled);
         if (noRoom != null) {
             return result.error(noRoom);
         }
@@ -211,6 +228,14 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             streams.scheduleWarnings().onTrimOption();
         }
         return result.of(Value.ADDED_ID, id.ms(), id.sequence()).changed(scheduled.add(id, length, token, streams));
+    }
+
+    private @Nullable CommandError scheduleError(final @Nullable ScheduledMessage scheduled, final Call call) {
+        if (keyOption != null && hasTwoKeyOptions) {
+            return CommandError.aborting("ERR XADD takes only one of EARLIEST and NOKEY");
+        }
+        final CommandError withoutKeys = keyOption == null ? null : Replacement.withoutKeys(keyOption.name(), call);
+        return withoutKeys == null && scheduled != null ? scheduled.refusal() : withoutKeys;
     }
 
     private Result addAndTrim(
@@ -268,11 +293,15 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         return id.compare(last) <= 0 ? NOT_RISING : null;
     }
 
-    private @Nullable CommandError tableError(final Streams streams, final boolean exists, final boolean isScheduled) {
+    private @Nullable CommandError tableError(
+            final Streams streams, final boolean exists, final @Nullable ScheduledMessage scheduled) {
         if (idmpAt > 0 && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
             return ConfigCommand.noRoom(streams);
         }
-        if (isScheduled
+        if (scheduled != null && scheduled.replacesAnother()) {
+            return null;
+        }
+        if (scheduled != null
                 && (!streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE)
                         || streams.schedules().isAtLimit())) {
             return ConfigCommand.scheduleIsFull(streams);

@@ -36,6 +36,8 @@ public final class ConfigCommand implements Handler {
     private long maxAgeMs = -1;
 
     private long keptAcknowledged = NOT_GIVEN;
+    private boolean setsKeyField;
+    private @Nullable UnsafeBuffer keyField;
     private boolean setsSchedule;
     private @Nullable Schedule schedule;
 
@@ -57,6 +59,12 @@ public final class ConfigCommand implements Handler {
                         : arguments.number("TRIMACKED", 0, Long.MAX_VALUE);
             } else if (!setsSchedule && arguments.accept(Keyword.SCHEDULE, 1)) {
                 parseSchedule(arguments);
+            } else if (!setsKeyField && arguments.accept(Keyword.REPLACEBY, 1)) {
+                setsKeyField = true;
+                arguments.checkName("field", arguments.position(), MessageFields.MAX_NAME_LENGTH);
+                keyField = arguments.accept(Keyword.OFF)
+                        ? null
+                        : new UnsafeBuffer(arguments.request().argumentBytes(arguments.skip()));
             } else {
                 arguments.fail(Errors.SYNTAX);
             }
@@ -117,6 +125,10 @@ public final class ConfigCommand implements Handler {
                     && applyTo(StreamSettings.of(streams)).equals(StreamSettings.of(streams));
             return isRepeat ? result.ok() : result.error(call.refused(denial));
         }
+        final String tooLow = keyField == null ? null : call.levelError("REPLACEBY", Level.VERSION_0_7);
+        if (tooLow != null) {
+            return result.error(CommandError.aborting(tooLow));
+        }
         error = error == null && maxAgeMs > 0 ? call.levelError("MAXAGE", Level.VERSION_0_4) : error;
         error = error == null && keptAcknowledged >= 0 ? call.levelError("TRIMACKED", Level.VERSION_0_5) : error;
         error = error == null && schedule != null ? call.levelError("SCHEDULE", Level.VERSION_0_5) : error;
@@ -131,6 +143,7 @@ public final class ConfigCommand implements Handler {
         final StreamSettings old = StreamSettings.of(streams);
         final StreamSettings next = applyTo(old);
         CommandError obstacle = roomError(old, next, streams);
+        obstacle = obstacle == null ? keyError(old, next, streams) : obstacle;
         if (obstacle == null && schedule != null && !schedule.equals(old.schedule())) {
             obstacle = scheduleError(schedule, old.schedule(), streams);
         }
@@ -153,13 +166,39 @@ public final class ConfigCommand implements Handler {
                 maxIds == 0 ? old.idmpMaxIds() : (int) maxIds,
                 nextSchedule == null ? wantedAgeMs : 0,
                 keptAcknowledged == NOT_GIVEN ? old.keptAcknowledged() : keptAcknowledged,
-                nextSchedule);
+                nextSchedule,
+                setsKeyField ? keyField : old.keyField());
+    }
+
+    private @Nullable CommandError keyError(
+            final StreamSettings old, final StreamSettings next, final Streams streams) {
+        final UnsafeBuffer field = next.keyField();
+        if (field == null) {
+            return null;
+        }
+        final boolean isSameField = field.equals(old.keyField());
+        if (next.schedule() == null) {
+            // With SCHEDULE OFF in the same command, as from an import, it is set as suspended.
+            return isSameField || setsSchedule
+                    ? null
+                    : CommandError.of("ERR REPLACEBY needs SCHEDULE; set both in one command");
+        }
+        if (field.equals(next.schedule().field())) {
+            return CommandError.of("ERR REPLACEBY and SCHEDULE must name different fields");
+        }
+        final boolean keepsKeys = isSameField && old.schedule() != null;
+        return keepsKeys
+                        || (streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE)
+                                && streams.schedules().fitsAll(true))
+                ? null
+                : scheduleIsFull(streams);
     }
 
     private static @Nullable CommandError roomError(
             final StreamSettings old, final StreamSettings next, final Streams streams) {
         final boolean addsRow = (old.maxAgeMs() == 0 && next.maxAgeMs() > 0)
-                || (old.keptAcknowledged() < 0 && next.keptAcknowledged() >= 0);
+                || (old.keptAcknowledged() < 0 && next.keptAcknowledged() >= 0)
+                || (old.keyField() == null && next.keyField() != null);
         final CommandError full = addsRow ? Lookups.tableError(streams, TableRoom.Use.MESSAGE) : null;
         return full == null
                         && !next.hasIdmpOf(old)
@@ -181,7 +220,7 @@ public final class ConfigCommand implements Handler {
         }
         if (old == null
                 && !(streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE)
-                        && streams.schedules().hasRoomAfter(streams.row().length()))) {
+                        && streams.schedules().fitsAll(false))) {
             return scheduleIsFull(streams);
         }
         final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
@@ -199,7 +238,9 @@ public final class ConfigCommand implements Handler {
                 ? full
                 : CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText() + " allows "
                         + streams.schedules().limit()
-                        + " scheduled messages; cancel some with XDEL, or raise the setting on all members");
+                        + " scheduled messages"
+                        + (streams.schedules().keys().field() == null ? "" : ", or a third as many with keys")
+                        + "; cancel some with XDEL, or raise the setting on all members");
     }
 
     static CommandError noRoom(final Streams streams) {
@@ -219,7 +260,8 @@ public final class ConfigCommand implements Handler {
         final Schedule schedule = settings.schedule();
         final boolean trims = settings.keptAcknowledged() != PolicyRows.KEEPS_ALL;
         // As in a policy, settings that 0.4 lacks appear only if they are on.
-        plan.replies.mapHeader(3 + (trims ? 1 : 0) + (schedule == null ? 0 : 2));
+        plan.replies.mapHeader(
+                3 + (trims ? 1 : 0) + (schedule == null ? 0 : 2) + (settings.keyField() == null ? 0 : 1));
         plan.replies.field("maxage", settings.maxAgeMs());
         plan.replies.field("idmp-duration", settings.idmpSeconds());
         plan.replies.field("idmp-maxsize", settings.idmpMaxIds());
@@ -231,6 +273,10 @@ public final class ConfigCommand implements Handler {
             plan.replies.bulk(schedule.field().byteArray());
             plan.replies.bulk("schedule-target");
             plan.replies.bulk(schedule.target().byteArray());
+        }
+        if (settings.keyField() != null) {
+            plan.replies.bulk("replaceby");
+            plan.replies.bulk(settings.keyField().byteArray());
         }
         return result.plan(plan);
     }

@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -11,6 +12,7 @@ import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
+import io.quorumlog.request.StreamAccess;
 import io.quorumlog.request.Subcommands;
 import io.quorumlog.request.reply.GroupLag;
 import io.quorumlog.request.reply.MessageRange;
@@ -31,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class InfoCommand implements Handler {
     private static final int COMMON_FIELDS = 7;
     private static final long DEFAULT_COUNT = 10;
-    private static final long MAX_SCHEDULED = 100;
 
     private static final String HELP = """
             XINFO STREAM key [FULL [COUNT n]]
@@ -49,15 +50,15 @@ public final class InfoCommand implements Handler {
                 FULL also counts the group's messages by their state, and tells whether it is paused or has a rate limit.
             XINFO PENDING key group start count [state ...]
                 Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
-            XINFO SCHEDULED key count
-                Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move.
+            XINFO SCHEDULED key count [CURSOR cursor] | KEY value
+                Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move, or finds one by its key.
             """;
 
-    /** The reply of XINFO WAITING or SCHEDULED. It is made while reads may wait, because they can evict each other from the caches. */
+    /** The reply of XINFO WAITING. It is made while reads may wait, because they can evict each other from the caches. */
     private @Nullable ReplyPlan waiting;
 
     private Map<Long, Long> backlogLags = Map.of();
-    private long scheduledCount;
+    private @Nullable ScheduledInfo scheduled;
     private final StreamId pendingFrom = new StreamId();
     private long pendingCount;
     private final Set<PendingState> wantedStates = EnumSet.noneOf(PendingState.class);
@@ -65,7 +66,7 @@ public final class InfoCommand implements Handler {
     @Override
     public void parse(final ArgumentCursor arguments) {
         if (Keyword.SCHEDULED.isAt(arguments.request(), 1)) {
-            scheduledCount = arguments.at(3).number("count", 1, MAX_SCHEDULED);
+            scheduled = new ScheduledInfo(arguments);
         } else if (Keyword.PENDING.isAt(arguments.request(), 1)) {
             parsePending(arguments);
         }
@@ -88,6 +89,13 @@ public final class InfoCommand implements Handler {
     }
 
     @Override
+    public void authorize(final Request request, final StreamAccess access) {
+        // A producer may check the settings that it relies on.
+        access.requireEither(
+                Keyword.CONFIG.isAt(request, 1) ? StreamRight.ADD : StreamRight.READ, StreamRight.READ, request);
+    }
+
+    @Override
     public Route route(final Request request) {
         return Keyword.HELP.isAt(request, 1) ? Route.LOCAL : Route.of(Command.XINFO);
     }
@@ -105,8 +113,8 @@ public final class InfoCommand implements Handler {
             backlogLags = GroupInfo.backlogLags(streams);
         } else if (Keyword.WAITING.isAt(request, 1) && Lookups.select(request, 2, streams)) {
             waiting = WaitingInfo.describe(request, streams, call.newPlan());
-        } else if (scheduledCount > 0 && Lookups.select(request, 2, streams)) {
-            waiting = WaitingInfo.scheduled(scheduledCount, streams, call.newPlan());
+        } else if (scheduled != null && Lookups.select(request, 2, streams)) {
+            scheduled.read(call);
         }
         return true;
     }
@@ -137,7 +145,10 @@ public final class InfoCommand implements Handler {
         if (Keyword.CONFIG.isAt(request, 1)) {
             return ConfigCommand.describe(request, streams, plan, result);
         }
-        if (Keyword.WAITING.isAt(request, 1) || scheduledCount > 0) {
+        if (scheduled != null) {
+            return scheduled.reply(plan, result);
+        }
+        if (Keyword.WAITING.isAt(request, 1)) {
             if (request.argumentCount() > WaitingInfo.OPTION && !Keyword.FULL.isAt(request, WaitingInfo.OPTION)) {
                 return result.error(Subcommands.wrongOptions(request));
             }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Keyword;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.StreamOperations;
@@ -19,33 +20,105 @@ import org.jspecify.annotations.Nullable;
 
 /** A new message for the selected stream, which has a SCHEDULE. Its time is stored as Unix milliseconds, and it trims nothing. */
 final class ScheduledMessage implements StreamOperations.NewMessage {
+    private static final int MISSING = -1;
+    private static final int REPEATED = -2;
+
     /** The fields and their values, by position. A word is valid until the next call. */
     private final IntFunction<DirectBuffer> words;
 
     private final int wordCount;
     private final Schedule schedule;
-    private final ScheduledTime time;
+    private ScheduledTime time;
+    private @Nullable CommandError refusal;
+
+    /** Null if it has no key. */
+    private @Nullable Replacement replacement;
 
     /** The position of the time among the words. */
-    private int timeAt;
+    private final int timeAt;
 
     ScheduledMessage(
             final IntFunction<DirectBuffer> words, final int wordCount, final Schedule schedule, final long nowMs) {
         this.words = words;
         this.wordCount = wordCount;
         this.schedule = schedule;
-        int found = 0;
+        timeAt = valueOf(schedule.field());
+        time = switch (timeAt) {
+            case MISSING -> ScheduledTime.MISSING;
+            case REPEATED -> ScheduledTime.REPEATED;
+            default -> ScheduledTime.sent(words.apply(timeAt), nowMs);
+        };
+    }
+
+    /** The position of a field's value, or MISSING or REPEATED. */
+    private int valueOf(final DirectBuffer field) {
+        int found = MISSING;
         for (int at = 0; at < wordCount; at += 2) {
-            if (words.apply(at).compareTo(schedule.field()) == 0) {
-                found++;
-                timeAt = at + 1;
+            if (words.apply(at).compareTo(field) == 0) {
+                found = found == MISSING ? at + 1 : REPEATED;
             }
         }
-        time = switch (found) {
-            case 0 -> ScheduledTime.MISSING;
-            case 1 -> ScheduledTime.sent(words.apply(timeAt), nowMs);
-            default -> ScheduledTime.REPEATED;
-        };
+        return found;
+    }
+
+    /**
+     * Checks it, and finds the message that it replaces. With a key, that may wait for the disk.
+     *
+     * @param option EARLIEST, NOKEY or null
+     */
+    ScheduledMessage plan(final @Nullable Keyword option, final Streams streams) {
+        final UnsafeBuffer keyField = streams.schedules().keys().field();
+        time = time.requiringKey(keyField != null && option != Keyword.NOKEY);
+        time = keyField == null || timeAt < 0 ? time : time.refusingOldSeconds(words.apply(timeAt));
+        refusal = timeError();
+        if (refusal == null && keyField != null) {
+            final int keyAt = valueOf(keyField);
+            refusal = keyError(keyField, keyAt, option);
+            refusal = refusal == null && !streams.schedules().hasReadAll() ? Replacement.KEYS_UNKNOWN : refusal;
+            if (refusal == null && keyAt >= 0) {
+                replacement = new Replacement(words.apply(keyAt), streams);
+                follow(replacement.old, option);
+            }
+        }
+        return this;
+    }
+
+    private @Nullable CommandError keyError(
+            final UnsafeBuffer keyField, final int keyAt, final @Nullable Keyword option) {
+        if (option == Keyword.NOKEY) {
+            return keyAt == MISSING
+                    ? null
+                    : CommandError.aborting("ERR with NOKEY, the message must not have the field '"
+                            + Lookups.text(keyField.byteArray()) + "'");
+        }
+        if (keyAt < 0 || words.apply(keyAt).capacity() == 0) {
+            return CommandError.aborting(
+                    "ERR this stream's REPLACEBY needs one field '" + Lookups.text(keyField.byteArray())
+                            + "' that is not empty; to add a message without a key, use XADD key NOKEY");
+        }
+        return option == Keyword.EARLIEST && time.isRule()
+                ? CommandError.aborting("ERR EARLIEST can't be used with a recurring message")
+                : null;
+    }
+
+    private void follow(final ScheduleRows.@Nullable Entry old, final @Nullable Keyword option) {
+        if (old != null && (old.series() != null) != time.isRule()) {
+            refusal = CommandError.aborting("ERR this key belongs to a " + (time.isRule() ? "one-time" : "recurring")
+                    + " message, and the two kinds can't replace each other; use another key, or XCANCEL it first");
+        } else if (old != null && option == Keyword.EARLIEST) {
+            time = time.notAfter(old.timeMs());
+        }
+    }
+
+    /** It aborts a transaction, whose XACK would otherwise lose the job. Null if the message is valid. */
+    @Nullable
+    CommandError refusal() {
+        return refusal;
+    }
+
+    /** If so, it needs no room. */
+    boolean replacesAnother() {
+        return replacement != null && replacement.old != null;
     }
 
     /** The message of an XADD. */
@@ -65,9 +138,7 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
                 : words.apply(at);
     }
 
-    /** It aborts a transaction, whose XACK would otherwise lose the job. Null if the time is valid. */
-    @Nullable
-    CommandError timeError() {
+    private @Nullable CommandError timeError() {
         if (time.fault() == null) {
             return null;
         }
@@ -75,7 +146,9 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
         return CommandError.aborting(
                 "ERR this stream's SCHEDULE needs a time in the field '"
                         + Lookups.text(field.byteArray()) + "', but that field " + time.fault()
-                        + "; send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s");
+                        + (time.isRule()
+                                ? "; send a rule such as 'cron 0 9 * * MON-FRI Europe/Berlin' or 'every 5m'"
+                                : "; send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s"));
     }
 
     int fieldsLength() {
@@ -94,11 +167,29 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
     /** Adds it with its row, so that it counts toward the limit at once, and can move even if the table fills. */
     boolean add(final StreamId id, final int length, final @Nullable DirectBuffer idempotentId, final Streams streams) {
         final boolean writesRow = streams.schedules().hasReadAll();
-        final boolean isAdded = streams.operations().add(id, length, this, idempotentId, null);
+        final boolean isAdded = streams.operations()
+                .add(id, length, this, idempotentId, replacement == null ? null : replacement.removal);
         if (isAdded && writesRow) {
-            streams.schedules().addNew(time.ms(), id);
+            streams.schedules().addNew(entry(id, streams.dueClock().nowMs()));
+        }
+        if (isAdded && time.isDistant(streams.nowMs())) {
+            streams.scheduleWarnings().onDistantTime(time.ms());
         }
         return isAdded;
+    }
+
+    /** The same rule keeps its next time, so that registering it again neither adds nor postpones a run. */
+    private ScheduleRows.Entry entry(final StreamId id, final long nowMs) {
+        final ScheduleRows.Entry next = time.entry(id, replacement == null ? null : replacement.key, nowMs);
+        final ScheduleRows.Entry old = replacement == null ? null : replacement.old;
+        if (old == null
+                || old.isHeld()
+                || old.series() == null
+                || next.series() == null
+                || old.series().ruleHash() != next.series().ruleHash()) {
+            return next;
+        }
+        return new ScheduleRows.Entry(old.timeMs(), id, next.key(), old.series());
     }
 
     @Override
@@ -112,7 +203,7 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
 
     @Override
     public int effectBytes() {
-        return ScheduleRows.ADD_BYTES;
+        return ScheduleRows.CHANGE_BYTES;
     }
 
     @Override

@@ -12,19 +12,18 @@ import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.RateLimit;
 import io.quorumlog.stream.queue.DeliveryGate;
 import io.quorumlog.stream.queue.MessageKeys;
-import java.util.ArrayList;
+import io.quorumlog.stream.queue.ScheduleCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** XINFO WAITING and XINFO SCHEDULED, for the selected stream. */
+/** XINFO WAITING, for the selected stream. */
 final class WaitingInfo {
     /** The position of FULL, which adds the fields that version 0.5 lacks. */
     static final int OPTION = 4;
 
     private static final int GROUP = 3;
     private static final int MAX_KEYS = 10;
-    private static final int MAX_CANCELED = 64;
-    private static final int MAX_LISTED = 1000;
+    private static final int MAX_EXAMINED = 1000;
 
     private WaitingInfo() {}
 
@@ -40,39 +39,14 @@ final class WaitingInfo {
         return plan;
     }
 
-    /** Lists the next scheduled messages in the order of moving. Those that can't move come last, without a time. */
-    static ReplyPlan scheduled(final long count, final Streams streams, final ReplyPlan plan) {
-        final ScheduleRows schedule = streams.schedules();
-        final List<ScheduleRows.Entry> found = new ArrayList<>();
-        ScheduleRows.Entry next = schedule.isOn() ? schedule.after(null) : null;
-        // The rows of canceled messages stay until the scheduler finds them.
-        for (int i = 0; i < MAX_LISTED && found.size() < count && next != null; i++) {
-            if (streams.tree().contains(next.id())) {
-                found.add(next);
-            }
-            next = schedule.after(next);
-        }
-        plan.replies.arrayHeader(found.size());
-        for (final ScheduleRows.Entry entry : found) {
-            plan.replies.arrayHeader(2);
-            plan.replies.id(entry.id());
-            if (entry.isHeld()) {
-                plan.replies.nullBulk();
-            } else {
-                plan.replies.integer(entry.timeMs());
-            }
-        }
-        return plan;
-    }
-
     private static void schedule(final Streams streams, final Replies replies) {
         final ScheduleRows schedule = streams.schedules();
         final long scheduled = schedule.isOn() ? streams.row().length() : 0;
-        ScheduleRows.Entry next = scheduled == 0 ? null : schedule.after(null);
-        for (int i = 0; i < MAX_CANCELED && next != null && !streams.tree().contains(next.id()); i++) {
-            next = schedule.after(next);
-        }
-        next = next == null || next.isHeld() ? null : next;
+        final ScheduleCursor cursor = new ScheduleCursor(streams, ScheduleRows.Entry.LOWEST, MAX_EXAMINED);
+        cursor.next();
+        // After very many canceled messages, the last of them is the best estimate.
+        final ScheduleRows.Entry next =
+                scheduled == 0 || cursor.isAtEnd() || cursor.position().isHeld() ? null : cursor.position();
         replies.mapHeader(4);
         replies.field("scheduled", scheduled);
         replies.bulk("next-time");

@@ -7,6 +7,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.ScheduleKeys;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
@@ -85,6 +86,7 @@ final class RestoredTable {
         final byte[] target = ScheduleRows.settings(found).target().byteArray();
         if (clearsExpiry) {
             changes.clear(policy, ScheduleRows.SETTINGS_KEY_LENGTH);
+            changes.clear(ScheduleKeys.prefix(stream.number, policy), ScheduleRows.SETTINGS_KEY_LENGTH);
         }
         if (schedules.size() < MAX_NAMED) {
             schedules.add(BackupList.name(stream) + " has " + stream.length + " messages for '"

@@ -37,6 +37,21 @@ public final class MessageFields {
         return null;
     }
 
+    /** Where the encoded value of the first field with this name starts. The field must exist. */
+    public static int valueOffset(final DirectBuffer fields, final DirectBuffer name) {
+        final UnsafeBuffer word = new UnsafeBuffer(0, 0);
+        int at = readWord(fields, start(fields), word);
+        while (word.compareTo(name) != 0) {
+            at = readWord(fields, afterWord(fields, at), word);
+        }
+        return at;
+    }
+
+    /** Where the encoded word at this offset ends. */
+    public static int afterWord(final DirectBuffer fields, final int offset) {
+        return afterLine(fields, offset) + numberAt(fields, offset) + CR_LF_LENGTH;
+    }
+
     /** How many fields have this name. */
     public static int count(final DirectBuffer fields, final DirectBuffer name) {
         final UnsafeBuffer word = new UnsafeBuffer(0, 0);

@@ -1,5 +1,7 @@
 package io.quorumlog.stream.queue;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.StreamWriter;
@@ -35,6 +37,9 @@ public final class MessageCopy {
     private byte[] added = {};
     private int addedWords;
 
+    /** The field whose value the added bytes replace; null if they come at the end. */
+    private @Nullable DirectBuffer replaced;
+
     MessageCopy(final Streams streams, final DirectBuffer target) {
         this.streams = streams;
         this.target = target;
@@ -47,6 +52,13 @@ public final class MessageCopy {
         return this;
     }
 
+    /** Makes it one run of a recurring message, with this time in place of the rule. */
+    MessageCopy ofRun(final DirectBuffer timeField, final long timeMs) {
+        final String time = Long.toString(timeMs);
+        replaced = timeField;
+        return with(("$" + time.length() + "\r\n" + time + "\r\n").getBytes(US_ASCII), 0);
+    }
+
     /**
      * Returns null if it is done. Afterwards the target is selected. A full table is no obstacle, because only the target's row is added,
      * and moving messages is what empties the table.
@@ -56,7 +68,7 @@ public final class MessageCopy {
     @Nullable
     Obstacle add(final StreamId id, final long index, final int otherBytes) {
         // From one schedule to another, the number of scheduled messages stays the same.
-        final boolean isScheduled = streams.schedules().isOn();
+        final boolean isScheduled = replaced == null && streams.schedules().isOn();
         if (streams.select(target, 0, target.capacity())
                 && !isScheduled
                 && streams.schedules().isAtLimit()) {
@@ -72,13 +84,18 @@ public final class MessageCopy {
         final StreamWriter writer = streams.writer();
         final int from = MessageFields.start(fields);
         final int to = writer.fieldsOffset() + ReplyWriter.headerLength(words);
-        final int length = to + fields.capacity() - from + added.length;
+        final int gap = replaced == null ? fields.capacity() : MessageFields.valueOffset(fields, replaced);
+        final int rest = replaced == null ? 0 : fields.capacity() - MessageFields.afterWord(fields, gap);
+        final int length = to + gap - from + added.length + rest;
         if (length > writer.maxCopyBytes()) {
             return Obstacle.TOO_BIG;
         }
         writer.chooseBuffer(length);
-        writer.message().putBytes(length - added.length, added);
-        writer.message().putBytes(to, fields, from, fields.capacity() - from);
+        writer.message().putBytes(length - rest - added.length, added);
+        if (rest > 0) {
+            writer.message().putBytes(length - rest, fields, fields.capacity() - rest, rest);
+        }
+        writer.message().putBytes(to, fields, from, gap - from);
         ReplyWriter.arrayHeader(writer.message(), writer.fieldsOffset(), words);
         if (!writer.reserveAdd(length, otherBytes)) {
             return Obstacle.NOT_ACCEPTED;

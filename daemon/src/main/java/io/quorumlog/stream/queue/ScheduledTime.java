@@ -1,9 +1,13 @@
 package io.quorumlog.stream.queue;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.index.MessageFields;
+import io.quorumlog.stream.index.StreamId;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
@@ -13,9 +17,11 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param ms 0 means at once
  * @param isConverted whether the field holds another form than Unix milliseconds, which are all that version 0.5 reads
  * @param fault why the time can't be read; otherwise null
+ * @param isRule whether the field is meant as a rule, which is null if it has a fault
  */
 public record ScheduledTime(
-        long ms, boolean isConverted, @Nullable String fault) {
+        long ms,
+        boolean isConverted,
+        @Nullable String fault,
+        boolean isRule,
+        @Nullable Recurrence rule) {
     public static final ScheduledTime MISSING = unreadable("is missing");
     public static final ScheduledTime REPEATED = unreadable("occurs more than once");
 
@@ -34,6 +45,10 @@ public record ScheduledTime(
     private static final long MAX_MS = 100_000_000_000_000L;
 
     private static final int MAX_LENGTH = 40;
+    private static final int MAX_RULE_LENGTH = 1024;
+    private static final long YEAR_MS = TimeUnit.DAYS.toMillis(366);
+    private static final long START_OF_2020_MS = 1_577_836_800_000L;
+    private static final int DATE_LENGTH = "2027-01-01".length();
     private static final long NO_DELAYS = -1;
     private static final int NANOS_PER_MS = 1_000_000;
 
@@ -54,6 +69,10 @@ public record ScheduledTime(
             .toFormatter(Locale.ROOT)
             .withResolverStyle(DateTimeFormatter.ISO_LOCAL_DATE_TIME.getResolverStyle());
 
+    private ScheduledTime(final long ms, final boolean isConverted, final @Nullable String fault) {
+        this(ms, isConverted, fault, false, null);
+    }
+
     /** Of a message that is already in the stream. A delay is unreadable there, because its start is unknown. */
     static ScheduledTime stored(final DirectBuffer fields, final DirectBuffer name) {
         final DirectBuffer value = MessageFields.value(fields, name);
@@ -65,13 +84,67 @@ public record ScheduledTime(
 
     /** Of a value that a producer sends at this time. */
     public static ScheduledTime sent(final DirectBuffer value, final long nowMs) {
-        final String text = value.capacity() > MAX_LENGTH
-                ? ""
-                : value.getStringWithoutLengthAscii(0, value.capacity()).strip();
+        final String whole = text(value);
+        if (Recurrence.isMeant(whole)) {
+            return ofRule(whole);
+        }
+        final String text = value.capacity() > MAX_LENGTH ? "" : whole;
         if (NUMBER.matcher(text).matches()) {
             return ofNumber(text);
         }
         return text.startsWith("+") && nowMs != NO_DELAYS ? ofDelay(text.substring(1), nowMs) : ofDate(text);
+    }
+
+    private static String text(final DirectBuffer value) {
+        return value.capacity() > MAX_RULE_LENGTH
+                ? ""
+                : value.getStringWithoutLengthAscii(0, value.capacity()).strip();
+    }
+
+    private static ScheduledTime ofRule(final String text) {
+        try {
+            return new ScheduledTime(0, false, null, true, Recurrence.parse(text));
+        } catch (final IllegalArgumentException e) {
+            return faultyRule(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ScheduledTime faultyRule(final String fault) {
+        return new ScheduledTime(ScheduleRows.NEVER, false, "is a rule that " + fault, true, null);
+    }
+
+    /** Without a key, each registration of a rule would add another series. */
+    public ScheduledTime requiringKey(final boolean hasKey) {
+        return isRule && !hasKey ? faultyRule("needs REPLACEBY on the stream, and a key of its own") : this;
+    }
+
+    /** Unix seconds before 2020 are more likely a delay of 12 to 18 days in milliseconds. */
+    public ScheduledTime refusingOldSeconds(final DirectBuffer value) {
+        return isConverted && ms < START_OF_2020_MS && text(value).matches("[0-9]{10}(\\.[0-9]*)?")
+                ? unreadable("is Unix seconds before 2020, or a delay without a plus sign and a unit")
+                : this;
+    }
+
+    /** Whether it is over a year back or twenty years ahead, and so probably a mistake. */
+    public boolean isDistant(final long nowMs) {
+        return (ms > 0 || isConverted) && (ms < nowMs - YEAR_MS || ms > nowMs + 20 * YEAR_MS);
+    }
+
+    public ScheduledTime notAfter(final long latestMs) {
+        return latestMs < ms ? converted(latestMs) : this;
+    }
+
+    /** The rows of a message with this time. A rule starts from now, and another leader may know the zone of a faulty one. */
+    public ScheduleRows.Entry entry(final StreamId id, final @Nullable ScheduleKey key, final long nowMs) {
+        if (!isRule || key == null) {
+            return new ScheduleRows.Entry(ms, id, key, null);
+        }
+        if (rule == null) {
+            return new ScheduleRows.Entry(ScheduleRows.heldFrom(nowMs), id, key, new ScheduleRows.Series(nowMs, 0));
+        }
+        final long hash = ScheduleKey.of(new UnsafeBuffer(rule.identity().getBytes(US_ASCII)))
+                .high();
+        return new ScheduleRows.Entry(rule.nextAfter(nowMs), id, key, new ScheduleRows.Series(nowMs, hash));
     }
 
     private static ScheduledTime ofNumber(final String text) {
@@ -99,7 +172,9 @@ public record ScheduledTime(
                 : converted(nowMs + delay.toMillis());
     }
 
-    private static ScheduledTime ofDate(final String text) {
+    private static ScheduledTime ofDate(final String sent) {
+        // Python and PostgreSQL print a space after the date.
+        final String text = sent.indexOf(' ') == DATE_LENGTH ? sent.replaceFirst(" ", "T") : sent;
         try {
             final Instant time =
                     OffsetDateTime.parse(text.replace(',', '.'), ISO_8601).toInstant();

@@ -1,0 +1,145 @@
+package io.quorumlog.stream;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowKind;
+import io.quorumlog.table.RowMap;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of the selected stream's REPLACEBY, which need level 9. Only {@link ScheduleRows} changes those of keys, together with
+ * those of times. The field stays while SCHEDULE is off.
+ *
+ * <pre>
+ *  'k' | stream number (8)                          field
+ *  'K' | stream number (8) | hash of the key (16)   time (8) | ID (16) [| when the time was computed (8) | hash of the rule (8)]
+ * </pre>
+ */
+public final class ScheduleKeys {
+    static final byte TYPE = RowKind.SCHEDULE_KEY.type;
+
+    private static final byte FIELD_TYPE = RowKind.KEY_FIELD.type;
+    private static final int PREFIX_LENGTH = ScheduleRows.SETTINGS_KEY_LENGTH;
+    private static final int KEY_LENGTH = PREFIX_LENGTH + ScheduleKey.LENGTH;
+    private static final int ONCE_LENGTH = 3 * Long.BYTES;
+    private static final int RECURRING_LENGTH = 5 * Long.BYTES;
+
+    static final int ROW_BYTES = RowMap.ROW_OVERHEAD + KEY_LENGTH + ONCE_LENGTH;
+    static final int CLEAR_BYTES = TableEntry.EFFECT_HEADER_LENGTH + PREFIX_LENGTH;
+    static final int EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + RECURRING_LENGTH;
+
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final StreamRow stream;
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final Row row = new Row();
+
+    ScheduleKeys(final RowMap rows, final Proposer proposer, final StreamRow stream) {
+        this.rows = rows;
+        this.proposer = proposer;
+        this.stream = stream;
+    }
+
+    /** Writes the start of the rows of a stream's keys. */
+    public static UnsafeBuffer prefix(final long streamNumber, final UnsafeBuffer target) {
+        ScheduleRows.key(streamNumber, target).putByte(0, TYPE);
+        return target;
+    }
+
+    private UnsafeBuffer rowKey(final ScheduleKey key) {
+        key.write(buffer, PREFIX_LENGTH);
+        return prefix(stream.number, buffer);
+    }
+
+    boolean hasField() {
+        prefix(stream.number, buffer).putByte(0, FIELD_TYPE);
+        return rows.count(FIELD_TYPE) > 0 && rows.find(buffer, 0, PREFIX_LENGTH, row);
+    }
+
+    /** Null if REPLACEBY is off. */
+    public @Nullable UnsafeBuffer field() {
+        if (!hasField()) {
+            return null;
+        }
+        final byte[] name = new byte[row.valueLength()];
+        row.buffer().getBytes(row.valueOffset(), name);
+        return new UnsafeBuffer(name);
+    }
+
+    void setField(final @Nullable DirectBuffer field) {
+        final boolean exists = hasField();
+        if (field != null) {
+            buffer.putBytes(PREFIX_LENGTH, field, 0, field.capacity());
+            proposer.put(buffer, PREFIX_LENGTH, field.capacity());
+        } else if (exists) {
+            proposer.delete(buffer, PREFIX_LENGTH);
+        }
+    }
+
+    void deleteAllFields() {
+        if (rows.count(FIELD_TYPE) > 0) {
+            buffer.putByte(0, FIELD_TYPE);
+            proposer.clear(buffer, 1);
+        }
+    }
+
+    /** The row of a key, whose message may have been deleted; null if there is none. */
+    public ScheduleRows.@Nullable Entry find(final ScheduleKey key) {
+        return rows.find(rowKey(key), 0, KEY_LENGTH, row) ? decode(row) : null;
+    }
+
+    /** The next row in the order of the hashes, or the first one; null if there is none. */
+    public ScheduleRows.@Nullable Entry after(final @Nullable ScheduleKey key) {
+        final boolean exists = key == null
+                ? rows.findAfter(prefix(stream.number, buffer), 0, PREFIX_LENGTH, row)
+                : rows.findAfter(rowKey(key), 0, KEY_LENGTH, row);
+        return exists && ScheduleRows.hasPrefix(row, buffer) ? decode(row) : null;
+    }
+
+    static ScheduleRows.Entry decode(final Row found) {
+        return new ScheduleRows.Entry(
+                number(found, 0),
+                new StreamId().set(number(found, 1), number(found, 2)),
+                ScheduleKey.read(found.buffer(), found.keyOffset() + PREFIX_LENGTH),
+                found.valueLength() == ONCE_LENGTH
+                        ? null
+                        : new ScheduleRows.Series(number(found, 3), number(found, 4)));
+    }
+
+    private static long number(final Row found, final int position) {
+        return found.buffer().getLong(found.valueOffset() + position * Long.BYTES, LITTLE_ENDIAN);
+    }
+
+    void put(final ScheduleKey key, final ScheduleRows.Entry entry) {
+        final ScheduleRows.Series series = entry.series();
+        setNumber(0, entry.timeMs());
+        setNumber(1, entry.id().ms());
+        setNumber(2, entry.id().sequence());
+        if (series != null) {
+            setNumber(3, series.computedMs());
+            setNumber(4, series.ruleHash());
+        }
+        proposer.put(rowKey(key), KEY_LENGTH, series == null ? ONCE_LENGTH : RECURRING_LENGTH);
+    }
+
+    private void setNumber(final int position, final long value) {
+        buffer.putLong(KEY_LENGTH + position * Long.BYTES, value, LITTLE_ENDIAN);
+    }
+
+    void delete(final ScheduleKey key) {
+        proposer.delete(rowKey(key), KEY_LENGTH);
+    }
+
+    void clear(final long streamNumber) {
+        if (rows.count(TYPE) > 0) {
+            proposer.clear(prefix(streamNumber, buffer), PREFIX_LENGTH);
+        }
+    }
+}

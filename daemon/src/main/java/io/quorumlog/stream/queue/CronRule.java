@@ -1,0 +1,187 @@
+package io.quorumlog.stream.queue;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Five cron fields and a time zone. A time that daylight saving skips runs at the end of the gap, and one that it repeats runs the
+ * first time. A rule for all 24 hours runs whenever the clock shows its minute.
+ */
+final class CronRule implements Recurrence {
+    /** The bit of L among the days of the month. */
+    private static final int LAST_DAY = 0;
+
+    private static final int SUNDAY = 7;
+
+    private enum Field {
+        MINUTE("minute", 0, 59, ""),
+        HOUR("hour", 0, 23, ""),
+        DAY("day of the month", 1, 31, ""),
+        MONTH("month", 1, 12, "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC"),
+        WEEKDAY("day of the week", 0, SUNDAY, "SUN MON TUE WED THU FRI SAT");
+
+        private final String label;
+        private final int min;
+        private final int max;
+        private final String names;
+
+        Field(final String label, final int min, final int max, final String names) {
+            this.label = label;
+            this.min = min;
+            this.max = max;
+            this.names = names;
+        }
+
+        /** Returns a bit for each value. */
+        long parse(final String text) {
+            long bits = 0;
+            for (final String item : text.toUpperCase(Locale.ROOT).split(",", -1)) {
+                bits |= this == DAY && item.equals("L") ? 1L << LAST_DAY : parseRange(item);
+            }
+            return bits;
+        }
+
+        private long parseRange(final String item) {
+            final String[] rangeAndStep = item.split("/", 2);
+            final String[] ends = rangeAndStep[0].split("-", 2);
+            final boolean isAll = rangeAndStep[0].equals("*");
+            final int first = isAll ? min : value(ends[0]);
+            int last = isAll || rangeAndStep.length == 2 ? (this == WEEKDAY ? SUNDAY - 1 : max) : first;
+            if (ends.length == 2) {
+                last = this == WEEKDAY && first > 0 && value(ends[1]) == 0 ? SUNDAY : value(ends[1]);
+            }
+            require(first <= last, "has a reversed range for the " + label + "; use a list, such as 22-23,0-2");
+            final int step = rangeAndStep.length == 2 ? number(rangeAndStep[1]) : 1;
+            require(
+                    step >= 1 && step <= Math.max(1, last - first),
+                    "has a step that does not fit the range of the " + label + "; for a longer period, use every");
+            long bits = 0;
+            for (int value = first; value <= last; value += step) {
+                bits |= 1L << (this == WEEKDAY ? value % SUNDAY : value);
+            }
+            return bits;
+        }
+
+        private int value(final String text) {
+            final int named =
+                    names.isEmpty() ? -1 : List.of(names.split(" ", -1)).indexOf(text);
+            final int value = named < 0 ? number(text) : min + named;
+            require(value >= min && value <= max, "needs * or values from " + min + " to " + max + " for the " + label);
+            return value;
+        }
+
+        private static int number(final String text) {
+            return text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : -1;
+        }
+    }
+
+    private final long minutes;
+    private final long hours;
+    private final long days;
+    private final long months;
+    private final long weekdays;
+    private final ZoneId zone;
+
+    CronRule(final List<String> words) {
+        require(words.size() == 6, "needs five fields, without seconds or a year, and a time zone");
+        try {
+            zone = ZoneId.of(words.get(5));
+        } catch (final DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "needs a time zone that the leader knows, such as UTC, after its five fields", e);
+        }
+        minutes = Field.MINUTE.parse(words.get(0));
+        hours = Field.HOUR.parse(words.get(1));
+        days = Field.DAY.parse(words.get(2));
+        months = Field.MONTH.parse(words.get(3));
+        weekdays = Field.WEEKDAY.parse(words.get(4));
+        require(
+                words.get(2).equals("*") || words.get(4).equals("*"),
+                "restricts both kinds of day, which other programs read in two ways; make one of them *");
+        require(
+                Arrays.stream(Month.values())
+                        .anyMatch(month ->
+                                has(months, month.getValue()) && Long.numberOfTrailingZeros(days) <= month.maxLength()),
+                "names a date that never comes");
+    }
+
+    private static void require(final boolean holds, final String fault) {
+        if (!holds) {
+            throw new IllegalArgumentException(fault);
+        }
+    }
+
+    private static boolean has(final long bits, final int value) {
+        return (bits & (1L << value)) != 0;
+    }
+
+    @Override
+    public String identity() {
+        return minutes + " " + hours + " " + days + " " + months + " " + weekdays + " "
+                + zone.normalized().getId();
+    }
+
+    @Override
+    public long nextAfter(final long timeMs) {
+        final Instant after = Instant.ofEpochMilli(timeMs);
+        return (Long.bitCount(hours) == 24 ? nextShownByClock(after) : nextOncePerLocalTime(after)).toEpochMilli();
+    }
+
+    private Instant nextOncePerLocalTime(final Instant after) {
+        for (LocalDateTime local = nextLocal(LocalDateTime.ofInstant(after, zone)); ; local = nextLocal(local)) {
+            final ZoneOffsetTransition change = zone.getRules().getTransition(local);
+            final Instant run = change != null && change.isGap()
+                    ? change.getInstant()
+                    : local.atZone(zone).toInstant();
+            if (run.isAfter(after)) {
+                return run;
+            }
+        }
+    }
+
+    /** Searches one span with a constant offset after another. */
+    private Instant nextShownByClock(final Instant after) {
+        for (Instant from = after.plusMillis(1); ; ) {
+            final ZoneOffset offset = zone.getRules().getOffset(from);
+            final Instant run = nextLocal(LocalDateTime.ofInstant(from.minusMillis(1), offset))
+                    .toInstant(offset);
+            final ZoneOffsetTransition change = zone.getRules().nextTransition(from);
+            if (change == null || run.isBefore(change.getInstant())) {
+                return run;
+            }
+            from = change.getInstant();
+        }
+    }
+
+    private LocalDateTime nextLocal(final LocalDateTime after) {
+        LocalDateTime time = after.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+        while (true) {
+            if (!runsOn(time.toLocalDate())) {
+                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
+            } else if (!has(hours, time.getHour())) {
+                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
+            } else if (!has(minutes, time.getMinute())) {
+                time = time.plusMinutes(1);
+            } else {
+                return time;
+            }
+        }
+    }
+
+    private boolean runsOn(final LocalDate date) {
+        return has(months, date.getMonthValue())
+                && has(weekdays, date.getDayOfWeek().getValue() % SUNDAY)
+                && (has(days, date.getDayOfMonth())
+                        || (has(days, LAST_DAY) && date.getDayOfMonth() == date.lengthOfMonth()));
+    }
+}
