@@ -169,7 +169,7 @@ interface GroupPage {
     expiresInMs?: number;
     idmp?: {seconds: number; size: number};
     trimAcked?: number;
-    schedule?: {field: Bytes; target: Bytes; rightsOnTarget: Right[]; nextMs: number; overdueMs: number; errors: number};
+    schedule?: {field: Bytes; target: Bytes; keyField?: Bytes; rightsOnTarget: Right[]; nextMs: number; overdueMs: number; errors: number};
 }
 
 interface StreamPage {
@@ -197,6 +197,9 @@ interface Message {
 interface ScheduledMessage extends Message {
     /** Null if it cannot move. */
     dueMs?: number | null;
+    key?: Bytes;
+    /** Null unless it recurs. */
+    rule?: string | null;
 }
 
 interface MessagePage {

@@ -140,10 +140,7 @@ final class RequeuePlanner {
         if (maxAgeMs == 0) {
             return 0;
         }
-        final List<Reply> time = StreamReplies.array(askOnce("TIME"), 2);
-        final long nowMs = Long.parseLong(StreamReplies.text(time.get(0))) * 1000
-                + Long.parseLong(StreamReplies.text(time.get(1))) / 1000;
-        return letter.id().ms() + maxAgeMs - nowMs;
+        return letter.id().ms() + maxAgeMs - StreamReplies.timeMs(askOnce("TIME"));
     }
 
     private Move copy(final MessageId id, final DeadLetter letter, final byte[] stream) {

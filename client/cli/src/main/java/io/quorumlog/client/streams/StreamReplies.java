@@ -100,4 +100,10 @@ public final class StreamReplies {
         }
         return null;
     }
+
+    /** Reads the reply to TIME. */
+    static long timeMs(final Reply reply) {
+        final List<Reply> time = array(reply, 2);
+        return Long.parseLong(text(time.get(0))) * 1000 + Long.parseLong(text(time.get(1))) / 1000;
+    }
 }

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** The settings that make a stream a queue or a list of delayed messages. The names are null without SCHEDULE. */
 @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
 public record StreamSettings(
-        long maxAgeMs, boolean trimsAcknowledged, byte @Nullable [] scheduleField, byte @Nullable [] scheduleTarget) {
+        long maxAgeMs,
+        boolean trimsAcknowledged,
+        byte @Nullable [] scheduleField,
+        byte @Nullable [] scheduleTarget,
+        byte @Nullable [] keyField) {
     /** A stream that does not exist, or that the user may not read, has none. */
     public static StreamSettings of(final QuorumLogClient client, final byte[] stream) {
         return of(client.command(StreamReplies.words("XINFO", "CONFIG", stream)));
@@ -23,6 +27,7 @@ public record StreamSettings(
                 optional(map, "maxage") instanceof Reply.Number age ? age.value() : 0,
                 optional(map, "trimacked") != null,
                 optional(map, "schedule-field") instanceof Reply.Bulk field ? field.bytes() : null,
-                optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null);
+                optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null,
+                optional(map, "replaceby") instanceof Reply.Bulk key ? key.bytes() : null);
     }
 }

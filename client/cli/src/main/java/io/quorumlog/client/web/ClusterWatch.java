@@ -1,9 +1,6 @@
 package io.quorumlog.client.web;
 
-import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.internal.Access;
-import io.quorumlog.client.streams.StreamException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -382,15 +379,5 @@ final class ClusterWatch implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         notifyAll();
-    }
-
-    /** For a request that needs a connection of its own. */
-    ClusterNodes nodes(final QuorumLogClient client) {
-        final List<String> responding = responding();
-        if (responding.isEmpty()) {
-            throw new StreamException("no node is responding");
-        }
-        return new ClusterNodes(
-                client, String.join(",", responding), access, QuorumLogClient.DEFAULT_TIMEOUT.toNanos());
     }
 }

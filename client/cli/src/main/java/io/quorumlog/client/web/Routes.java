@@ -97,8 +97,7 @@ final class Routes {
                     "POST /retry",
                     "POST /dead-letter",
                     "POST /run-scheduled",
-                    "POST /cancel-scheduled" ->
-                StreamEdits.serve(request, client.get(), () -> cluster.nodes(client.get()));
+                    "POST /cancel-scheduled" -> StreamEdits.serve(request, client.get());
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

@@ -4,11 +4,11 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.QueueActions;
 import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.RequeueTally;
+import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Serves the page's changes to streams. The nodes check the user's role. */
@@ -26,10 +25,9 @@ import org.jspecify.annotations.NullMarked;
 final class StreamEdits {
     private StreamEdits() {}
 
-    static void serve(Request request, QuorumLogClient client, Supplier<ClusterNodes> nodes)
-            throws IOException, Refusal {
+    static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
         try {
-            String outcome = run(request, client, nodes);
+            String outcome = run(request, client);
             request.answer(json -> json.writeStringField("text", outcome));
         } catch (StreamException e) {
             String text = String.valueOf(e.getMessage());
@@ -37,8 +35,7 @@ final class StreamEdits {
         }
     }
 
-    private static String run(Request request, QuorumLogClient client, Supplier<ClusterNodes> nodes)
-            throws IOException, Refusal {
+    private static String run(Request request, QuorumLogClient client) throws IOException, Refusal {
         final StreamActions actions = new StreamActions(client);
         byte[] stream = request.name("stream");
         return switch (request.path()) {
@@ -57,7 +54,7 @@ final class StreamEdits {
             }
             case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
             case "/run-scheduled" ->
-                "Moved as " + ScheduledRun.run(nodes.get(), client, stream, request.id("id")) + ".";
+                "Added to the target as " + new ScheduledJobs(client, stream).runNow(request.id("id")) + ".";
             case "/cancel-scheduled" -> {
                 if (number(actions.change("XDEL", stream, request.id("id"))) == 0) {
                     throw new Refusal(409, "it is no longer scheduled: it has moved, or was canceled");

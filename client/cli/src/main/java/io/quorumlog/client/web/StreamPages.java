@@ -8,11 +8,10 @@ import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
+import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -133,25 +132,27 @@ final class StreamPages {
         });
     }
 
-    /** The next scheduled messages of {@code stream}, in the order of moving. */
+    /** The next scheduled messages of {@code stream}, in the order of moving, or the one whose key is {@code text}. */
     void scheduled(final Request request) throws IOException, Refusal {
         final byte[] name = request.name("stream");
         answer(request, json -> {
-            final StreamReader stream = new StreamReader(client.get(), name);
+            final ScheduledJobs schedule = new ScheduledJobs(client.get(), name);
             final StreamRights rights = new StreamRights(client.get());
-            json.writeArrayFieldStart("messages");
-            for (final Reply entry : StreamReplies.array(
-                    client.get().command(StreamReplies.words("XINFO", "SCHEDULED", name, LENGTH)), 0)) {
-                final List<Reply> idAndTime = StreamReplies.array(entry, 2);
-                final Message message = stream.message(StreamReplies.id(idAndTime.get(0)));
-                if (message != null) {
-                    json.writeStartObject();
-                    StreamJson.message(json, message, rights);
-                    json.writeObjectField("dueMs", idAndTime.get(1) instanceof Reply.Number time ? time.value() : null);
-                    json.writeEndObject();
-                }
-            }
-            json.writeEndArray();
+            final byte[] key = request.text("text").getBytes(StandardCharsets.UTF_8);
+            StreamJson.objects(
+                    json,
+                    "messages",
+                    key.length == 0
+                            ? schedule.next(LENGTH)
+                            : schedule.withKey(key).stream().toList(),
+                    job -> {
+                        StreamJson.message(json, job.message(), rights);
+                        json.writeObjectField("dueMs", job.dueMs());
+                        json.writeStringField("rule", job.rule());
+                        if (job.key() != null) {
+                            StreamJson.name(json, "key", job.key());
+                        }
+                    });
         });
     }
 

@@ -46,6 +46,9 @@ final class StreamSettingsJson {
             json.writeObjectFieldStart("schedule");
             StreamJson.name(json, "field", field.bytes());
             StreamJson.name(json, "target", target.bytes());
+            if (optional(settings, "replaceby") instanceof Reply.Bulk key) {
+                StreamJson.name(json, "keyField", key.bytes());
+            }
             rights.write(json, "rightsOnTarget", target.bytes());
             json.writeNumberField("nextMs", schedule.nextMs());
             json.writeNumberField("overdueMs", schedule.isOverdue() ? schedule.overdueMs() : 0);

@@ -78,6 +78,7 @@ export class StreamView {
         }
         const changesList = !this.#settings || !this.#settings.schedule !== !page.schedule;
         this.#settings = page;
+        this.#typed.placeholder = page.schedule?.keyField ? 'Key, text, ID or time' : 'Text, ID or time';
         $('stream-add').hidden = !this.#may('add');
         render('group-create', this.#may('consume') && !page.schedule && this.#button({
             verb: 'Create', subject: 'a group', label: 'Create a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
@@ -114,8 +115,8 @@ export class StreamView {
         }
         const {from, to, text = ''} = here();
         // A node before version 0.6 can't list them by their time.
-        const scheduled = this.#settings?.schedule && !(from || to || text) ? await this.#source.scheduled({stream: this.#stream}) : null;
-        if (scheduled && !('problem' in scheduled)) {
+        const scheduled = this.#settings?.schedule && !to && (text || !from) ? await this.#source.scheduled({stream: this.#stream, text: textOf(text)}) : null;
+        if (scheduled && !('problem' in scheduled) && (!text || scheduled.messages.length)) {
             return {...scheduled, next: null, isByTime: true};
         }
         const query = {stream: this.#stream, from, to, text: textOf(text)};
@@ -138,7 +139,7 @@ export class StreamView {
         const {messages, next} = page;
         this.#showActions(messages.some(message => this.#mayRequeue(message)));
         if (page.isByTime) {
-            render('message-list', make('p', {class: 'foot'}, 'The next ones, in the order of moving.', link({stream, from: '0'}, 'All by ID')),
+            render('message-list', make('p', {class: 'foot'}, text ? 'The job with this key.' : 'The next ones, in the order of moving.', link({stream, from: '0'}, 'All by ID')),
                 messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#scheduledRow(message))) : note('There are no messages.'));
             return;
         }
@@ -171,7 +172,8 @@ export class StreamView {
     /** @param {ScheduledMessage} message */
     #scheduledRow(message) {
         return messageRow(message.id, message, [make('span', {}, message.dueMs === null ? "Can't move, because of an invalid time or its size"
-            : `Due at ${dateAndTime(message.dueMs ?? 0)}`), ...this.#scheduleButtons(message)]);
+            : `Due at ${dateAndTime(message.dueMs ?? 0)}`, ...message.key ? [', with the key ', named(message.key)] : [],
+        ...message.rule ? [', and recurs: ', make('code', {}, message.rule)] : []), ...this.#scheduleButtons(message)]);
     }
 
     /** @param {Message} message */
@@ -180,10 +182,10 @@ export class StreamView {
         const schedule = this.#settings?.schedule;
         return !schedule || !this.#may('trim') ? [] : [...schedule.rightsOnTarget.includes('add') ? [this.#button({
             verb: 'Run now', subject: id, run: () => this.#source.change('run-scheduled', target),
-            consequence: 'It moves to the target stream now, and not again at its time.',
+            consequence: 'The target stream gets it now. A recurring job also keeps its next time, and any other job does not run again.',
         })] : [], this.#button({
             verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
-            consequence: 'It is canceled, and never moves to the target stream.',
+            consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.',
         })];
     }
 }
@@ -195,6 +197,7 @@ function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
+        ...schedule?.keyField ? [' A message replaces the one with the same value in ', named(schedule.keyField), '.'] : [],
         schedule && schedule.nextMs > 0 ? ` The next is due at ${dateAndTime(schedule.nextMs)}.` : '',
         expiresInMs === undefined ? '' : ` The stream expires in ${duration(expiresInMs)}.`,
         idmp ? ` IDMP remembers ${counted(idmp.size, 'ID')} per producer for ${whole.format(idmp.seconds)} s.` : '');

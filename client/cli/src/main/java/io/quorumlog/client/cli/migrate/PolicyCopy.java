@@ -96,13 +96,17 @@ final class PolicyCopy {
         if (optional(settings, "trimacked") instanceof Reply.Number kept) {
             commands.add(List.of("XCFGSET", prefix + source.key(), "TRIMACKED", kept.value()));
         }
-        if (optional(settings, "schedule-field") instanceof Reply.Bulk field) {
-            commands.add(List.of(
-                    "XCFGSET",
-                    prefix + source.key(),
-                    "SCHEDULE",
-                    field,
-                    prefix + Server.text(value(settings, "schedule-target"))));
+        final Reply timeField = optional(settings, "schedule-field");
+        final Reply keyField = optional(settings, "replaceby");
+        if (timeField != null || keyField != null) {
+            // They are one command, because a rule without its key would count as an error.
+            final List<Object> words = new ArrayList<>(List.of("XCFGSET", prefix + source.key(), "SCHEDULE"));
+            words.addAll(
+                    timeField == null
+                            ? List.of("OFF")
+                            : List.of(timeField, prefix + Server.text(value(settings, "schedule-target"))));
+            words.addAll(keyField == null ? List.of() : List.of("REPLACEBY", keyField));
+            commands.add(words);
         }
         return commands;
     }

@@ -100,6 +100,7 @@ final class Preflight {
                             + " could move a message during the copy; run XCFGSET key SCHEDULE OFF on the source, and set it on the target afterwards");
         }
         int level = isScheduled || StreamReplies.optional(settings, "trimacked") != null ? Level.VERSION_0_5 : 0;
+        level = StreamReplies.optional(settings, "replaceby") == null ? level : Level.VERSION_0_7;
         for (final String group : settings.isEmpty() ? List.<String>of() : source.groupNames()) {
             final GroupReader.Policy policy =
                     GroupReader.Policy.of(source.server().call("XINFO", "CONFIG", source.key(), group));

@@ -24,6 +24,8 @@ import java.util.Set;
 public final class QueueCommand {
     static final String GROUP = "--group";
 
+    private static final Set<String> ONE_JOB = Set.of(ScheduledCommand.KEY, ScheduledCommand.ID);
+
     private QueueCommand() {}
 
     public static void run(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
@@ -41,10 +43,14 @@ public final class QueueCommand {
                             "nothing was sent: use --attempts N, which also counts the first attempt, and --backoff for the longest wait",
                             Options.WRONG);
                 }
-                final NamedOptions options =
-                        new NamedOptions(words, Set.of(QueueCreation.TRIM_ACKED), QueueCreation.VALUED);
+                final NamedOptions options = new NamedOptions(
+                        words, Set.of(QueueCreation.TRIM_ACKED, QueueCreation.SCHEDULED), QueueCreation.VALUED);
                 new QueueCreation(session, stream(session, words, options), options).run(printer);
             }
+            case "scheduled" ->
+                scheduled(Set.of(ScheduledCommand.KEY), session, words, printer).list();
+            case "cancel" -> scheduled(ONE_JOB, session, words, printer).cancel();
+            case "run" -> scheduled(ONE_JOB, session, words, printer).run();
             case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
             default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
         }
@@ -57,6 +63,12 @@ public final class QueueCommand {
                 "; queue purge STREAM drops its waiting jobs, and del STREAM STREAM:dead deletes it with its dead letters. Delete its scheduled streams too";
             default -> "";
         };
+    }
+
+    private static ScheduledCommand scheduled(
+            final Set<String> valued, final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        final NamedOptions options = new NamedOptions(words, Set.of(), valued);
+        return new ScheduledCommand(session, stream(session, words, options), options, printer);
     }
 
     private static byte[] stream(final Session session, final List<byte[]> words, final NamedOptions options) {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueCreation {
     static final String TRIM_ACKED = "--trim-acked";
+    static final String SCHEDULED = "--scheduled";
 
     private static final String TIMEOUT = "--timeout";
     private static final String BACKOFF = "--backoff";
@@ -60,6 +61,10 @@ final class QueueCreation {
     private static final Duration MIN_RATE_SPAN = Duration.ofMillis(100);
     private static final Duration MAX_RATE_SPAN = Duration.ofDays(31);
     private static final String TIME_FIELD = "at";
+
+    // The fields that the job libraries use.
+    private static final String JOB_TIME_FIELD = "job-at";
+    private static final String JOB_KEY_FIELD = "job-key";
 
     private final Session session;
     private final QuorumLogClient client;
@@ -100,7 +105,12 @@ final class QueueCreation {
         if (trims && !settings.trimsAcknowledged()) {
             commands.add(words("XCFGSET", stream, "TRIMACKED", 0));
         }
-        options.value(DELAY_STREAM).map(session::payload).ifPresent(this::planSchedule);
+        options.value(DELAY_STREAM)
+                .map(session::payload)
+                .ifPresent(later -> planSchedule(later, "SCHEDULE", TIME_FIELD, stream));
+        if (options.has(SCHEDULED)) {
+            planScheduledJobs();
+        }
         if (commands.isEmpty()) {
             session.errors().line("nothing was sent, because the queue has these settings already");
             return;
@@ -125,10 +135,9 @@ final class QueueCreation {
                 !options.has(BACKOFF) || backoffMs >= timeoutMs,
                 BACKOFF + " is the longest wait, so it can't be below the timeout of " + timeoutMs + " ms");
         final long attempts = number(ATTEMPTS, old.isOff() ? DEFAULT_ATTEMPTS : old.maxDeliveries(), Integer.MAX_VALUE);
-        final byte[] defaultDeadLetters =
-                (new String(stream, StandardCharsets.ISO_8859_1) + ":dead").getBytes(StandardCharsets.ISO_8859_1);
+
         final byte[] deadLetters =
-                attempts == 0 ? null : Objects.requireNonNullElse(old.deadLetters(), defaultDeadLetters);
+                attempts == 0 ? null : Objects.requireNonNullElse(old.deadLetters(), withSuffix(":dead"));
         final GroupReader.Policy policy = new GroupReader.Policy(
                 timeoutMs,
                 backoffMs == 0 ? 0 : Math.max(backoffMs, timeoutMs),
@@ -159,7 +168,29 @@ final class QueueCreation {
         }
     }
 
-    private void planSchedule(final byte[] later) {
+    private byte[] withSuffix(final String suffix) {
+        return (new String(stream, StandardCharsets.ISO_8859_1) + suffix).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private void planScheduledJobs() {
+        final byte[] later = withSuffix(":scheduled");
+        final StreamSettings old = StreamSettings.of(client, later);
+        final boolean hasJobFields = Arrays.deepEquals(
+                new byte[][] {old.scheduleField(), old.keyField()}, words(JOB_TIME_FIELD, JOB_KEY_FIELD));
+        require(
+                (old.scheduleTarget() == null || hasJobFields)
+                        && !Arrays.equals(
+                                later,
+                                options.value(DELAY_STREAM)
+                                        .map(session::payload)
+                                        .orElse(null)),
+                "'" + escaped(later) + "' has other fields than " + JOB_TIME_FIELD + " and " + JOB_KEY_FIELD
+                        + ", so it serves another purpose");
+        neededLevel = Level.VERSION_0_7;
+        planSchedule(later, "SCHEDULE", JOB_TIME_FIELD, stream, "REPLACEBY", JOB_KEY_FIELD);
+    }
+
+    private void planSchedule(final byte[] later, final Object... settings) {
         final byte[] target = StreamSettings.of(client, later).scheduleTarget();
         if (Arrays.equals(target, stream)) {
             return;
@@ -175,7 +206,8 @@ final class QueueCreation {
                 !leadsTo(stream, later, new HashSet<>())
                         && commands.stream().noneMatch(command -> Arrays.equals(command[command.length - 1], later)),
                 name + " is the queue, or gets its dead letters; choose a new stream for delayed jobs");
-        commands.add(words("XCFGSET", later, "SCHEDULE", TIME_FIELD, stream));
+        commands.add(words(Stream.concat(Stream.of("XCFGSET", later), Arrays.stream(settings))
+                .toArray()));
     }
 
     /** Whether dead letters or scheduled messages can get from one stream to another, as far as the user may see. */

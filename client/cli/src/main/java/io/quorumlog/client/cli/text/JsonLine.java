@@ -144,7 +144,7 @@ public final class JsonLine {
     }
 
     /** The fields are an object if that loses nothing, and otherwise an array of names and values in Base64. */
-    private static void fields(JsonGenerator json, Message message) throws IOException {
+    public static void fields(JsonGenerator json, Message message) throws IOException {
         List<byte[]> fields = message.fields();
         Map<String, byte[]> byName = new LinkedHashMap<>();
         for (int i = 0; i < fields.size(); i += 2) {

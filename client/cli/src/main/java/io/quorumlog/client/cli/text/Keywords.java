@@ -19,12 +19,25 @@ public final class Keywords {
             Map.entry("fresh", 0),
             Map.entry("all", 0),
             Map.entry("nomkstream", 0),
+            Map.entry("earliest", 0),
+            Map.entry("nokey", 0),
             Map.entry("keepref", 0),
             Map.entry("delref", 0),
             Map.entry("acked", 0));
 
     private static final Set<String> OF_XADD = Set.of(
-            "nomkstream", "keepref", "delref", "acked", "maxlen", "minid", "limit", "iflast", "idmp", "idmpauto");
+            "nomkstream",
+            "keepref",
+            "delref",
+            "acked",
+            "maxlen",
+            "minid",
+            "limit",
+            "iflast",
+            "idmp",
+            "idmpauto",
+            "earliest",
+            "nokey");
 
     private Keywords() {}
 

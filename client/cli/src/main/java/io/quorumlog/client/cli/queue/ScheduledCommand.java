@@ -1,0 +1,155 @@
+package io.quorumlog.client.cli.queue;
+
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+
+import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.JsonLine;
+import io.quorumlog.client.cli.text.NamedOptions;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.ScheduledJobs;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamNames;
+import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@code queue scheduled}, {@code queue cancel} and {@code queue run}, on all streams that hold a queue's scheduled jobs. */
+final class ScheduledCommand {
+    static final String KEY = "--key";
+    static final String ID = "--id";
+
+    private static final String COLUMNS = "%-20s %-17s %-24s %-20s %s";
+
+    private final Session session;
+    private final ReplyPrinter printer;
+    private final NamedOptions options;
+    private final List<ScheduledJobs> schedules = new ArrayList<>();
+    private boolean hasPrinted;
+
+    /** The queue can also be one of those streams. */
+    ScheduledCommand(
+            final Session session, final byte[] queue, final NamedOptions options, final ReplyPrinter printer) {
+        this.session = session;
+        this.options = options;
+        this.printer = printer;
+        StreamNames.forEach(session.client(), new byte[] {'*'}, stream -> {
+            final ScheduledJobs schedule = new ScheduledJobs(session.client(), stream);
+            final byte[] target = schedule.settings.scheduleTarget();
+            if (target != null && (Arrays.equals(target, queue) || Arrays.equals(stream, queue))) {
+                schedules.add(schedule);
+            }
+        });
+        if (schedules.isEmpty()) {
+            throw new CommandFailure("'" + escaped(queue)
+                    + "' has no stream for scheduled jobs that you may read; queue create --scheduled adds one");
+        }
+    }
+
+    void list() {
+        for (final ScheduledJobs schedule : schedules) {
+            if (options.has(KEY)) {
+                schedule.withKey(key()).ifPresent(job -> print(schedule.stream, job));
+            } else {
+                schedule.forEach(job -> print(schedule.stream, job));
+            }
+        }
+        if (!hasPrinted) {
+            printer.none("scheduled jobs");
+        }
+    }
+
+    void cancel() {
+        final Map.Entry<ScheduledJobs, MessageId> job = chosen();
+        final StreamActions actions = new StreamActions(session.client());
+        final Reply count = options.has(KEY)
+                ? actions.change("XCANCEL", job.getKey().stream, key())
+                : actions.change("XDEL", job.getKey().stream, job.getValue());
+        if (StreamReplies.number(count) == 0) {
+            throw notScheduled();
+        }
+        printer.line("canceled");
+    }
+
+    void run() {
+        final Map.Entry<ScheduledJobs, MessageId> job = chosen();
+        printer.line(job.getKey().runNow(job.getValue()).toString());
+    }
+
+    private byte[] key() {
+        return session.payload(options.value(KEY).orElseThrow());
+    }
+
+    private Map.Entry<ScheduledJobs, MessageId> chosen() {
+        final MessageId id =
+                options.value(ID).map(Words::text).map(MessageId::parse).orElse(null);
+        if (options.has(KEY) ? options.has(ID) : id == null) {
+            throw new CommandFailure(
+                    "nothing was sent: name the job with either " + KEY + " KEY or " + ID
+                            + " ID, as queue scheduled prints them",
+                    Options.WRONG);
+        }
+        final List<Map.Entry<ScheduledJobs, MessageId>> found = new ArrayList<>();
+        for (final ScheduledJobs schedule : schedules) {
+            final Optional<Message> message = id == null
+                    ? schedule.withKey(key()).map(ScheduledJobs.Job::message)
+                    : Optional.ofNullable(new StreamReader(session.client(), schedule.stream).message(id));
+            message.ifPresent(each -> found.add(Map.entry(schedule, each.id())));
+        }
+        if (found.size() > 1) {
+            throw new CommandFailure(
+                    "nothing was sent: several streams have such a job, so name one in place of the queue; queue scheduled prints them");
+        }
+        return found.stream().findFirst().orElseThrow(ScheduledCommand::notScheduled);
+    }
+
+    private static CommandFailure notScheduled() {
+        return new CommandFailure("there is no such scheduled job; it may have moved to the queue, or was canceled");
+    }
+
+    private void print(final byte[] stream, final ScheduledJobs.Job job) {
+        final Object[] columns = {
+            escaped(stream),
+            job.message().id(),
+            job.dueMs() == null ? "never" : Instant.ofEpochMilli(job.dueMs()),
+            job.key() == null ? "" : escaped(job.key()),
+            Objects.requireNonNullElse(job.rule(), "")
+        };
+        if (printer.isJson()) {
+            printer.line(new String(
+                    JsonText.object(json -> {
+                        JsonLine.bytes(json, "stream", stream);
+                        json.writeStringField("id", job.message().id().toString());
+                        json.writeObjectField("next_ms", job.dueMs());
+                        if (job.key() != null) {
+                            JsonLine.bytes(json, "key", job.key());
+                        }
+                        json.writeStringField("rule", job.rule());
+                        JsonLine.fields(json, job.message());
+                    }),
+                    StandardCharsets.UTF_8));
+        } else if (printer.isForPerson()) {
+            if (!hasPrinted) {
+                printer.line(COLUMNS.formatted("stream", "ID", "next time", "key", "rule"));
+            }
+            printer.line(COLUMNS.formatted(columns));
+        } else {
+            printer.line(Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
+        }
+        hasPrinted = true;
+    }
+}
