@@ -4,6 +4,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.Format;
 import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.internal.AccessOptions;
+import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.text.TimeText;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamNames;
 import io.quorumlog.fake.FakeNode;

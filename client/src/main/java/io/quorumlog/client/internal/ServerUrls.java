@@ -1,6 +1,6 @@
-package io.quorumlog.client.cli;
+package io.quorumlog.client.internal;
 
-import io.quorumlog.client.internal.ServerAddress;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.NullMarked;
  * @param hasTls whether the URLs start with {@code rediss://}.
  */
 @NullMarked
-record ServerUrls(String addresses, boolean hasTls) {
+public record ServerUrls(String addresses, boolean hasTls) {
     private static final Pattern URL =
             Pattern.compile("(?i)redis(s?)://(\\[[^\\]@]*\\]|[^\\[:/@?]+)(:[0-9]+)?(?:/([0-9]*))?");
     private static final String DEFAULT_PORT = ":6379";
 
     /** @throws IllegalArgumentException if the list is invalid; the message repeats no password. */
-    static ServerUrls parse(final String text) {
+    public static ServerUrls parse(final String text) {
         final List<String> addresses = new ArrayList<>();
         final Set<Boolean> schemes = new HashSet<>();
         for (final String server : text.split(",", -1)) {
