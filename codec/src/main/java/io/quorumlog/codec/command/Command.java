@@ -134,9 +134,9 @@ public enum Command {
     XREAD(readsStreams(3, ANY, AFTER_STREAMS)
             .help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
     XLEN(readsStreams(1, 1, FIRST).help("key", "returns the number of a stream's messages")),
-    XREQUIRE(readsStreams(2, ANY, FIRST)
+    XREQUIRE(readsStreams(1, ANY, FIRST)
             .flags(BOUNDED_WORK)
-            .help("key id ...", "fails, and aborts a transaction, unless these messages exist")),
+            .help("key [id ...]", "fails, and aborts a transaction, unless these messages exist")),
     XTRIM(changesStreams(3, ANY, FIRST, DELETIONS)
             .right(StreamRight.TRIM)
             .flags(STARTS_BATCH)
