@@ -1,10 +1,12 @@
 package io.quorumlog.client;
 
 import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
@@ -684,6 +686,7 @@ public final class QuorumLogClient implements AutoCloseable {
         private long maxInflightBytes = DEFAULT_MAX_INFLIGHT_BYTES;
         private String writerName;
         private boolean isPlain;
+        private boolean hasTlsUrls;
         private Access access = Access.ANONYMOUS;
         private Path tlsCa;
         private Path tlsCert;
@@ -700,8 +703,24 @@ public final class QuorumLogClient implements AutoCloseable {
          * @throws IllegalArgumentException if the list is invalid; the message gives the reason.
          */
         public Builder servers(String list) {
-            servers = ServerAddress.parseList(list);
+            final ServerUrls urls = ServerUrls.parse(list);
+            servers = ServerAddress.parseList(urls.addresses());
+            hasTlsUrls = urls.hasTls();
             return this;
+        }
+
+        /**
+         * Takes the servers, the user and the TLS settings from the variables that the CLI reads, such as {@code QUORUMLOG_SERVERS}. Later
+         * calls override them.
+         *
+         * @param variables usually {@link System#getenv()}.
+         * @throws IllegalArgumentException if a variable is invalid.
+         */
+        public Builder environment(Map<String, String> variables) {
+            final AccessOptions options = AccessOptions.of(Map.of(), variables, user -> null);
+            final String list = variables.getOrDefault("QUORUMLOG_SERVERS", "");
+            access = options.access();
+            return list.isEmpty() ? this : servers(list);
         }
 
         /**
@@ -852,7 +871,7 @@ public final class QuorumLogClient implements AutoCloseable {
                 return access.withTls(tls);
             }
             if (!hasFiles) {
-                return access;
+                return hasTlsUrls ? access.requiringTls() : access;
             }
             if (tlsCert == null != (tlsKey == null)) {
                 throw new IllegalArgumentException(

@@ -5,6 +5,7 @@ import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.security.NoSuchAlgorithmException;
 import javax.net.ssl.SSLContext;
 
 /** Who the client is and whom it trusts, for each connection that it opens. Immutable but for files that change. */
@@ -75,6 +76,19 @@ public final class Access {
      */
     public Access withTls(TlsFiles files) throws IOException {
         return new Access(login, null, TlsContext.open(files), files.cert() != null, true);
+    }
+
+    /** The same with Java's default trust store, unless it has TLS already. */
+    public Access requiringTls() {
+        return tls == null && tlsFiles == null ? withTls(defaultTls()) : this;
+    }
+
+    static SSLContext defaultTls() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalArgumentException("can't read Java's default trust store: " + e.getMessage(), e);
+        }
     }
 
     /** Whether the nodes may allow it more than others. */

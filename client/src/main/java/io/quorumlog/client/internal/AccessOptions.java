@@ -3,7 +3,6 @@ package io.quorumlog.client.internal;
 import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -127,11 +126,7 @@ public final class AccessOptions {
 
     /** For TLS without such files; null: plain, or the files say how. */
     public SSLContext tls() {
-        try {
-            return hasTls && tlsFiles == null ? SSLContext.getDefault() : null;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("can't read Java's default trust store: " + e.getMessage(), e);
-        }
+        return hasTls && tlsFiles == null ? Access.defaultTls() : null;
     }
 
     /** Null: the program is nobody in particular. */
