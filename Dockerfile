@@ -13,6 +13,8 @@ COPY client/pom.xml client/
 COPY client/cli/pom.xml client/cli/
 COPY client/fake-node/pom.xml client/fake-node/
 COPY client/junit/pom.xml client/junit/
+COPY client/jobs/pom.xml client/jobs/
+COPY client/spring-boot-starter/pom.xml client/spring-boot-starter/
 COPY client/processes/pom.xml client/processes/
 COPY daemon/pom.xml daemon/
 COPY daemon/dist/pom.xml daemon/dist/

@@ -28,6 +28,8 @@
     <module>client/processes</module>
     <module>daemon</module>
     <module>client/junit</module>
+    <module>client/jobs</module>
+    <module>client/spring-boot-starter</module>
     <module>bench</module>
     <module>daemon/dist</module>
   </modules>
@@ -74,8 +76,10 @@
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
 
     <!-- Test libraries -->
     <archunit.version>1.5.1</archunit.version>
@@ -148,6 +152,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlog</groupId>
+        <artifactId>quorumlog-jobs</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorumlog</groupId>

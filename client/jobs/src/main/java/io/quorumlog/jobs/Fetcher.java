@@ -1,0 +1,126 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Fills a worker's free places, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
+final class Fetcher {
+    private static final Duration BLOCK = Duration.ofSeconds(1);
+
+    /** Jobs that came together often end together, and one read should replace them all. */
+    private static final Duration GATHER = Duration.ofMillis(1);
+
+    /** After this, no read under a retired name is still waiting on a node. */
+    private static final Duration LATE_READ = Duration.ofSeconds(3);
+
+    private static final int PAGE = 1000;
+
+    private final Link link;
+    private final Ledger ledger;
+    private final Policies policies;
+    private final List<String> order;
+    private final int places;
+    private final boolean rotates;
+    private long nextRecoveryNs = System.nanoTime();
+
+    Fetcher(final Link link, final Ledger ledger, final Policies policies, final int places, final boolean rotates) {
+        this.link = link;
+        this.ledger = ledger;
+        this.policies = policies;
+        this.places = places;
+        this.rotates = rotates;
+        order = new ArrayList<>(policies.queues());
+    }
+
+    void step() {
+        policies.refresh();
+        ledger.await(() -> ledger.freePlaces() > 0 || ledger.isClosing(), BLOCK);
+        if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {
+            recover();
+            nextRecoveryNs = System.nanoTime() + BLOCK.toNanos();
+        }
+        ledger.await(() -> ledger.freePlaces() == places, GATHER);
+        final String consumer = ledger.beginRead();
+        final int free = ledger.freePlaces();
+        if (free > 0) {
+            ledger.onDelivered(read(consumer, free));
+        }
+    }
+
+    private List<HeldJob> read(final String consumer, final int most) {
+        final List<Object> command = new ArrayList<>(List.of(
+                "XREADGROUP",
+                "GROUP",
+                policies.group(),
+                consumer,
+                "MAXCOUNT",
+                most,
+                "BLOCK",
+                BLOCK.toMillis(),
+                "STREAMS"));
+        command.addAll(order);
+        command.addAll(Collections.nCopies(order.size(), ">"));
+        final Reply reply;
+        try {
+            reply = link.call(command.toArray());
+        } catch (JobsException e) {
+            if (e.isUncertain()) {
+                ledger.retire(consumer);
+                nextRecoveryNs = System.nanoTime();
+            }
+            throw e;
+        }
+        final List<HeldJob> jobs = new ArrayList<>();
+        for (final Reply stream : Replies.list(reply)) {
+            final String queue = Replies.text(Replies.list(stream).get(0));
+            for (final Reply message : Replies.list(Replies.list(stream).get(1))) {
+                final List<Reply> parts = Replies.list(message);
+                jobs.add(new HeldJob(
+                        new HeldJob.Id(queue, Replies.text(parts.get(0))), Fields.decode(parts.get(1)), consumer));
+            }
+            if (rotates) {
+                Collections.rotate(order, -1 - order.indexOf(queue));
+            }
+        }
+        return jobs;
+    }
+
+    /** Gives back the jobs of retired names that the worker does not know, and deletes the consumers that have none left. */
+    void recover() {
+        ledger.retired().forEach((name, sinceNs) -> {
+            final boolean isDone = (ledger.isClosing() || Link.since(sinceNs).compareTo(LATE_READ) > 0)
+                    && !ledger.any(job -> job.consumer.equals(name));
+            for (final String queue : order) {
+                giveBackUnknown(queue, name);
+                if (isDone) {
+                    link.call("XGROUP", "DELCONSUMER", queue, policies.group(), name);
+                }
+            }
+            if (isDone) {
+                ledger.forget(name);
+            }
+        });
+    }
+
+    /** Reading the consumer's history instead would use up attempts. */
+    private void giveBackUnknown(final String queue, final String name) {
+        List<String> page = List.of("0");
+        do {
+            page = Replies.list(link.call(
+                            "XPENDING", queue, policies.group(), "(" + page.get(page.size() - 1), "+", PAGE, name))
+                    .stream()
+                    .map(entry -> Replies.text(Replies.list(entry).get(0)))
+                    .toList();
+            final List<String> unknown = page.stream()
+                    .filter(id -> !ledger.holds(new HeldJob.Id(queue, id), name))
+                    .toList();
+            if (!unknown.isEmpty()) {
+                link.call(Reporter.release(queue, policies.group(), name, Ledger.GIVE_BACK, unknown)
+                        .toArray());
+            }
+        } while (page.size() == PAGE);
+    }
+}

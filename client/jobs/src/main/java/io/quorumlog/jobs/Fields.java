@@ -1,0 +1,66 @@
+package io.quorumlog.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Converts a job's fields and times to what the cluster stores. */
+final class Fields {
+    static final String TIME = "job-at";
+    static final String KEY = "job-key";
+
+    /** The cluster takes a lower number for another unit. */
+    private static final Instant FIRST_TIME = Instant.ofEpochMilli(1_000_000_000_000L);
+
+    private static final long ALMOST_ONE_MS_IN_NS = 999_999;
+
+    private Fields() {}
+
+    static Map<String, byte[]> encode(final Map<String, ?> fields) {
+        final Map<String, byte[]> encoded = new LinkedHashMap<>();
+        fields.forEach((name, value) -> {
+            if (name.equals(TIME) || name.equals(KEY)) {
+                throw new IllegalArgumentException("the field name " + name + " is reserved");
+            }
+            if (value instanceof byte[] bytes) {
+                encoded.put(name, bytes.clone());
+            } else if (value instanceof CharSequence || value instanceof Number || value instanceof Boolean) {
+                encoded.put(name, value.toString().getBytes(UTF_8));
+            } else {
+                throw new IllegalArgumentException("the field '" + name
+                        + "' must be text, bytes, a number or a boolean, but is "
+                        + (value == null ? "null" : "a " + value.getClass().getName()));
+            }
+        });
+        return encoded;
+    }
+
+    static Map<String, byte[]> decode(final Reply words) {
+        final Map<String, byte[]> fields = new LinkedHashMap<>();
+        Replies.map(words).forEach((name, value) -> fields.put(name, ((Reply.Bulk) value).bytes()));
+        return fields;
+    }
+
+    /** Rounded up, so that nothing is early. */
+    static long millis(final Duration delay) {
+        return delay.isNegative() ? 0 : delay.plusNanos(ALMOST_ONE_MS_IN_NS).toMillis();
+    }
+
+    /** Each number may have only nine digits. */
+    static String withUnits(final Duration duration) {
+        final long ms = millis(duration);
+        return ms / 1000 + "s" + (ms % 1000 == 0 ? "" : ms % 1000 + "ms");
+    }
+
+    static String time(final Duration delay) {
+        return "+" + withUnits(delay);
+    }
+
+    static String time(final Instant time) {
+        return time.isBefore(FIRST_TIME) ? "0" : time.toString();
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorumlog.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
+
+/** One run of a job. It is thread-safe. */
+public final class Job {
+    final List<NewJob> followUps = new CopyOnWriteArrayList<>();
+    volatile boolean isCanceled;
+    volatile boolean hasEnded;
+
+    private final String queue;
+    private final String id;
+    private final Map<String, byte[]> stored;
+    private final IntSupplier attempt;
+
+    Job(final String queue, final String id, final Map<String, byte[]> stored, final IntSupplier attempt) {
+        this.queue = queue;
+        this.id = id;
+        this.stored = stored;
+        this.attempt = attempt;
+    }
+
+    /** Returns a job on its first attempt, with which a test can call a handler without a cluster. */
+    public static Job of(final Map<String, ?> fields) {
+        return of(fields, 1);
+    }
+
+    /** Returns the same on another attempt. */
+    public static Job of(final Map<String, ?> fields, final int attempt) {
+        return new Job("test", "0-1", Fields.encode(fields), () -> attempt);
+    }
+
+    /** Returns the name of its queue. */
+    public String queue() {
+        return queue;
+    }
+
+    /** Returns its ID in the queue, which all attempts share. */
+    public String id() {
+        return id;
+    }
+
+    /** Returns a copy of its fields. */
+    public Map<String, byte[]> fields() {
+        final Map<String, byte[]> fields = new LinkedHashMap<>(stored);
+        fields.keySet().removeAll(Set.of(Fields.TIME, Fields.KEY));
+        fields.replaceAll((name, value) -> value.clone());
+        return fields;
+    }
+
+    /** Returns a field, or throws a {@link NoSuchElementException}. */
+    public byte[] bytes(final String field) {
+        final byte[] value = stored.get(field);
+        if (value == null || field.equals(Fields.TIME) || field.equals(Fields.KEY)) {
+            throw new NoSuchElementException(this + " has no field '" + field + "'");
+        }
+        return value.clone();
+    }
+
+    /** Returns a field as UTF-8, or throws a {@link NoSuchElementException}. */
+    public String text(final String field) {
+        return new String(bytes(field), UTF_8);
+    }
+
+    /** Returns the key under which it was scheduled. */
+    public Optional<String> key() {
+        return reserved(Fields.KEY);
+    }
+
+    /** Returns the time for which it was scheduled. */
+    public Optional<Instant> dueAt() {
+        return reserved(Fields.TIME)
+                .filter(time -> time.matches("\\d{13,14}"))
+                .map(time -> Instant.ofEpochMilli(Long.parseLong(time)));
+    }
+
+    Optional<String> reserved(final String field) {
+        return Optional.ofNullable(stored.get(field)).map(value -> new String(value, UTF_8));
+    }
+
+    /** Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending. */
+    public int attempt() {
+        return attempt.getAsInt();
+    }
+
+    /** Returns whether the handler should stop, because it has lost the job, or its time limit or the grace period is over. */
+    public boolean isCanceled() {
+        return isCanceled;
+    }
+
+    /** Adds a job to a queue if the handler returns. That is atomic with finishing this job, so it happens once even if this one runs twice. */
+    public void followUp(final String target, final Map<String, ?> fields) {
+        add(new NewJob(target, Fields.encode(fields), null, null));
+    }
+
+    /** Does the same with a delay. */
+    public void followUpIn(final String target, final Duration delay, final Map<String, ?> fields) {
+        add(new NewJob(target, Fields.encode(fields), Fields.time(delay), null));
+    }
+
+    private void add(final NewJob job) {
+        Objects.requireNonNull(job.queue(), "target");
+        if (hasEnded) {
+            throw new IllegalStateException("the handler of " + this + " has ended, so it can't add a follow-up job");
+        }
+        followUps.add(job);
+    }
+
+    /** Returns the follow-up jobs so far, for a test. */
+    public List<Job> followUps() {
+        return followUps.stream()
+                .map(job -> new Job(job.queue(), "0-1", job.fields(), () -> 1))
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return "job " + id + " of '" + queue + "'";
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.client.QuorumLogClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A connection to a cluster, for sending and running jobs. It is thread-safe, so an application needs only one.
+ *
+ * <pre>{@code
+ * try (Jobs jobs = Jobs.connect()) {
+ *     JobQueue mail = jobs.declare("mail");
+ *     mail.send(Map.of("to", "ada"));
+ *     jobs.worker(mail).concurrency(8).run(job -> deliver(job.text("to")));
+ * }
+ * }</pre>
+ */
+public final class Jobs implements AutoCloseable {
+    /** For how long a call is retried by default. */
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    final Link link;
+    final QueueSetup setup;
+    final Producer producer;
+    final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+
+    private Jobs(final Link link) {
+        this.link = link;
+        setup = new QueueSetup(link);
+        producer = new Producer(link, setup);
+    }
+
+    /** Uses the variables that the CLI reads, such as {@code QUORUMLOG_SERVERS}, or else the local cluster. It connects on first use. */
+    public static Jobs connect() {
+        return connect(QuorumLogClient.builder().environment(System.getenv()), DEFAULT_TIMEOUT);
+    }
+
+    /** Does the same with a comma-separated list of {@code host:port}, or of {@code redis://} or {@code rediss://} URLs. */
+    public static Jobs connect(final String servers) {
+        return connect(QuorumLogClient.builder().environment(System.getenv()).servers(servers), DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Uses the servers, the user and the TLS settings of a builder, whose timeout it overwrites.
+     *
+     * @param timeout for how long a call is retried during an outage; workers wait indefinitely
+     */
+    public static Jobs connect(final QuorumLogClient.Builder connection, final Duration timeout) {
+        return new Jobs(new Link(connection, timeout));
+    }
+
+    /** Declares a queue with the default options. */
+    public JobQueue declare(final String name) {
+        return declare(name, QueueOptions.defaults());
+    }
+
+    /**
+     * Creates what the queue lacks. It never changes what exists, so an operator's settings survive a deployment; it logs a difference
+     * instead. Many processes may call it at once.
+     */
+    public JobQueue declare(final String name, final QueueOptions options) {
+        return link.retry(() -> {
+            setup.declare(name, options.values);
+            return new JobQueue(this, name, options.values.get("group"));
+        });
+    }
+
+    /** Opens a queue without creating or sending anything. */
+    public JobQueue queue(final String name) {
+        return new JobQueue(this, name, null);
+    }
+
+    /** Does the same for a worker, if the stream has several consumer groups. */
+    public JobQueue queue(final String name, final String group) {
+        return new JobQueue(this, name, group);
+    }
+
+    /** Prepares a worker. It takes a job from a later queue only if the earlier ones have none. Their groups must have the same name. */
+    public Worker.Builder worker(final JobQueue... queues) {
+        return new Worker.Builder(this, List.of(queues));
+    }
+
+    /** Throws a {@link JobsException} unless the leader answers within a few seconds. */
+    public void ping() {
+        link.call("DBSIZE");
+    }
+
+    /** Closes its workers, and then its connections. In a handler, it does not wait for that. */
+    @Override
+    public void close() {
+        workers.forEach(Worker::stop);
+        if (Worker.isInHandler()) {
+            new Thread(this::close, "quorumlog-close").start();
+            return;
+        }
+        workers.forEach(Worker::close);
+        link.close();
+    }
+}

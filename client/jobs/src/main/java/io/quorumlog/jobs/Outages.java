@@ -1,0 +1,35 @@
+package io.quorumlog.jobs;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Logs the start and the end of an outage once, however many of a worker's threads run into it. */
+final class Outages {
+    private final Map<Thread, String> causes = new HashMap<>();
+    private final String subject;
+
+    Outages(final String subject) {
+        this.subject = subject;
+    }
+
+    synchronized void onFailure(final JobsException error) {
+        if (causes.isEmpty()) {
+            Link.LOG.log(WARNING, subject + " waits for the cluster: " + error.getMessage());
+        }
+        causes.put(Thread.currentThread(), String.valueOf(error.getMessage()));
+    }
+
+    synchronized void onSuccess() {
+        if (causes.remove(Thread.currentThread()) != null && causes.isEmpty()) {
+            Link.LOG.log(INFO, subject + " continues");
+        }
+    }
+
+    synchronized Optional<String> cause() {
+        return causes.values().stream().findAny();
+    }
+}

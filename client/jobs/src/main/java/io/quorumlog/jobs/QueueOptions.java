@@ -1,0 +1,69 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** How {@link Jobs#declare} creates a queue. It is immutable, and the defaults are those of the CLI's {@code queue create}. */
+public final class QueueOptions {
+    /** The values that were given, under the names that the cluster reports them with. */
+    final Map<String, String> values;
+
+    private QueueOptions(final Map<String, String> values) {
+        this.values = values;
+    }
+
+    /** Returns the defaults. */
+    public static QueueOptions defaults() {
+        return new QueueOptions(Map.of());
+    }
+
+    /** Names the consumer group. The default is the stream's only group, or {@code workers} if it has none. */
+    public QueueOptions group(final String name) {
+        return with("group", name);
+    }
+
+    /** Sets how soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer. */
+    public QueueOptions timeout(final Duration timeout) {
+        return positive("redeliver", "timeout", timeout.toMillis());
+    }
+
+    /** Sets the longest wait between attempts, by default 10 minutes. The timeout doubles with each attempt, up to this. */
+    public QueueOptions backoff(final Duration longest) {
+        return positive("backoff", "backoff", longest.toMillis());
+    }
+
+    /** Sets after how many attempts a job becomes a dead letter, by default 5. */
+    public QueueOptions attempts(final int attempts) {
+        return positive("maxdeliver", "attempts", attempts);
+    }
+
+    /** Limits the jobs that all workers together run at once. */
+    public QueueOptions maxInFlight(final int jobs) {
+        return positive("maxpending", "maxInFlight", jobs);
+    }
+
+    /** Runs the jobs with the same value in this field one at a time, and in order. */
+    public QueueOptions orderBy(final String field) {
+        return with("orderby", field);
+    }
+
+    /** Limits the jobs that all workers together start in any span of this length, which is from 100 ms to 31 days. */
+    public QueueOptions rate(final int jobs, final Duration span) {
+        return positive("rate", "rate", jobs).positive("rate-ms", "the rate's span", span.toMillis());
+    }
+
+    private QueueOptions positive(final String name, final String label, final long value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(label + " must be positive, but is " + value);
+        }
+        return with(name, Long.toString(value));
+    }
+
+    private QueueOptions with(final String name, final String value) {
+        final Map<String, String> next = new TreeMap<>(values);
+        next.put(name, Objects.requireNonNull(value, name));
+        return new QueueOptions(next);
+    }
+}

@@ -1,0 +1,196 @@
+package io.quorumlog.jobs;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates queues, and checks their settings. Each method makes one attempt. Thread-safe. */
+final class QueueSetup {
+    static final Duration REFRESH = Duration.ofMinutes(1);
+
+    private static final int LEVEL = 9;
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final long DEFAULT_BACKOFF_MS = 600_000;
+
+    /** What a producer must know of a stream. */
+    record Settings(Duration idmpDuration, long idmpMaxSize, long readNs) {}
+
+    /** What a worker must know of a group. {@code isLimited} stands for ORDERBY or MAXPENDING. */
+    record Policy(String group, long timeoutMs, boolean isLimited) {}
+
+    private final Link link;
+    private final Map<String, Settings> known = new ConcurrentHashMap<>();
+
+    QueueSetup(final Link link) {
+        this.link = link;
+    }
+
+    static JobsException missing(final String stream, final String queue) {
+        return new JobsException("the stream '" + stream + "' does not exist; declare the queue, or run: queue create "
+                + queue + " --scheduled");
+    }
+
+    /** Throws unless the queue, or its stream for scheduled jobs, is usable. */
+    Settings checked(final String queue, final boolean isScheduled) {
+        final String stream = isScheduled ? NewJob.scheduledStream(queue) : queue;
+        final Settings old = known.get(stream);
+        if (old != null && Link.since(old.readNs()).compareTo(REFRESH) < 0) {
+            return old;
+        }
+        checkLevel();
+        final Map<String, Reply> config = config(stream);
+        if (config.isEmpty()) {
+            throw missing(stream, queue);
+        }
+        if (isScheduled) {
+            checkPurpose(queue, config);
+        }
+        if (known.size() >= MAX_REMEMBERED) {
+            known.clear();
+        }
+        final Settings settings = new Settings(
+                Duration.ofSeconds(Replies.number(config.get("idmp-duration"))),
+                Replies.number(config.get("idmp-maxsize")),
+                System.nanoTime());
+        known.put(stream, settings);
+        return settings;
+    }
+
+    private void checkLevel() {
+        final long level = Replies.number(Replies.list(link.call("LEVEL")).get(0));
+        if (level < LEVEL) {
+            throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + level
+                    + "; upgrade all members to 0.7 or later, and run: level " + LEVEL);
+        }
+    }
+
+    /** Empty if the stream does not exist. */
+    private Map<String, Reply> config(final String stream) {
+        return unless("ERR no such key", () -> Replies.map(link.call("XINFO", "CONFIG", stream)))
+                .orElse(Map.of());
+    }
+
+    private static <T> Optional<T> unless(final String error, final Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (JobsException e) {
+            if (e.has(error)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** An operator may have turned SCHEDULE off for a while. */
+    private static void checkPurpose(final String queue, final Map<String, Reply> config) {
+        final List<String> found = Stream.of("schedule-field", "schedule-target", "replaceby")
+                .map(name -> Replies.text(config.get(name)))
+                .toList();
+        if (!found.equals(List.of(Fields.TIME, queue, Fields.KEY)) && !found.equals(List.of("", "", Fields.KEY))) {
+            throw new JobsException("the stream '" + NewJob.scheduledStream(queue)
+                    + "' serves another purpose; delete it, or give the queue another name");
+        }
+    }
+
+    private List<String> groups(final String queue) {
+        return Replies.list(link.call("XINFO", "GROUPS", queue)).stream()
+                .map(group -> Replies.text(Replies.map(group).get("name")))
+                .toList();
+    }
+
+    Policy policy(final String queue, final @Nullable String namedGroup) {
+        checked(queue, false);
+        final List<String> groups = namedGroup == null ? groups(queue) : List.of(namedGroup);
+        if (groups.size() != 1) {
+            throw new JobsException("the queue '" + queue + "' has " + groups.size() + " consumer groups; "
+                    + (groups.isEmpty() ? "declare it" : "name one of them"));
+        }
+        final String group = groups.get(0);
+        final Map<String, Reply> policy = Replies.map(link.call("XINFO", "CONFIG", queue, group));
+        if (Replies.number(policy.get("redeliver")) == 0 || Replies.number(policy.get("maxdeliver")) == 0) {
+            throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
+                    + " --group " + group + " --timeout 30s --attempts 5");
+        }
+        return new Policy(group, Replies.number(policy.get("redeliver")), policy.containsKey("maxpending"));
+    }
+
+    /** Creates what is missing, as far as the user may see that. */
+    void declare(final String queue, final Map<String, String> options) {
+        checkLevel();
+        final String later = NewJob.scheduledStream(queue);
+        final boolean isNew = config(queue).isEmpty();
+        final List<List<Object>> commands = new ArrayList<>();
+        unless("NOPERM", () -> isNew ? List.<String>of() : groups(queue)).ifPresent(groups -> {
+            final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
+            if (!groups.contains(group)) {
+                commands.addAll(newGroup(queue, group, options));
+            } else if (groups.size() == 1 || options.containsKey("group")) {
+                logDifferences(queue, group, options);
+            }
+        });
+        if (isNew) {
+            commands.add(List.of("XCFGSET", queue, "TRIMACKED", 0));
+        }
+        unless("NOPERM", () -> config(later)).ifPresent(config -> {
+            if (config.isEmpty()) {
+                commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
+            } else {
+                checkPurpose(queue, config);
+            }
+        });
+        if (commands.isEmpty()) {
+            return;
+        }
+        // With XREQUIRE, nothing runs if another process has created the group first.
+        commands.add(List.of("XREQUIRE", queue));
+        if (unless("BUSYGROUP", () -> link.transaction(commands)).isEmpty()) {
+            declare(queue, options);
+        }
+    }
+
+    private static List<List<Object>> newGroup(
+            final String queue, final String group, final Map<String, String> options) {
+        final String timeoutMs = options.getOrDefault("redeliver", "30000");
+        final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group, "REDELIVER", timeoutMs));
+        policy.addAll(List.of(
+                "BACKOFF",
+                options.getOrDefault(
+                        "backoff", Long.toString(Math.max(DEFAULT_BACKOFF_MS, Long.parseLong(timeoutMs))))));
+        policy.addAll(List.of("MAXDELIVER", options.getOrDefault("maxdeliver", "5"), "DEADLETTER", queue + ":dead"));
+        Stream.of("maxpending", "orderby")
+                .filter(options::containsKey)
+                .forEach(name -> policy.addAll(List.of(name, options.get(name))));
+        final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");
+        return options.containsKey("rate")
+                ? List.of(
+                        create,
+                        policy,
+                        List.of("XGROUP", "RATE", queue, group, options.get("rate"), options.get("rate-ms")))
+                : List.of(create, policy);
+    }
+
+    private void logDifferences(final String queue, final String group, final Map<String, String> options) {
+        final Map<String, Reply> actual = Replies.map(link.call("XINFO", "CONFIG", queue, group));
+        if (options.containsKey("rate")) {
+            actual.putAll(Replies.map(link.call("XINFO", "WAITING", queue, group, "FULL")));
+        }
+        options.forEach((name, wanted) -> {
+            final String value = Replies.text(actual.get(name));
+            if (!name.equals("group") && !value.equals(wanted)) {
+                Link.LOG.log(
+                        WARNING,
+                        "the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
+                                + ", although it is declared with " + wanted + "; change it with queue create");
+            }
+        });
+    }
+}

@@ -1,0 +1,13 @@
+package io.quorumlog.jobs;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A job that waits for its time.
+ *
+ * @param job its key and fields; it gets another ID in its queue
+ * @param nextRun empty if the cluster can't move it, as the leader's log explains
+ * @param rule present if it recurs
+ */
+public record ScheduledJob(Job job, Optional<Instant> nextRun, Optional<String> rule) {}

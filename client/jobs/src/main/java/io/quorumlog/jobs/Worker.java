@@ -1,0 +1,331 @@
+package io.quorumlog.jobs;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the jobs of some queues in threads, and renews them meanwhile. It outlasts any outage, and no job ends it. A wrong password, a
+ * missing right or a deleted queue does. It is thread-safe, and keeps the JVM running until it is closed.
+ */
+public final class Worker implements AutoCloseable {
+    /** What a worker is doing. */
+    public enum State {
+        /** It runs jobs, or waits for one. */
+        RUNNING,
+        /** It waits for the end of an outage. */
+        WAITING,
+        /** A handler ignores its time limit, and only a restart frees its thread. */
+        UNHEALTHY,
+        /** An error has ended it. */
+        FAILED,
+        /** It is closing or closed. */
+        STOPPED
+    }
+
+    // When the steps of closing end, after the grace period.
+    private static final Duration HANDLERS_END = Duration.ofSeconds(2);
+    private static final Duration REPORTS_END = Duration.ofSeconds(4);
+    private static final Duration CLOSING_END = Duration.ofMillis(4500);
+
+    private static final ThreadLocal<Boolean> IS_HANDLER_THREAD = ThreadLocal.withInitial(() -> false);
+
+    final Link link;
+    final Ledger ledger;
+    final Policies policies;
+    final Outages outages;
+    final JobHandler handler;
+    final Consumer<JobResult> listener;
+
+    private final Jobs jobs;
+    private final Duration gracePeriod;
+    private final Fetcher fetcher;
+    private final Thread reader;
+    private final ExecutorService handlers = Executors.newCachedThreadPool(task -> thread("job", true, () -> {
+        IS_HANDLER_THREAD.set(true);
+        task.run();
+    }));
+    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    private Worker(final Builder options, final JobHandler handler) {
+        this.handler = Objects.requireNonNull(handler, "handler");
+        jobs = options.jobs;
+        link = jobs.link;
+        listener = options.listener;
+        gracePeriod = options.gracePeriod;
+        ledger = new Ledger(options.concurrency, this::startRun);
+        policies = new Policies(jobs.setup, options.queues);
+        outages = new Outages("the worker of " + policies.queues());
+        fetcher = new Fetcher(link, ledger, policies, options.concurrency, options.rotates);
+        reader = thread("reader", false, () -> repeat(fetcher::step, ledger::isClosing));
+    }
+
+    private void start(final @Nullable Duration timeLimit) {
+        try {
+            policies.refresh();
+        } catch (JobsException e) {
+            if (!e.isOutage()) {
+                throw e;
+            }
+        }
+        jobs.workers.add(this);
+        reader.start();
+        thread("reporter", true, () -> repeat(new Reporter(link, ledger, policies)::step, this::hasEnded))
+                .start();
+        thread("renewer", true, () -> repeat(new Renewer(link, ledger, policies, timeLimit)::step, this::hasEnded))
+                .start();
+    }
+
+    private static Thread thread(final String name, final boolean isDaemon, final Runnable task) {
+        final Thread thread = new Thread(task, "quorumlog-" + name);
+        thread.setDaemon(isDaemon);
+        return thread;
+    }
+
+    private Job startRun(final HeldJob held) {
+        final JobRun run = new JobRun(this, held);
+        handlers.execute(run);
+        return run.job;
+    }
+
+    private void repeat(final Runnable step, final BooleanSupplier isOver) {
+        for (int failures = 0; !isOver.getAsBoolean(); ) {
+            try {
+                step.run();
+                outages.onSuccess();
+                failures = 0;
+            } catch (OutOfMemoryError e) {
+                // A handler has probably filled the heap, and is about to fail.
+                Link.backOff(++failures);
+            } catch (RuntimeException | Error e) {
+                if (e instanceof JobsException refusal && refusal.isOutage()) {
+                    outages.onFailure(refusal);
+                } else if (!hasEnded() && failure.compareAndSet(null, e)) {
+                    Link.LOG.log(ERROR, this + " has failed", e);
+                    stop();
+                }
+                Link.backOff(failures++);
+            }
+        }
+    }
+
+    boolean hasEnded() {
+        return ended.getCount() == 0;
+    }
+
+    static boolean isInHandler() {
+        return IS_HANDLER_THREAD.get();
+    }
+
+    /** Returns what it is doing, for a health check. */
+    public State state() {
+        if (failure.get() != null) {
+            return State.FAILED;
+        }
+        if (isStopping.get()) {
+            return State.STOPPED;
+        }
+        if (ledger.any(job -> job.isStuck)) {
+            return State.UNHEALTHY;
+        }
+        return outages.cause().isPresent() ? State.WAITING : State.RUNNING;
+    }
+
+    /** Returns why it has failed or waits. */
+    public Optional<String> problem() {
+        return Optional.ofNullable(failure.get()).map(Throwable::toString).or(outages::cause);
+    }
+
+    /** Begins to {@link #close} it, and returns at once. */
+    public void stop() {
+        if (!isStopping.getAndSet(true)) {
+            ledger.close();
+            thread("closer", false, () -> {
+                        try {
+                            drain();
+                        } finally {
+                            handlers.shutdown();
+                            ended.countDown();
+                            jobs.workers.remove(this);
+                        }
+                    })
+                    .start();
+        }
+    }
+
+    private void drain() {
+        final long startNs = System.nanoTime();
+        final BooleanSupplier isIdle = () -> !ledger.any(job -> job.run != null && !isExiting(job.thread));
+        poll(isIdle, startNs, Duration.ZERO);
+        ledger.cancelAll();
+        poll(isIdle, startNs, HANDLERS_END);
+        if (!poll(() -> !reader.isAlive() && !ledger.any(job -> job.report != null), startNs, REPORTS_END)) {
+            Link.LOG.log(WARNING, this + " closes without an answer from the cluster, so its last jobs may run again");
+        } else if (policies.areKnown()) {
+            final Thread last = thread("closer", true, this::deleteConsumers);
+            last.start();
+            poll(() -> !last.isAlive(), startNs, CLOSING_END);
+        }
+    }
+
+    private void deleteConsumers() {
+        try {
+            fetcher.recover();
+        } catch (JobsException e) {
+            Link.LOG.log(WARNING, this + " could not delete its consumer: " + e.getMessage());
+        }
+    }
+
+    private boolean poll(final BooleanSupplier condition, final long startNs, final Duration afterGrace) {
+        while (!condition.getAsBoolean()) {
+            if (Link.since(startNs).minus(afterGrace).compareTo(gracePeriod) >= 0) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+        return true;
+    }
+
+    /** System.exit waits for the shutdown hooks, which must not wait for its caller. */
+    private static boolean isExiting(final @Nullable Thread thread) {
+        return thread != null
+                && Arrays.stream(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+    }
+
+    /**
+     * Takes no further jobs, and waits for the running ones. After the grace period, it cancels them, and gives back those that stop.
+     * It returns at most five seconds later, even in an outage. In a handler, it does not wait.
+     */
+    @Override
+    public void close() {
+        stop();
+        if (!isInHandler()) {
+            awaitEnd();
+        }
+    }
+
+    private void awaitEnd() {
+        boolean isInterrupted = false;
+        while (!hasEnded()) {
+            try {
+                ended.await();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+                stop();
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the worker of " + policies.queues();
+    }
+
+    /** The options of a worker. */
+    public static final class Builder {
+        private final Jobs jobs;
+        private final List<JobQueue> queues;
+        private int concurrency = 1;
+        private boolean rotates;
+        private @Nullable Duration timeLimit;
+        private Duration gracePeriod = Duration.ofSeconds(20);
+        private Consumer<JobResult> listener = result -> {};
+
+        Builder(final Jobs jobs, final List<JobQueue> queues) {
+            require(!queues.isEmpty(), "a worker needs at least one queue");
+            this.jobs = jobs;
+            this.queues = queues;
+        }
+
+        private static void require(final boolean holds, final String message) {
+            if (!holds) {
+                throw new IllegalArgumentException(message);
+            }
+        }
+
+        /** Sets how many jobs it runs at once, by default 1. */
+        public Builder concurrency(final int count) {
+            require(count >= 1 && count <= 10_000, "the concurrency must be from 1 to 10,000, but is " + count);
+            concurrency = count;
+            return this;
+        }
+
+        /** Makes the queues take turns, so that a busy one starves no other. */
+        public Builder rotate() {
+            rotates = true;
+            return this;
+        }
+
+        /** Cancels a handler that runs for longer. Its job fails, unless it still returns normally. By default there is no limit. */
+        public Builder timeLimit(final Duration limit) {
+            require(!limit.isNegative() && !limit.isZero(), "the time limit must be positive, but is " + limit);
+            timeLimit = limit;
+            return this;
+        }
+
+        /** Sets how long closing waits for running jobs, by default 20 seconds. */
+        public Builder gracePeriod(final Duration period) {
+            require(!period.isNegative(), "the grace period is negative: " + period);
+            gracePeriod = period;
+            return this;
+        }
+
+        /** Sets what hears of each run's end, in the handler's thread. */
+        public Builder onResult(final Consumer<JobResult> resultListener) {
+            listener = Objects.requireNonNull(resultListener);
+            return this;
+        }
+
+        /** Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. */
+        public Worker start(final JobHandler handler) {
+            final Worker worker = new Worker(this, handler);
+            worker.start(timeLimit);
+            return worker;
+        }
+
+        /**
+         * Runs a worker until the JVM shuts down, as at SIGTERM, until the client is closed, or until this thread is interrupted. It is
+         * meant for {@code main}, and throws a {@link JobsException} if the worker fails.
+         */
+        public void run(final JobHandler handler) {
+            final Worker worker = new Worker(this, handler);
+            final Thread hook = thread("shutdown", false, worker::close);
+            Runtime.getRuntime().addShutdownHook(hook);
+            try {
+                worker.start(timeLimit);
+                worker.awaitEnd();
+            } finally {
+                try {
+                    Runtime.getRuntime().removeShutdownHook(hook);
+                } catch (IllegalStateException e) {
+                    // The JVM is shutting down, and has started the hook.
+                }
+            }
+            final Throwable cause = worker.failure.get();
+            if (cause != null) {
+                throw (JobsException) new JobsException(worker + " has failed: " + cause.getMessage()).initCause(cause);
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorumlog.spring;
+
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.List;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+
+/** Calls a method with {@link JobListener}, through the bean's proxy, so that annotations such as {@code @Transactional} apply. */
+final class ListenerMethod implements JobHandler {
+    private final Object bean;
+    private final Method method;
+    private final JobJson json;
+    private final List<Type> parameters;
+
+    ListenerMethod(final Object bean, final Method declared, final JobJson json) {
+        this.bean = bean;
+        this.json = json;
+        final Class<?> type = AopUtils.getTargetClass(bean);
+        parameters = Arrays.stream(declared.getGenericParameterTypes())
+                .map(parameter -> GenericTypeResolver.resolveType(parameter, type))
+                .toList();
+        Assert.isTrue(
+                declared.getReturnType() == void.class
+                        && !AnnotatedElementUtils.hasAnnotation(declared, Async.class)
+                        && !AnnotatedElementUtils.hasAnnotation(type, Async.class),
+                "it must return void and not be asynchronous, because its job is finished when it returns");
+        Assert.isTrue(
+                parameters.stream()
+                                .filter(parameter -> !parameter.equals(Job.class))
+                                .count()
+                        <= 1,
+                "it can take a Job and one payload");
+        method = AopUtils.selectInvocableMethod(declared, bean.getClass());
+        ReflectionUtils.makeAccessible(method);
+    }
+
+    @Override
+    public void handle(final Job job) throws Exception {
+        try {
+            method.invoke(
+                    bean,
+                    parameters.stream()
+                            .map(type -> type.equals(Job.class) ? job : json.readGeneric(job, type))
+                            .toArray());
+        } catch (InvocationTargetException e) {
+            ReflectionUtils.rethrowException(e.getTargetException());
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorumlog.spring;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.QueueOptions;
+import io.quorumlog.jobs.Rule;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties under {@code quorumlog}. Those of the connection also come from the CLI's variables, such as {@code QUORUMLOG_SERVERS}.
+ *
+ * @param servers the nodes, as host:port or as Redis URLs; the default is the local cluster
+ * @param user the user's name
+ * @param password the user's password
+ * @param tlsCa a PEM file with the trusted CA certificates, which turns on TLS
+ * @param tlsCert a PEM file with the client certificate
+ * @param tlsKey a PEM file with that certificate's key
+ * @param sendTimeout for how long a call is retried during an outage
+ * @param gracePeriod how long a shutdown waits for running jobs
+ * @param workersEnabled whether this process runs its listeners
+ * @param queues the queues to declare at startup, by their names
+ * @param recurring the recurring jobs to register at startup, by their keys
+ */
+@ConfigurationProperties("quorumlog")
+public record QuorumLogProperties(
+        @DefaultValue List<String> servers,
+        @Nullable String user,
+        @Nullable String password,
+        @Nullable String tlsCa,
+        @Nullable String tlsCert,
+        @Nullable String tlsKey,
+        @DefaultValue("30s") Duration sendTimeout,
+        @DefaultValue("20s") Duration gracePeriod,
+        @DefaultValue("true") boolean workersEnabled,
+        @DefaultValue Map<String, Queue> queues,
+        @DefaultValue Map<String, Recurring> recurring) {
+
+    /** The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. */
+    public record Queue(
+            @Nullable String group,
+            @Nullable Duration timeout,
+            @Nullable Duration backoff,
+            @Nullable Integer attempts,
+            @Nullable Integer maxInFlight,
+            @Nullable String orderBy,
+            @Nullable Integer rate,
+            @DefaultValue("1s") Duration rateSpan) {
+        QueueOptions options() {
+            QueueOptions options = QueueOptions.defaults();
+            options = group == null ? options : options.group(group);
+            options = timeout == null ? options : options.timeout(timeout);
+            options = backoff == null ? options : options.backoff(backoff);
+            options = attempts == null ? options : options.attempts(attempts);
+            options = maxInFlight == null ? options : options.maxInFlight(maxInFlight);
+            options = orderBy == null ? options : options.orderBy(orderBy);
+            return rate == null ? options : options.rate(rate, rateSpan);
+        }
+    }
+
+    /** A recurring job, with either {@code cron} and {@code zone}, or {@code every}. The field {@code data} holds a JSON payload. */
+    public record Recurring(
+            @DefaultValue("") String queue,
+            @Nullable String cron,
+            @Nullable ZoneId zone,
+            @Nullable Duration every,
+            @DefaultValue Map<String, String> fields) {
+        Rule rule(final String key) {
+            if (!queue.isEmpty() && cron != null && zone != null && every == null) {
+                return Rule.cron(cron, zone);
+            }
+            if (!queue.isEmpty() && cron == null && every != null) {
+                return Rule.every(every);
+            }
+            throw new IllegalArgumentException(
+                    "quorumlog.recurring." + key + " needs a queue, and either cron and zone, or every");
+        }
+    }
+
+    QuorumLogClient.Builder connection() {
+        final Map<String, String> variables = new HashMap<>(System.getenv());
+        variables.put("QUORUMLOG_SERVERS", String.join(",", servers));
+        Optional.ofNullable(user).ifPresent(value -> variables.put("QUORUMLOG_USER", value));
+        Optional.ofNullable(password).ifPresent(value -> variables.put("QUORUMLOG_PASSWORD", value));
+        Optional.ofNullable(tlsCa).ifPresent(value -> variables.put("QUORUMLOG_TLS_CA", value));
+        Optional.ofNullable(tlsCert).ifPresent(value -> variables.put("QUORUMLOG_TLS_CERT", value));
+        Optional.ofNullable(tlsKey).ifPresent(value -> variables.put("QUORUMLOG_TLS_KEY", value));
+        return QuorumLogClient.builder().environment(variables);
+    }
+
+    QueueOptions optionsOf(final String queue) {
+        final Queue declared = queues.get(queue);
+        return declared == null ? QueueOptions.defaults() : declared.options();
+    }
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+        return "QuorumLogProperties" + servers;
+    }
+}
