@@ -1,0 +1,99 @@
+"""What a handler and a listener get."""
+
+import json
+import re
+import threading
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from typing import Any, Literal
+
+from ._errors import Canceled
+from ._fields import KEY, TIME, Duration, Fields, NewJob, encode, seconds, time_text
+
+Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
+
+
+class Job:
+    """One run of a job.
+
+    `fields` has its fields as bytes, and `key` the key under which it was scheduled. `canceled` is set when the handler
+    should stop, because it has lost the job, or its time limit or the grace period is over.
+    """
+
+    def __init__(self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int]) -> None:
+        self.queue = queue
+        self.id = job_id
+        self.fields = {name: value for name, value in stored.items() if name not in (TIME, KEY)}
+        self.key = stored[KEY].decode(errors="replace") if KEY in stored else None
+        self.canceled = threading.Event()
+        self._time = stored.get(TIME, b"").decode(errors="replace")
+        self._attempt = attempt
+        self._follow_ups: list[NewJob] = []
+        self._has_ended = False
+
+    @staticmethod
+    def of(fields: Fields, attempt: int = 1) -> "Job":
+        """Returns a job with which a test can call a handler without a cluster."""
+        return Job("test", "0-1", encode(fields), lambda: attempt)
+
+    def text(self, field: str) -> str:
+        """Returns a field as UTF-8."""
+        return self.fields[field].decode()
+
+    def json(self) -> Any:
+        """Returns the payload of `as_json`."""
+        return json.loads(self.fields["data"])
+
+    @property
+    def due_at(self) -> datetime | None:
+        """The time for which it was scheduled."""
+        return utc(int(self._time)) if re.fullmatch(r"\d{13,14}", self._time) else None
+
+    def attempt(self) -> int:
+        """Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is not pending."""
+        return self._attempt()
+
+    def sleep(self, duration: Duration = 0) -> None:
+        """Waits, and raises Canceled once the run is canceled. A long handler should call this now and then."""
+        if self.canceled.wait(seconds(duration)):
+            raise Canceled(f"{self} is canceled")
+
+    def follow_up(self, queue: str, fields: Fields, *, delay: Duration | None = None) -> None:
+        """Adds a job if the handler returns. That is atomic with finishing this job, so it happens once."""
+        if self._has_ended:
+            raise RuntimeError(f"the handler of {self} has ended, so it can't add a follow-up job")
+        if not isinstance(queue, str):
+            raise TypeError("a follow-up job needs the name of its queue")
+        self._follow_ups.append(NewJob(queue, encode(fields), None if delay is None else time_text(delay)))
+
+    @property
+    def follow_ups(self) -> list["Job"]:
+        """The follow-up jobs so far, for a test."""
+        return [Job(job.queue, "0-1", job.fields, lambda: 1) for job in self._follow_ups]
+
+    def __repr__(self) -> str:
+        return f"job {self.id} of {self.queue!r}"
+
+
+@dataclass(frozen=True)
+class JobResult:
+    """How a run has ended, and how many seconds its handler took. For a lost job, nothing was reported."""
+
+    job: Job
+    outcome: Outcome
+    duration: float
+    error: BaseException | None
+
+
+@dataclass(frozen=True)
+class ScheduledJob:
+    """A job that waits for its time. It has no next run if the cluster can't move it, and a rule if it recurs."""
+
+    job: Job
+    next_run: datetime | None
+    rule: str | None
+
+
+def utc(unix_ms: int) -> datetime:
+    return datetime.fromtimestamp(unix_ms / 1000, timezone.utc)

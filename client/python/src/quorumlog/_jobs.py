@@ -1,0 +1,113 @@
+"""The library's entry point."""
+
+import threading
+import weakref
+from collections.abc import Callable, Sequence
+
+from ._fields import Duration, millis, seconds
+from ._job import JobResult
+from ._link import Link
+from ._producer import Producer
+from ._queue import Queue
+from ._settings import Settings
+from ._setup import Setup
+from ._worker import Worker, is_in_handler
+
+
+class Jobs:
+    """A connection to a cluster, which opens on first use. It is thread-safe, and a forked child can send with it.
+
+    The servers are host:port, or redis:// or rediss:// URLs. They, the user and the TLS files default to the variables
+    that the CLI reads, such as QUORUMLOG_SERVERS. During an outage, a call is retried until the timeout.
+    """
+
+    def __init__(
+        self,
+        servers: str | Sequence[str] | None = None,
+        *,
+        user: str | None = None,
+        password: str | None = None,
+        tls_ca: str | None = None,
+        tls_cert: str | None = None,
+        tls_key: str | None = None,
+        timeout: Duration = 30,
+    ) -> None:
+        settings = Settings(servers, user=user, password=password, tls_ca=tls_ca, tls_cert=tls_cert, tls_key=tls_key)
+        self._link = Link(settings, seconds(timeout))
+        self._setup = Setup(self._link)
+        self._producer = Producer(self._link, self._setup)
+        self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+
+    def declare(
+        self,
+        name: str,
+        *,
+        group: str | None = None,
+        timeout: Duration | None = None,
+        backoff: Duration | None = None,
+        attempts: int | None = None,
+        max_in_flight: int | None = None,
+        order_by: str | None = None,
+        rate: tuple[int, Duration] | None = None,
+    ) -> Queue:
+        """Creates what a queue lacks. It never changes what exists, and logs a difference instead.
+
+        A job that fails or whose worker dies is retried after the timeout, by default 30 seconds, which doubles up to
+        the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead letter. `max_in_flight` and
+        `rate`, a number of jobs and a span, limit all workers together. Jobs with the same value in the field
+        `order_by` run one at a time, and in order.
+        """
+        given: dict[str, str | int | None] = {
+            "redeliver": None if timeout is None else millis(timeout),
+            "backoff": None if backoff is None else millis(backoff),
+            "maxdeliver": attempts,
+            "maxpending": max_in_flight,
+            "orderby": order_by,
+            **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
+        }
+        options = {option: value for option, value in given.items() if value is not None}
+        self._link.retry(lambda: self._setup.declare(name, group, options))
+        return self.queue(name, group)
+
+    def queue(self, name: str, group: str | None = None) -> Queue:
+        """Opens a queue without creating anything. A worker needs the group only if the stream has several."""
+        return Queue(name, group, self._link, self._setup, self._producer)
+
+    def worker(
+        self,
+        *queues: Queue,
+        concurrency: int = 1,
+        rotate: bool = False,
+        time_limit: Duration | None = None,
+        grace_period: Duration = 20,
+        on_result: Callable[[JobResult], object] = lambda result: None,
+    ) -> Worker:
+        """Prepares a worker. Earlier queues have priority, unless `rotate` makes them take turns.
+
+        A handler is canceled after the time limit, and when closing has waited for the grace period. `on_result` hears
+        of each run's end, in the handler's thread.
+        """
+        limit = None if time_limit is None else seconds(time_limit)
+        if not queues or not 1 <= concurrency <= 10_000 or (limit is not None and limit <= 0):
+            raise ValueError("a worker needs a queue, a concurrency from 1 to 10,000, and no time limit below 0")
+        worker = Worker(queues, concurrency, rotate, limit, max(0, seconds(grace_period)), on_result)
+        self._workers.add(worker)
+        return worker
+
+    def close(self) -> None:
+        """Closes its workers, and then its connections. In a handler, it does not wait for that."""
+        workers = list(self._workers)
+        for worker in workers:
+            worker.stop()
+        if is_in_handler():
+            threading.Thread(target=self.close, daemon=False).start()
+            return
+        for worker in workers:
+            worker.close()
+        self._link.close()
+
+    def __enter__(self) -> "Jobs":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()

@@ -1,0 +1,106 @@
+"""Sends the jobs of one queue."""
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from ._errors import JobsError, has
+from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
+from ._job import Job, ScheduledJob, utc
+from ._link import Link
+from ._producer import Producer
+from ._setup import Setup
+
+
+class Queue:
+    """A queue, from `Jobs.declare` or `Jobs.queue`. It is thread-safe, and its calls block.
+
+    A job is a mapping of fields. Text is stored as UTF-8, bytes as they are, and a number or a boolean as in JSON;
+    other values are refused. A method that sends returns once a majority of the nodes has the job. It retries through a
+    failover without adding the job twice, and raises a SendError after the timeout.
+    """
+
+    def __init__(self, name: str, group: str | None, link: Link, setup: Setup, producer: Producer) -> None:
+        self.name = name
+        self._group = group
+        self._link = link
+        self._setup = setup
+        self._producer = producer
+
+    def send(self, fields: Fields) -> str:
+        """Adds a job, and returns its ID."""
+        return self._add(fields)
+
+    def send_all(self, jobs: Iterable[Fields]) -> list[str]:
+        """Adds jobs in their order, which is much faster than one by one. A SendError tells which were added."""
+        return self._producer.send([NewJob(self.name, encode(fields)) for fields in jobs])
+
+    def send_once(self, deduplication_id: str, fields: Fields) -> str:
+        """Adds a job, unless any process has recently sent one with this ID.
+
+        The queue remembers it for its IDMP-DURATION, by default 100 seconds, at a cost of 137 bytes of table-bytes.
+        """
+        return self._producer.send([NewJob(self.name, encode(fields))], _required(deduplication_id))[0]
+
+    def send_in(self, delay: Duration, fields: Fields) -> str:
+        """Adds a job after a delay, by the cluster's clock. It gets another ID then."""
+        return self._add(fields, time_text(delay))
+
+    def send_at(self, time: datetime, fields: Fields) -> str:
+        """Adds a job at a time, which needs a zone. It gets another ID then."""
+        if not isinstance(time, datetime):
+            raise TypeError("send_at needs a datetime; for a delay, use send_in")
+        return self._add(fields, time_text(time))
+
+    def schedule(self, key: str, when: datetime | Duration, fields: Fields) -> None:
+        """Adds a job at a time or after a delay, and replaces the job with this key if that still waits."""
+        self._add(fields, time_text(when), _required(key))
+
+    def repeat(
+        self,
+        key: str,
+        fields: Fields,
+        *,
+        cron: str | None = None,
+        zone: str | None = None,
+        every: Duration | None = None,
+    ) -> None:
+        """Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run."""
+        if (cron is None) != (zone is None) or (cron is None) == (every is None):
+            raise ValueError("a recurring job needs either cron and zone, or every")
+        self._add(fields, f"cron {cron} {zone}" if every is None else f"every {with_units(every)}", _required(key))
+
+    def cancel(self, key: str) -> bool | None:
+        """Cancels the scheduled or recurring job with this key, and returns whether there was one.
+
+        None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
+        """
+        failures: list[JobsError] = []
+        self._link.retry(lambda: self._setup.checked(self.name, True))
+        if self._link.retry(lambda: self._link.call("XCANCEL", scheduled_stream(self.name), key), failures.append):
+            return True
+        return None if any(has(error, "UNCERTAIN") for error in failures) else False
+
+    def scheduled(self, most: int) -> list[ScheduledJob]:
+        """Lists at most this many scheduled jobs, in the order of their times."""
+        self._link.retry(lambda: self._setup.checked(self.name, True))
+        stream, cursor = scheduled_stream(self.name), b"0"
+        found: dict[bytes, ScheduledJob] = {}
+        while len(found) < most:
+            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, min(100, most - len(found)), "CURSOR", cursor)
+            for job_id, time in page:
+                for _, words in self._link.ask("XRANGE", stream, job_id, job_id):
+                    job = Job(self.name, job_id.decode(), as_map(words), lambda: 0)
+                    rule = job._time if job._time.strip().lower().startswith(("cron", "every")) else None
+                    found[job_id] = ScheduledJob(job, None if time is None else utc(time), rule)
+            if cursor == b"0":
+                break
+        return list(found.values())
+
+    def _add(self, fields: Fields, time: str | None = None, key: str | None = None) -> str:
+        return self._producer.send([NewJob(self.name, encode(fields), time, key)])[0]
+
+
+def _required(key: object) -> str:
+    if not isinstance(key, str) or not key:
+        raise ValueError(f"a key or an ID must be text that is not empty, not {key!r}")
+    return key

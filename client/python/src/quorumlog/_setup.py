@@ -1,0 +1,139 @@
+"""Creates queues, and checks their settings. Each method makes one attempt."""
+
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ._errors import JobsError, has
+from ._fields import KEY, TIME, Command, as_map, scheduled_stream
+from ._link import Link, T, log
+
+REFRESH = 60
+_LEVEL = 9
+_MAX_REMEMBERED = 10_000
+
+# The values that were given, under the names that the cluster reports them with.
+Options = Mapping[str, str | int]
+
+
+@dataclass(frozen=True)
+class Policy:
+    group: str
+    timeout: float
+    is_limited: bool  # It has ORDERBY or MAXPENDING.
+
+
+def missing(stream: str, queue: str) -> JobsError:
+    return JobsError(
+        f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled"
+    )
+
+
+def _unless(code: str, request: Callable[[], T]) -> T | None:
+    try:
+        return request()
+    except JobsError as error:
+        if has(error, code):
+            return None
+        raise
+
+
+def _text(value: bytes | int) -> str:
+    return value.decode(errors="replace") if isinstance(value, bytes) else str(value)
+
+
+def _check_purpose(queue: str, config: dict[str, Any]) -> None:
+    found = [_text(config.get(name, b"")) for name in ("schedule-field", "schedule-target", "replaceby")]
+    if found not in ([TIME, queue, KEY], ["", "", KEY]):  # An operator may have turned SCHEDULE off for a while.
+        stream = scheduled_stream(queue)
+        raise JobsError(f"the stream {stream!r} serves another purpose; delete it, or give the queue another name")
+
+
+def _new_group(queue: str, group: str, options: Options) -> list[Command]:
+    timeout = int(options.get("redeliver", 30_000))
+    policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
+    words = [word for option in policy.items() if not option[0].startswith("rate") for word in option]
+    commands: list[Command] = [
+        ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
+        ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + ":dead"],
+    ]
+    if "rate" in options:
+        commands.append(["XGROUP", "RATE", queue, group, options["rate"], options["rate-ms"]])
+    return commands
+
+
+class Setup:
+    def __init__(self, link: Link) -> None:
+        self._link = link
+        self._known: dict[str, tuple[float, dict[str, Any]]] = {}
+
+    def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
+        """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
+        stream = scheduled_stream(queue) if is_scheduled else queue
+        read_at, config = self._known.get(stream, (0, {}))
+        if config and time.monotonic() - read_at < REFRESH:
+            return config
+        self._check_level()
+        if not (config := self._config(stream)):
+            raise missing(stream, queue)
+        if is_scheduled:
+            _check_purpose(queue, config)
+        if len(self._known) >= _MAX_REMEMBERED:
+            self._known.clear()
+        self._known[stream] = time.monotonic(), config
+        return config
+
+    def policy(self, queue: str, group: str | None) -> Policy:
+        self.checked(queue, False)
+        groups = self._groups(queue) if group is None else [group]
+        if len(groups) != 1:
+            remedy = "name one of them" if groups else "declare it"
+            raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; {remedy}")
+        policy = as_map(self._link.call("XINFO", "CONFIG", queue, groups[0]))
+        if not policy["redeliver"] or not policy["maxdeliver"]:
+            remedy = f"queue create {queue} --group {groups[0]} --timeout 30s --attempts 5"
+            raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
+        return Policy(groups[0], policy["redeliver"] / 1000, "maxpending" in policy)
+
+    def declare(self, queue: str, named_group: str | None, options: Options) -> None:
+        """Creates what is missing, as far as the user may see that."""
+        self._check_level()
+        commands: list[Command] = []
+        exists = bool(self._config(queue))
+        groups = _unless("NOPERM", lambda: self._groups(queue)) if exists else []
+        if groups is not None:
+            group = named_group or (groups[0] if groups else "workers")
+            if group not in groups:
+                commands += _new_group(queue, group, options)
+            elif named_group or len(groups) == 1:
+                self._log_differences(queue, group, options)
+        if not exists:
+            commands.append(["XCFGSET", queue, "TRIMACKED", 0])
+        if config := _unless("NOPERM", lambda: self._config(scheduled_stream(queue))):
+            _check_purpose(queue, config)
+        elif config is not None:
+            commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
+        # With XREQUIRE, nothing runs if another process has created the group first.
+        if commands and not _unless("BUSYGROUP", lambda: self._link.transaction([*commands, ["XREQUIRE", queue]])):
+            self.declare(queue, named_group, options)
+
+    def _check_level(self) -> None:
+        if (level := self._link.call("LEVEL")[0]) < _LEVEL:
+            remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
+            raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
+
+    def _config(self, stream: str) -> dict[str, Any]:
+        return as_map(_unless("no such key", lambda: self._link.call("XINFO", "CONFIG", stream)))
+
+    def _groups(self, queue: str) -> list[str]:
+        return [_text(as_map(group)["name"]) for group in self._link.call("XINFO", "GROUPS", queue)]
+
+    def _log_differences(self, queue: str, group: str, options: Options) -> None:
+        actual = as_map(self._link.call("XINFO", "CONFIG", queue, group))
+        if "rate" in options:
+            actual |= as_map(self._link.call("XINFO", "WAITING", queue, group, "FULL"))
+        for name, wanted in options.items():
+            if (value := _text(actual.get(name, b"off"))) != str(wanted):
+                message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
+                log.warning(message, queue, name, value, wanted)

@@ -1,0 +1,150 @@
+"""Runs handlers in threads, and closes in order."""
+
+import inspect
+import os
+import signal
+import threading
+import time
+from collections.abc import Callable, Sequence
+from queue import SimpleQueue
+from typing import Literal
+
+from ._errors import JobsError
+from ._job import Job, JobResult
+from ._ledger import Held, Ledger
+from ._queue import Queue
+from ._receiver import Receiver, spawn
+from ._run import run
+
+_thread = threading.local()
+
+
+def is_in_handler() -> bool:
+    return hasattr(_thread, "runs_handlers")
+
+
+class Worker:
+    """Runs the jobs of some queues, and renews them meanwhile. It comes from `Jobs.worker`, and is thread-safe.
+
+    It outlasts any outage, and no job ends it. A wrong password, a missing right or a deleted queue does. A handler
+    finishes its job by returning, and fails it by raising anything; see Retry, Postpone and Reject.
+    """
+
+    def __init__(
+        self,
+        queues: Sequence[Queue],
+        concurrency: int,
+        rotates: bool,
+        time_limit: float | None,
+        grace_period: float,
+        listener: Callable[[JobResult], object],
+    ) -> None:
+        self._ledger = Ledger(concurrency, self._start_run)
+        self._receiver = Receiver(queues, self._ledger, rotates, time_limit)
+        self._grace_period = grace_period
+        self._listener = listener
+        self._runs: SimpleQueue[tuple[Held, Job] | None] = SimpleQueue()
+        self._pid: int | None = None  # A forked child does not have its threads.
+        self._is_stopping = False
+
+    def start(self, handler: Callable[[Job], object]) -> "Worker":
+        """Starts it in daemon threads. Close it before the program ends, or its running jobs time out."""
+        if inspect.iscoroutinefunction(handler) or inspect.isgeneratorfunction(handler):
+            raise TypeError("a handler must be an ordinary function; for a coroutine, call asyncio.run in one")
+        if self._pid is not None:
+            raise RuntimeError("a worker can be started only once")
+        self._receiver.start()
+        self._pid = os.getpid()
+        for _ in range(self._ledger.places):
+            spawn("job", lambda: self._serve(handler))
+        reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetch, self._is_closing))
+        spawn("closer", lambda: self._drain(reader))
+        return self
+
+    def run(self, handler: Callable[[Job], object]) -> None:
+        """Runs it until it is closed, and raises a JobsError if it fails.
+
+        In the main thread, SIGTERM and SIGINT close it.
+        """
+        numbers = (signal.SIGTERM, signal.SIGINT) if threading.current_thread() is threading.main_thread() else ()
+        previous = {number: signal.signal(number, lambda *_: self.stop()) for number in numbers}
+        try:
+            self.start(handler)
+            while not self._receiver.ended.wait(0.2):
+                pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
+        finally:
+            self.close()
+            for number, action in previous.items():
+                signal.signal(number, action or signal.SIG_DFL)
+        if (failure := self._receiver.failure) is not None:
+            raise JobsError(f"{self._receiver} has failed: {failure}") from failure
+
+    @property
+    def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
+        """For a health check. It waits during an outage, and is unhealthy if a handler ignores its time limit."""
+        if self._receiver.failure is not None:
+            return "failed"
+        if self._is_closing() or self._pid != os.getpid():
+            return "stopped"
+        if self._ledger.select(lambda job: job.is_stuck):
+            return "unhealthy"
+        return "waiting" if self._receiver.outages else "running"
+
+    @property
+    def problem(self) -> str | None:
+        """Why it has failed or waits."""
+        failure = self._receiver.failure
+        return next(iter(self._receiver.outages.copy().values()), None) if failure is None else str(failure)
+
+    def stop(self) -> None:
+        """Begins to close it, and returns at once. A signal handler may call this."""
+        if not self._is_stopping:
+            self._is_stopping = True
+            if self._pid == os.getpid():
+                self._ledger.close()
+
+    def close(self) -> None:
+        """Takes no further jobs, and waits for the running ones.
+
+        After the grace period, it cancels them, and gives back those that stop. It returns at most five seconds later,
+        even in an outage. In a handler, it does not wait.
+        """
+        self.stop()
+        if self._pid == os.getpid() and not is_in_handler():
+            self._receiver.ended.wait()
+
+    def __enter__(self) -> "Worker":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def _is_closing(self) -> bool:
+        return self._is_stopping or self._ledger.is_closing
+
+    def _start_run(self, held: Held) -> Job:
+        def attempt() -> int:
+            found = self._receiver.link.ask("XPENDING", held.queue, self._receiver.group, held.id, held.id, 1)
+            return int(found[0][3]) if found else 0
+
+        job = Job(held.queue, held.id, held.fields, attempt)
+        self._runs.put((held, job))
+        return job
+
+    def _serve(self, handler: Callable[[Job], object]) -> None:
+        _thread.runs_handlers = True
+        while next_run := self._runs.get():
+            run(*next_run, self._receiver, handler, self._listener)
+        self._runs.put(None)
+
+    def _drain(self, reader: threading.Thread) -> None:
+        ledger = self._ledger
+        while not self._is_closing():
+            time.sleep(0.05)  # Waiting on the ledger would wake this thread for every job.
+        grace_end = time.monotonic() + self._grace_period
+        ledger.wait(lambda: not ledger.select(lambda job: job.run), self._grace_period)
+        ledger.cancel_all()
+        ledger.wait(lambda: not ledger.select(lambda job: job.run), 2)
+        reader.join(max(0, grace_end + 4 - time.monotonic()))
+        self._runs.put(None)
+        self._receiver.finish(grace_end + 4.5)

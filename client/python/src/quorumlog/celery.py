@@ -1,0 +1,224 @@
+"""A transport with which Celery uses quorumlog as its broker.
+
+    app.conf.broker_transport = "quorumlog.celery:Transport"
+    app.conf.broker_transport_options = {"servers": "10.0.0.1:6500,10.0.0.2:6500,10.0.0.3:6500"}
+
+The options are the arguments of `Jobs`. The option "queues" maps a queue's name to the arguments of `Jobs.declare`.
+"""
+
+import contextlib
+import os
+import time
+import uuid
+import warnings
+from collections import deque
+from collections.abc import Iterator
+from datetime import datetime, timezone
+from typing import Any
+
+from kombu.exceptions import OperationalError
+from kombu.transport import virtual
+from kombu.utils import json
+
+from ._errors import JobsError, SendError, is_outage
+from ._fields import as_map, scheduled_stream
+from ._job import Job
+from ._jobs import Jobs
+from ._ledger import DONE, GIVE_BACK, Held, Ledger, Report
+from ._link import log
+from ._queue import Queue
+from ._receiver import Receiver
+from ._run import reason
+
+__all__ = ["Transport"]
+
+_CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
+_UNSUPPORTED = "quorumlog has no broadcasts or temporary queues, so remote control, events and rpc:// do not work"
+_UNLIMITED_PREFETCH = 1000
+# Celery sends its acknowledgments only between two waits, so those must be short while the prefetch is full.
+_FULL_WAIT = 0.005
+
+
+@contextlib.contextmanager
+def _celery_errors() -> Iterator[None]:
+    """Celery repeats a call after a ConnectionError, which must not happen if it may have added a task."""
+    try:
+        yield
+    except JobsError as error:
+        cause = error.__cause__ if isinstance(error, SendError) and not error.uncertain else error
+        raise (ConnectionError if cause and is_outage(cause) else OperationalError)(str(error)) from error
+
+
+class Channel(virtual.Channel):  # type: ignore[misc]
+    do_restore = False  # Closing gives tasks back, instead of publishing them again.
+
+    def __init__(self, connection: "Transport", **options: Any) -> None:
+        super().__init__(connection, **options)
+        self._pid = os.getpid()
+        # By their queues. If those change, the earlier receivers still renew their tasks.
+        self._receivers: dict[tuple[str, ...], Receiver] = {}
+        self._arrived: deque[tuple[Ledger, Held]] = deque()
+        self._unacknowledged: dict[str, tuple[Ledger, Held]] = {}
+        self._failures = 0
+
+    def queue_declare(self, queue: str | None = None, passive: bool = False, **options: Any) -> Any:
+        if not queue or options.get("auto_delete") or options.get("exclusive"):
+            raise OperationalError(_UNSUPPORTED)
+        with _celery_errors():
+            return super().queue_declare(queue, passive, **options)
+
+    def _new_queue(self, queue: str, **options: Any) -> None:
+        self.connection.declared(queue)
+
+    def _size(self, queue: str) -> int:
+        with contextlib.suppress(JobsError):  # A producer may lack the right to read.
+            groups = self.connection.jobs._link.call("XINFO", "GROUPS", queue)
+            return max((int(as_map(group)["lag"]) for group in groups), default=0)
+        return 0
+
+    def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **options: Any) -> Any:
+        if exchange and self.typeof(exchange).type == "fanout":
+            raise OperationalError(_UNSUPPORTED)
+        # Events have no queue, and are dropped.
+        if exchange and self.typeof(exchange).type != "topic" or "task" in message["headers"]:
+            self._require_route(exchange, routing_key)
+        if message["properties"].get("priority"):
+            warnings.warn("quorumlog ignores a task's priority; give urgent tasks a queue of their own", stacklevel=1)
+        with _celery_errors():
+            return super().basic_publish(message, exchange, routing_key, **options)
+
+    def _require_route(self, exchange: str, routing_key: str) -> None:
+        if not any(self._lookup(exchange, routing_key)):
+            raise OperationalError(f"no queue is bound to exchange {exchange!r} with the key {routing_key!r}")
+
+    def _put(self, queue: str, message: dict[str, Any], **options: Any) -> None:
+        target: Queue = self.connection.declared(queue)
+        fields = {"data": json.dumps(message)}
+        if eta := message["headers"].get("eta"):
+            due = datetime.fromisoformat(eta.replace("Z", "+00:00"))
+            target.send_at(due if due.tzinfo else due.replace(tzinfo=timezone.utc), fields)
+        else:
+            target.send(fields)
+
+    def _purge(self, queue: str) -> int:
+        """Works like the CLI's queue purge, and also drops the scheduled tasks."""
+        target: Queue = self.connection.declared(queue)
+        ask = target._link.ask
+        group = target._link.retry(lambda: target._setup.policy(queue, target._group)).group
+        before = as_map(ask("XINFO", "WAITING", queue, group, "FULL"))
+        ask("XGROUP", "PAUSE", queue, group)
+        try:
+            scheduled = ask("XTRIM", scheduled_stream(queue), "MAXLEN", 0)
+            added = as_map(ask("XINFO", "STREAM", queue))["entries-added"]
+            ask("XGROUP", "SETID", queue, group, "$", "ENTRIESREAD", added)
+            while page := ask("XINFO", "PENDING", queue, group, "-", 1000, "ready", "delayed", "retrying"):
+                ask("XACK", queue, group, *(row[0] for row in page))
+        finally:
+            if not before["paused-since"]:
+                ask("XGROUP", "RESUME", queue, group)
+        return int(scheduled + before["ready"] + before["retrying"])
+
+    def basic_consume(self, queue: str, no_ack: bool, *arguments: Any, **options: Any) -> Any:
+        if no_ack:
+            raise OperationalError("quorumlog needs acknowledgments, so no_ack is not supported")
+        return super().basic_consume(queue, no_ack, *arguments, **options)
+
+    def receive(self) -> bool:
+        """Passes one task to Celery, and returns whether there was one."""
+        receiver = self._receiver()
+        receiver.ledger.places = self.qos.prefetch_count or _UNLIMITED_PREFETCH
+        if not self._arrived:
+            self._failures = receiver.attempt(lambda: receiver.fetch(_FULL_WAIT), self._failures)
+        if receiver.failure is not None:
+            raise OperationalError(str(receiver.failure)) from receiver.failure
+        if not self._arrived:
+            return False
+        ledger, held = self._arrived.popleft()
+        if held.cancellation or held.queue not in self._active_queues:
+            ledger.end_run(held, None if held.cancellation else GIVE_BACK)
+            return False
+        try:
+            message = json.loads(held.fields["data"])
+            tag = message["properties"]["delivery_tag"] = uuid.uuid4().hex
+            self.Message(message, channel=self)
+        except Exception as error:
+            log.warning("%s is no Celery task, and becomes a dead letter: %r", held.run, error)
+            ledger.end_run(held, ("FATAL", *reason(f"it is no Celery task: {error!r}")))
+            return False
+        self._unacknowledged[tag] = ledger, held
+        self.connection._deliver(message, held.queue)
+        return True
+
+    def _receiver(self) -> Receiver:
+        def start(held: Held) -> Job:
+            self._arrived.append((ledger, held))
+            return Job(held.queue, held.id, held.fields, lambda: 0)
+
+        names = tuple(self._active_queues)
+        if names not in self._receivers:
+            ledger = Ledger(1, start)
+            rotates = self.connection.client.transport_options.get("queue_order_strategy") != "priority"
+            receiver = Receiver([self.connection.declared(name) for name in names], ledger, rotates)
+            receiver.start()
+            self._receivers[names] = receiver
+        return self._receivers[names]
+
+    def basic_ack(self, delivery_tag: str, multiple: bool = False) -> None:
+        self._report(delivery_tag, DONE)
+
+    def basic_reject(self, delivery_tag: str, requeue: bool = False) -> None:
+        # A requeue uses an attempt, so a task that kills its process ends as a dead letter.
+        mode: Report = ("FAIL", "DELAY", 0) if requeue else ("FATAL",)
+        self._report(delivery_tag, (*mode, *reason("Celery has rejected the task")))
+
+    def basic_recover(self, requeue: bool = False) -> None:
+        for tag in list(self._unacknowledged):
+            self._report(tag, GIVE_BACK)
+
+    def _report(self, tag: str, report: Report) -> None:
+        if found := self._unacknowledged.pop(tag, None):
+            ledger, held = found
+            self.qos.ack(tag)
+            ledger.end_run(held, None if held.cancellation and report != DONE else report)
+
+    def close(self) -> None:
+        # A forked child must leave its parent's tasks alone.
+        if not self.closed and self._pid == os.getpid():
+            for receiver in self._receivers.values():
+                receiver.ledger.close()
+            self.basic_recover()
+            for ledger, held in self._arrived:
+                ledger.end_run(held, GIVE_BACK)
+            deadline = time.monotonic() + 5
+            for receiver in self._receivers.values():
+                receiver.finish(deadline)
+        super().close()
+
+
+class Transport(virtual.Transport):  # type: ignore[misc]
+    Channel = Channel
+    driver_type = driver_name = "quorumlog"
+    connection_errors = (*virtual.Transport.connection_errors, ConnectionError)
+
+    def __init__(self, client: Any, **options: Any) -> None:
+        super().__init__(client, **options)
+        given = client.transport_options
+        self.jobs = Jobs(**{name: given[name] for name in _CONNECTION_OPTIONS if name in given})
+        self._options_by_queue = given.get("queues", {})
+        self._declared: dict[str, Queue] = {}
+
+    def declared(self, name: str) -> Queue:
+        if name not in self._declared:
+            self._declared[name] = self.jobs.declare(name, **self._options_by_queue.get(name, {}))
+        return self._declared[name]
+
+    def drain_events(self, connection: Any, timeout: float | None = None) -> None:
+        """It may time out early, because Celery's worker has to send its acknowledgments."""
+        while not any([channel.receive() for channel in self.channels if channel._active_queues]):
+            time.sleep(_FULL_WAIT)
+            if timeout is not None:
+                raise TimeoutError
+
+    def close_connection(self, connection: Any) -> None:
+        super().close_connection(connection)
+        self.jobs._link._drop_idle()  # kombu may connect this transport again.
