@@ -1,0 +1,179 @@
+// A job is added once, and runs at least once, so a handler must be safe to repeat. All durations are milliseconds.
+
+/** Text is stored as UTF-8, bytes as they are, and a number or a boolean as its text. Other values are refused. */
+export type Fields = Readonly<Record<string, string | Uint8Array | number | bigint | boolean>>;
+
+/** Returns the fields of a job with this payload, which {@link Job.json} reads. */
+export function asJson(payload: unknown): {data: string};
+
+/** The servers, the user and the TLS files default to the variables that the CLI reads, such as QUORUMLOG_SERVERS. */
+export interface ConnectionOptions {
+    /** Each is host:port, or a redis:// or rediss:// URL. */
+    servers?: string | readonly string[];
+    user?: string;
+    password?: string;
+    /** The paths of PEM files. */
+    tlsCa?: string;
+    tlsCert?: string;
+    tlsKey?: string;
+    /** For how long a call is retried during an outage, by default 30 seconds. Workers wait indefinitely. */
+    timeout?: number;
+    /** The default is the console. */
+    logger?: Record<'info' | 'warn' | 'error', (message: string, error?: unknown) => void>;
+}
+
+export interface QueueOptions {
+    /** The default is the stream's only consumer group, or "workers" if it has none. */
+    group?: string;
+    /** How soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer. */
+    timeout?: number;
+    /** The timeout doubles with each attempt, up to this. The default is 10 minutes. */
+    backoff?: number;
+    /** After so many, by default 5, a job becomes a dead letter. */
+    attempts?: number;
+    /** Limits the jobs that all workers together run at once. */
+    maxInFlight?: number;
+    /** Jobs with the same value in this field run one at a time, and in order. */
+    orderBy?: string;
+    /** Limits the jobs that all workers together start in any span of that length. */
+    rate?: {jobs: number; per: number};
+}
+
+export interface WorkerOptions {
+    /** How many jobs run at once, by default 1. */
+    concurrency?: number;
+    /** Makes the queues take turns. Otherwise the earlier ones have priority. */
+    rotate?: boolean;
+    /** Aborts a handler that runs for longer. Its job fails, unless it still returns normally. */
+    timeLimit?: number;
+    /** How long closing waits for running jobs, by default 20 seconds. */
+    gracePeriod?: number;
+    onResult?: (result: JobResult) => unknown;
+}
+
+/** A connection to a cluster, which opens on first use. An application needs only one. */
+export class Jobs {
+    constructor(options?: ConnectionOptions);
+    /** Creates what a queue lacks. It never changes what exists, and logs a difference instead. */
+    declare(name: string, options?: QueueOptions): Promise<Queue>;
+    /** Opens a queue without creating anything. A worker needs the group only if the stream has several. */
+    queue(name: string, group?: string): Queue;
+    worker(queues: Queue | readonly Queue[], options?: WorkerOptions): Worker;
+    /** Closes its workers, and then its connections. In a handler, it does not wait for that. */
+    close(): Promise<void>;
+}
+
+/**
+ * A method that sends resolves once a majority of the nodes has the job. It retries through a failover without adding the job twice,
+ * and rejects with a {@link SendError} after the timeout.
+ */
+export interface Queue {
+    readonly name: string;
+    readonly group?: string;
+    /** Adds a job, and returns its ID. */
+    send(fields: Fields): Promise<string>;
+    /** Adds jobs in their order, which is much faster than one by one. */
+    sendAll(jobs: Iterable<Fields>): Promise<string[]>;
+    /**
+     * Adds a job, unless any process has recently sent one with this ID. The queue remembers it for its IDMP-DURATION, by default
+     * 100 seconds, at a cost of 137 bytes of the nodes' table-bytes.
+     */
+    sendOnce(deduplicationId: string, fields: Fields): Promise<string>;
+    /** Adds a job after a delay, by the cluster's clock. It gets another ID then. */
+    sendIn(delay: number, fields: Fields): Promise<string>;
+    sendAt(time: Date, fields: Fields): Promise<string>;
+    /** Adds a job at a time or after a delay, and replaces the job with this key if that still waits. */
+    schedule(key: string, when: Date | number, fields: Fields): Promise<void>;
+    /** Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run. */
+    repeat(key: string, rule: {cron: string; zone: string} | {every: number}, fields: Fields): Promise<void>;
+    /**
+     * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has the key now,
+     * but a reply was lost, so it is unknown whether this call has stopped one.
+     */
+    cancel(key: string): Promise<boolean | null>;
+    /** Lists at most this many scheduled jobs, in the order of their times. One that the cluster can't move has no next run. */
+    scheduled(most: number): Promise<{job: Job; nextRun?: Date; rule?: string}[]>;
+}
+
+/** Resolving finishes the job, and rejecting fails it; see {@link Retry}, {@link Postpone} and {@link Reject}. */
+export type Handler = (job: Job) => unknown;
+
+/**
+ * Runs jobs, and renews them meanwhile. It outlasts any outage, and no job ends it. A wrong password, a missing right or a deleted
+ * queue does. While a handler blocks the event loop, nothing is renewed, so after the queue's timeout other workers get its jobs.
+ */
+export interface Worker {
+    /** It waits during an outage, and is unhealthy if a handler ignores its time limit. */
+    readonly state: 'running' | 'waiting' | 'unhealthy' | 'failed' | 'stopped';
+    /** Why it has failed or waits. */
+    readonly problem: string | undefined;
+    /** Starts it in the background. It rejects if the cluster answers, and a queue is not usable. */
+    start(handler: Handler): Promise<Worker>;
+    /** Runs it until SIGTERM, SIGINT or close, and rejects if it fails. */
+    run(handler: Handler): Promise<void>;
+    /**
+     * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back those that stop.
+     * It resolves at most five seconds later, even in an outage. In a handler, it does not wait.
+     */
+    close(): Promise<void>;
+}
+
+/** One run of a job. */
+export interface Job {
+    readonly queue: string;
+    readonly id: string;
+    readonly fields: Record<string, Uint8Array>;
+    /** The key and the time with which it was scheduled. */
+    readonly key: string | undefined;
+    readonly dueAt: Date | undefined;
+    /** Aborts when the handler should stop, because it has lost the job, or its time limit or the grace period is over. */
+    readonly signal: AbortSignal;
+    /** The follow-up jobs so far, for a test. */
+    readonly followUps: Job[];
+    /** Returns a field as UTF-8, and throws if it is missing. */
+    text(field: string): string;
+    /** Returns the payload of {@link asJson}. */
+    json<T = unknown>(): T;
+    /** Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending. */
+    attempt(): Promise<number>;
+    /** Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. */
+    followUp(queue: string, fields: Fields, options?: {delay?: number}): void;
+}
+
+export const Job: {
+    /** Returns a job with which a test can call a handler without a cluster. */
+    of(fields: Fields, attempt?: number): Job;
+};
+
+export interface JobResult {
+    job: Job;
+    /** For a lost job, nothing was reported. */
+    outcome: 'done' | 'failed' | 'postponed' | 'rejected' | 'lost';
+    duration: number;
+    error?: unknown;
+}
+
+/** Fails this attempt, and retries after a delay of at most 366 days. A negative one means now. */
+export class Retry extends Error {
+    constructor(delay: number, reason?: string);
+    readonly delay: number;
+}
+
+/** Runs the job again after such a delay without using an attempt, as after an HTTP 429. */
+export class Postpone extends Error {
+    constructor(delay: number);
+    readonly delay: number;
+}
+
+/** Makes the job a dead letter at once. The message is the reason. */
+export class Reject extends Error {}
+
+/** The cluster has refused a call, or has not confirmed it in time. */
+export class JobsError extends Error {}
+
+export class SendError extends JobsError {
+    /** The IDs of the first jobs of sendAll, which were added before the failure. */
+    readonly added: string[];
+    /** How many jobs after those may have been added. If it is 0, sending the rest again causes no duplicate. */
+    readonly uncertain: number;
+}

@@ -1,0 +1,90 @@
+// Checks arguments, and converts a job's fields and times to what the cluster stores.
+
+/** @typedef {(string | number | Buffer)[]} Command */
+/** A job that is about to be sent. @typedef {{queue: string, fields: [string, Buffer][], time?: string, key?: string}} NewJob */
+
+export const TIME = 'job-at';
+export const KEY = 'job-key';
+
+/** @param {unknown} payload */
+export const asJson = payload => ({data: JSON.stringify(payload)});
+
+/** @param {string} queue */
+export const scheduledStream = queue => `${queue}:scheduled`;
+
+/** @param {NewJob} job */
+export const streamOf = job => job.time ? scheduledStream(job.queue) : job.queue;
+
+/** A misspelled option must not be ignored. @param {object} options @param {string} known */
+export function checkOptions(options, known) {
+    const unknown = Object.keys(options).find(name => !known.split(' ').includes(name));
+    if (unknown !== undefined) {
+        throw new TypeError(`unknown option '${unknown}'; expected an object with: ${known}`);
+    }
+}
+
+/** @param {unknown} name */
+export function required(name) {
+    if (typeof name !== 'string' || !name) {
+        throw new TypeError(`a name, a key or an ID must be a string that is not empty, not ${String(name)}`);
+    }
+    return name;
+}
+
+/** @param {import('../api.js').Fields} fields @returns {[string, Buffer][]} */
+export function encode(fields) {
+    if (Object.prototype.toString.call(fields) !== '[object Object]') {
+        throw new TypeError('the fields of a job must be an object; see asJson');
+    }
+    return Object.entries(fields).map(([name, value]) => {
+        if (name === TIME || name === KEY) {
+            throw new TypeError(`the field name ${name} is reserved`);
+        }
+        if (value instanceof Uint8Array) {
+            return [name, Buffer.from(value)];
+        }
+        if (!['string', 'number', 'bigint', 'boolean'].includes(typeof value)) {
+            throw new TypeError(`the field '${name}' must be text, bytes, a number or a boolean; see asJson`);
+        }
+        return [name, Buffer.from(String(value))];
+    });
+}
+
+/** @param {any[] | null | undefined} words @returns {Record<string, any>} */
+export function asMap(words) {
+    const map = Object.create(null);
+    for (let i = 0; words && i < words.length; i += 2) {
+        map[words[i].toString()] = words[i + 1];
+    }
+    return map;
+}
+
+/** Rounds up, so that nothing is early. @param {number} duration */
+export function millis(duration) {
+    if (typeof duration !== 'number' || Number.isNaN(duration)) {
+        throw new TypeError(`a duration must be a number of milliseconds, not ${duration}`);
+    }
+    return Math.max(0, Math.ceil(duration));
+}
+
+/** Each number may have only nine digits. @param {number} duration */
+export function withUnits(duration) {
+    const ms = millis(duration);
+    return `${Math.floor(ms / 1000)}s${ms % 1000 ? `${ms % 1000}ms` : ''}`;
+}
+
+/** @param {Date | number} when */
+export function timeText(when) {
+    if (when instanceof Date) {
+        return when.getUTCFullYear() <= 2001 ? '0' : when.toISOString();
+    }
+    return `+${withUnits(when)}`;
+}
+
+/** @param {NewJob} job @param {Command} options @returns {Command} */
+export function addCommand(job, ...options) {
+    const {fields, time, key} = job;
+    // A message needs at least one field.
+    const reserved = [...time || !fields.length ? [TIME, time ?? '0'] : [], ...key ? [KEY, key] : []];
+    return ['XADD', streamOf(job), 'NOMKSTREAM', ...options, ...time && !key ? ['NOKEY'] : [], '*', ...fields.flat(), ...reserved];
+}

@@ -1,0 +1,60 @@
+// The package's entry point. api.d.ts documents it.
+
+/** @import * as api from '../api.js' */
+import {checkOptions} from './fields.js';
+import {Link} from './link.js';
+import {Producer} from './producer.js';
+import {Queue} from './queue.js';
+import {readSettings} from './settings.js';
+import {Setup} from './setup.js';
+import {isInHandler, Worker} from './worker.js';
+
+export {JobsError, Postpone, Reject, Retry, SendError} from './errors.js';
+export {asJson} from './fields.js';
+export {Job} from './job.js';
+
+/** @implements {api.Jobs} */
+export class Jobs {
+    #link;
+    #setup;
+    #producer;
+    /** @type {Set<Worker>} */
+    #workers = new Set();
+
+    /** @param {api.ConnectionOptions} options */
+    constructor(options = {}) {
+        this.#link = new Link(readSettings(options));
+        this.#setup = new Setup(this.#link);
+        this.#producer = new Producer(this.#link, this.#setup);
+    }
+
+    /** @param {string} name @param {api.QueueOptions} options */
+    async declare(name, options = {}) {
+        checkOptions(options, 'group timeout backoff attempts maxInFlight orderBy rate');
+        const queue = this.queue(name, options.group);
+        await this.#link.retry(() => this.#setup.declare(name, options));
+        return queue;
+    }
+
+    /** @param {string} name @param {string} [group] */
+    queue(name, group) {
+        return new Queue(name, group, this.#link, this.#setup, this.#producer);
+    }
+
+    /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options */
+    worker(queues, options = {}) {
+        const all = [queues].flat();
+        if (!all.length || !all.every(queue => queue instanceof Queue)) {
+            throw new TypeError('a worker needs one or more results of queue() or await declare()');
+        }
+        const worker = new Worker(all, options, this.#link.settings, this.#setup);
+        this.#workers.add(worker);
+        void worker.ended.then(() => this.#workers.delete(worker));
+        return worker;
+    }
+
+    async close() {
+        const closed = Promise.all([...this.#workers].map(worker => worker.stop())).then(() => this.#link.close());
+        await (isInHandler() || closed);
+    }
+}
