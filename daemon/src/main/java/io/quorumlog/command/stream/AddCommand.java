@@ -12,6 +12,7 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
@@ -216,10 +217,10 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.error(noRoom);
         }
         if (scheduled == null) {
-            final long messages = streams.row().length();
+            final long messages = streams.row().length() + call.parts().total();
             addAndTrim(length, token, exists ? trim.removal : null, call, result);
             // A stream at its MAXLEN loses one message with each XADD.
-            if (streams.row().length() < messages) {
+            if (result.outcome() == Outcome.TAKEN && streams.row().length() < messages) {
                 call.auditRemoval(messages + 1 - streams.row().length(), messages, request, firstField);
             }
             return result;
