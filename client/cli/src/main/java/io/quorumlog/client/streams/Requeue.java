@@ -147,7 +147,8 @@ public final class Requeue {
             if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
                 throw new StreamException("stopped at " + id + ": " + e.getMessage());
             }
-            if (left++ == 0) {
+            // Another run may have returned it since it was read, and its original may be finished and gone.
+            if (new StreamReader(client, deadLetters).message(id) != null && left++ == 0) {
                 firstRefusal.accept(String.valueOf(e.getMessage()));
             }
         }
