@@ -76,9 +76,11 @@ public final class TableRoom {
             case STREAM -> streamBytes() < share;
             case MESSAGE -> !isFull() && (used < limit - limit / 16 || mayUseReserve());
             case GROUP -> bytes(RowKind.GROUP, 1) < share || (used < limit - limit / 16 && !groups.hasAny());
-            // Only workers empty a backlog, and MAXPENDING bounds the consumers that the pruner must keep.
+            // Only workers empty a group, and DeliveryGate bounds the consumers that the pruner must keep.
             case CONSUMER ->
-                groups.row().policy().isLimited() || groups.consumerBytes() < Math.max(share, limit / CONSUMER_SHARE);
+                groups.row().policy().isLimited()
+                        || groups.row().pending() > 0
+                        || groups.consumerBytes() < Math.max(share, limit / CONSUMER_SHARE);
             case IDEMPOTENT_ID -> bytesOfStream(RowKind.IDEMPOTENT_ID) < share;
             case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;

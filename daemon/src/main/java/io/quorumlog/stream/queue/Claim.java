@@ -146,7 +146,7 @@ public final class Claim {
             return Action.NONE;
         }
         final Action action = decideByPolicy(id, state, tree, gate);
-        return action == Action.ASSIGN && !gate.mayReassign(id) ? Action.NONE : action;
+        return action == Action.ASSIGN && !(isOwn ? gate.mayReassign(id) : gate.mayTakeOver(id)) ? Action.NONE : action;
     }
 
     private Action decideByPolicy(

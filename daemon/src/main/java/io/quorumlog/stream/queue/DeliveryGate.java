@@ -39,6 +39,7 @@ public final class DeliveryGate {
     private final Groups groups;
     private final GroupRow group;
     private final boolean mayRowsGrow;
+    private final boolean isCrowded;
     private long askAgainMs = Policy.NEVER;
     private boolean hasCutBatch;
 
@@ -47,6 +48,10 @@ public final class DeliveryGate {
         groups = streams.groups();
         group = groups.row();
         mayRowsGrow = hasRoomToGrow();
+        final long used = streams.tableBytes();
+        final long limit = streams.maxTableBytes();
+        isCrowded = !TableShare.isUnlimited(used, limit)
+                && groups.consumerBytes() >= Math.max(limit / 16, TableShare.of(used, limit));
     }
 
     /** The time at which a refusal may end, although nothing wakes the group's blocked consumers. */
@@ -192,9 +197,20 @@ public final class DeliveryGate {
 
     /** Whether the table has room for XNACK to release a pending message. */
     public boolean mayRelease(final StreamId id) {
-        if (mayRowsGrow) {
-            return true;
-        }
+        return mayRowsGrow || isAmongOldest(id);
+    }
+
+    /** Whether the group's consumers have used their share. The pruner can't drop one with a message, so only the oldest may move. */
+    boolean isCrowded() {
+        return isCrowded;
+    }
+
+    /** Whether a claim may give a message to the selected consumer. */
+    boolean mayTakeOver(final StreamId id) {
+        return isCrowded ? isAmongOldest(id) : mayReassign(id);
+    }
+
+    private boolean isAmongOldest(final StreamId id) {
         final PendingCursor pending = groups.pending();
         boolean has = pending.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int i = 1; has && i < ALWAYS_SERVED; i++) {

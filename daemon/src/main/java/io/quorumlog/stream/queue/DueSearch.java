@@ -127,9 +127,12 @@ final class DueSearch {
 
     private boolean find(final DueOrder order, final long waitMs, final int most, final Predicate<StreamId> isWanted) {
         final DueIndex index = groups.due(order, !gate.mayRowsGrow());
-        if (!gate.mayRowsGrow()) {
+        if (!gate.mayRowsGrow() || gate.isCrowded()) {
             findAmongOldest(order, groups.nowMs() - waitMs, isWanted);
             gate.onTableFull();
+        }
+        if (gate.isCrowded()) {
+            return true;
         }
         final List<DueIndex.Due> due = index.find(groups.nowMs() - waitMs, most, isWanted);
         nextDueMs = Math.min(nextDueMs - waitMs, index.boundMs()) + waitMs;
