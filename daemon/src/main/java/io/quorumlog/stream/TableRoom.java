@@ -21,6 +21,7 @@ public final class TableRoom {
         STREAM("new streams", "Delete streams"),
         MESSAGE("messages", "Delete streams"),
         GROUP("new groups", "Delete unused groups"),
+        GROUP_SETTING("policies and rate limits", "Delete unused groups"),
         CONSUMER("new consumers", "Reuse consumer names"),
         IDEMPOTENT_ID("idempotent IDs", "Reuse IDMP producer names, lower IDMP-DURATION"),
         SCHEDULED_MESSAGE("scheduled messages", "Cancel some of them"),
@@ -85,6 +86,7 @@ public final class TableRoom {
             case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;
             case PENDING_MESSAGE -> hasForGroup(0);
+            case GROUP_SETTING -> used < limit - limit / 16 || (!isFull() && bytes(RowKind.GROUP, 1) < limit / 8);
         };
     }
 

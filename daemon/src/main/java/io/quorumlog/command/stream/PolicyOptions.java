@@ -135,7 +135,7 @@ final class PolicyOptions {
         final CommandError error =
                 policy.isOff() || !old.isOff() || groups.row().pending() > 0
                         ? null
-                        : Lookups.tableError(streams, TableRoom.Use.MESSAGE);
+                        : Lookups.tableError(streams, TableRoom.Use.GROUP_SETTING);
         if (error != null) {
             return result.error(error);
         }

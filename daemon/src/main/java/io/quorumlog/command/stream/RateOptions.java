@@ -50,7 +50,7 @@ final class RateOptions {
         }
         final CommandError full = call.streams().groups().row().hasRate()
                 ? null
-                : Lookups.tableError(call.streams(), TableRoom.Use.MESSAGE);
+                : Lookups.tableError(call.streams(), TableRoom.Use.GROUP_SETTING);
         if (full != null) {
             return result.error(full);
         }
