@@ -110,7 +110,7 @@ public final class Delivery {
             return false;
         }
         nextDueMs = search.nextDueMs;
-        if (!search.found.isEmpty() && mostNew > 0 && claimMs == NO_CLAIM && !policy.isLimited()) {
+        if (!search.found.isEmpty() && mostNew > 0 && claimMs == NO_CLAIM && !policy.isOrdered()) {
             // After XGROUP SETID, these are about to be delivered as new.
             search.found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }

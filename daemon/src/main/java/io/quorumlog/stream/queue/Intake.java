@@ -132,12 +132,13 @@ final class Intake {
         return this;
     }
 
-    /** Without ORDERBY, a replay takes a message from its worker, as in Redis. Other pending ones get their retry anyway. */
+    /** Without ORDERBY, a replay delivers a pending message as a new one, as in Redis, unless it is delayed or exhausted. */
     private boolean staysPending(final StreamId id, final List<DueIndex.Due> redelivered) {
         final PendingState state = groups.stateOf(id);
         return state != null
                 && (keys != null
-                        || state != PendingState.IN_FLIGHT
+                        || state == PendingState.DELAYED
+                        || state == PendingState.EXHAUSTED
                         || redelivered.stream().anyMatch(due -> due.id().compare(id) == 0));
     }
 
