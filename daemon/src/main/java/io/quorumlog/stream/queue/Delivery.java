@@ -310,7 +310,7 @@ public final class Delivery {
                 || delivered < size()
                 || deleted.size() + exhausted.size() + overtaking.size() > 0
                 || (intake != null && intake.isUnfinished())
-                || gate.hasCutBatch();
+                || (fresh > 0 && gate.hasCutBatch());
     }
 
     /** The number of messages that {@link #apply} has delivered. */
