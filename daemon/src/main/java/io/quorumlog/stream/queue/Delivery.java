@@ -309,7 +309,7 @@ public final class Delivery {
         return skipsLast
                 || delivered < size()
                 || deleted.size() + exhausted.size() + overtaking.size() > 0
-                || (intake != null && intake.isUnfinished())
+                || (intake != null && (intake.isUnfinished() || intake.endsRefusals()))
                 || (fresh > 0 && gate.hasCutBatch());
     }
 
