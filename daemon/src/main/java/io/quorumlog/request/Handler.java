@@ -47,7 +47,7 @@ public interface Handler {
     default void dropCondition() {}
 
     /** Whether the parsed request makes its transaction run nothing if any of the commands fails. */
-    default boolean guardsTransaction() {
+    default boolean guardsTransaction(final Request request) {
         return false;
     }
 

@@ -151,7 +151,7 @@ final class TransactionRun {
         final Handler handler = handlers.apply(request.command(), context);
         // An invalid request fails when it runs.
         final boolean isValid = syntaxError(handler, request) == null;
-        isGuarded |= handler.guardsTransaction();
+        isGuarded |= handler.guardsTransaction(request);
         final String missingRight = isValid ? context.streamDenial(handler, request) : null;
         if (missingRight != null) {
             return context.fail(missingRight);

@@ -35,8 +35,8 @@ public final class AckCommand implements Handler {
     }
 
     @Override
-    public boolean guardsTransaction() {
-        return owner.isGiven();
+    public boolean guardsTransaction(final Request request) {
+        return OwnerCheck.isMentioned(request);
     }
 
     @Override

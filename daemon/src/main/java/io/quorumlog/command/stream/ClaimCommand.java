@@ -126,8 +126,8 @@ public final class ClaimCommand implements Handler, LongRequest {
     }
 
     @Override
-    public boolean guardsTransaction() {
-        return owner.isGiven();
+    public boolean guardsTransaction(final Request request) {
+        return OwnerCheck.isMentioned(request);
     }
 
     @Override

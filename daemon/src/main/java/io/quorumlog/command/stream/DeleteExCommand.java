@@ -88,8 +88,8 @@ public final class DeleteExCommand implements Handler, LongRequest {
     }
 
     @Override
-    public boolean guardsTransaction() {
-        return owner.isGiven();
+    public boolean guardsTransaction(final Request request) {
+        return OwnerCheck.isMentioned(request);
     }
 
     @Override

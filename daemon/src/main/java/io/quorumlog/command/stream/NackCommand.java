@@ -85,8 +85,8 @@ public final class NackCommand implements Handler {
     }
 
     @Override
-    public boolean guardsTransaction() {
-        return owner.isGiven();
+    public boolean guardsTransaction(final Request request) {
+        return OwnerCheck.isMentioned(request);
     }
 
     @Override

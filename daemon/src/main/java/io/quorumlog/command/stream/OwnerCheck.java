@@ -40,14 +40,19 @@ final class OwnerCheck {
         return true;
     }
 
-    /** To be called after the last option. A mistake before IFOWNER must not leave its transaction unguarded. */
+    /** To be called after the last option. */
     void endOptions(final ArgumentCursor arguments, final boolean isForced) {
         arguments.require(!isGiven || !isForced, "ERR FORCE can't be used with IFOWNER");
-        for (int at = FIRST_OPTION;
-                arguments.error() != null && at < arguments.request().argumentCount();
-                at++) {
-            isGiven |= Keyword.IFOWNER.isAt(arguments.request(), at);
+    }
+
+    /** Whether a request has the word anywhere, because a mistake must not leave its transaction unguarded. */
+    static boolean isMentioned(final Request request) {
+        for (int at = FIRST_OPTION; at < request.argumentCount(); at++) {
+            if (Keyword.IFOWNER.isAt(request, at)) {
+                return true;
+            }
         }
+        return false;
     }
 
     boolean isGiven() {

@@ -27,7 +27,7 @@ public final class RequireCommand implements Handler {
     }
 
     @Override
-    public boolean guardsTransaction() {
+    public boolean guardsTransaction(final Request request) {
         return true;
     }
 
