@@ -26,6 +26,7 @@ public final class ErrorCounts {
             "NOGROUP",
             "BUSYGROUP",
             "UNBLOCKED",
+            "TRYAGAIN",
             "READONLY");
 
     private final long[] counts = new long[CODES.size()];
