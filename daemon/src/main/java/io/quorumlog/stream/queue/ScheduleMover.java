@@ -80,7 +80,9 @@ final class ScheduleMover {
 
     /** Returns false if no later message can move either. */
     private boolean move(final ScheduleRows.Entry entry, final Schedule settings) {
-        final String noRoom = room.refusal(slice.bytesWritten(), slice.nowNs);
+        // A held rule only gets its next time. If that waited for room, a run that becomes due meanwhile would be lost.
+        final String noRoom =
+                entry.isHeld() && entry.series() != null ? null : room.refusal(slice.bytesWritten(), slice.nowNs);
         if (noRoom != null) {
             warnings.onLate(noRoom);
             return false;
