@@ -270,7 +270,11 @@ public final class ScheduleRows {
         }
         // The rows of canceled messages are about to be dropped, so they do not count.
         final long missingRows = streams.row().length - entries;
-        return !hasRoomAfter(missingRows > 0 && keys.hasField() ? KEYED_WEIGHT * missingRows : missingRows);
+        if (missingRows == 0 || !keys.hasField()) {
+            return !hasRoomAfter(missingRows);
+        }
+        // Which of the canceled ones had keys is unknown, so they get the average weight.
+        return !hasRoomAfter(missingRows > 0 ? KEYED_WEIGHT * missingRows : missingRows * usedByStream() / entries);
     }
 
     /** Covers adding or removing the rows of this many messages, and {@link #store}. Returns false if Raft accepts nothing now. */
