@@ -28,6 +28,7 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
 
     private final int wordCount;
     private final Schedule schedule;
+    private final ScheduledTime sentTime;
     private ScheduledTime time;
     private @Nullable CommandError refusal;
 
@@ -48,6 +49,7 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
             case REPEATED -> ScheduledTime.REPEATED;
             default -> ScheduledTime.sent(words.apply(timeAt), nowMs);
         };
+        sentTime = time;
     }
 
     /** The position of a field's value, or MISSING or REPEATED. */
@@ -172,8 +174,8 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
         if (isAdded && writesRow) {
             streams.schedules().addNew(entry(id, streams.dueClock().nowMs()));
         }
-        if (isAdded && time.isDistant(streams.nowMs())) {
-            streams.scheduleWarnings().onDistantTime(time.ms());
+        if (isAdded && sentTime.isDistant(streams.nowMs())) {
+            streams.scheduleWarnings().onDistantTime(sentTime.ms());
         }
         return isAdded;
     }
