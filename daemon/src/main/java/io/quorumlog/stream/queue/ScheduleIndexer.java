@@ -118,6 +118,8 @@ final class ScheduleIndexer {
                 ScheduledTime.stored(slice.fields(index, id), settings.field()).requiringKey(key != null);
         if (time.fault() != null) {
             warnings.onUnreadable(id, settings.field(), time.fault());
+        } else if (time.isDistant(streams.nowMs())) {
+            warnings.onDistantTime(time.ms());
         }
         return time.entry(id, key, streams.dueClock().nowMs());
     }
