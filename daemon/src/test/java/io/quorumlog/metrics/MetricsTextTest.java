@@ -133,6 +133,9 @@ class MetricsTextTest {
         assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
         assertEquals("80", samples.get("quorumlog_groups_pending_messages"));
         final String labels = "{stream=\"a\\\"} 1\",group=\"\\\\xff\"}";
+        assertEquals("1", samples.get("quorumlog_group_deferred" + labels));
+        assertEquals("1", samples.get("quorumlog_group_held_up{stream=\"s\",group=\"g\"}"));
+        assertFalse(samples.containsKey("quorumlog_group_held_up{stream=\"s\",group=\"h\"}"));
         assertEquals("9", samples.get("quorumlog_group_lag_messages" + labels));
         assertEquals("8", samples.get("quorumlog_group_pending_messages" + labels));
         assertEquals("0", samples(text("leader", 3)).get("quorumlog_groups"));

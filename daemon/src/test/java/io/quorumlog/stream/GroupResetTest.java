@@ -143,6 +143,17 @@ class GroupResetTest extends QueueFixture {
     }
 
     @Test
+    void purgeCountsNoMessageAsLost() {
+        start("aaaaa", PATIENT);
+        member.ask("XCFGSET s TRIMACKED 0", READ);
+        add("ab");
+        member.ask("XGROUP SETID s g $ ENTRIESREAD 7", "XACK s g 1");
+        member.idle(4);
+        assertEquals(":0", member.ask("XLEN s"));
+        assertEquals(0, member.replica.figures().groups().trouble().removedUnread());
+    }
+
+    @Test
     void trimAckedCountsNothingThatWasReceivedBeforeAnAbandonedReplay() {
         start("abcde", PATIENT);
         drain();

@@ -10,6 +10,7 @@ import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +34,36 @@ abstract class QueueFixture {
                     .mapToObj(key -> "XADD s " + ++lastId + " f v k " + (char) key)
                     .toArray(String[]::new));
         }
+    }
+
+    /** Pipelines a request for each number from 1 on, which replaces each {@code #}. Returns how many got OOM. */
+    int askEach(final int count, final String... requests) {
+        int refused = 0;
+        for (int from = 1; from <= count; from += 100) {
+            member.client.send(IntStream.rangeClosed(from, Math.min(count, from + 99))
+                    .boxed()
+                    .flatMap(i -> Arrays.stream(requests).map(request -> request.replace("#", i.toString())))
+                    .toArray(String[]::new));
+            member.client.await();
+            for (final String line : member.client.replyLines()) {
+                if (line.startsWith("-")) {
+                    assertTrue(line.startsWith("-OOM"), line);
+                    refused++;
+                }
+            }
+        }
+        return refused;
+    }
+
+    /** Like {@link #start}, with a key for each message. */
+    void startDistinct(final int messages, final String policy) {
+        start("", policy);
+        assertEquals(0, askEach(messages, "XADD s # k #"));
+        lastId = messages;
+    }
+
+    long pending() {
+        return field("XINFO WAITING s g", "pending");
     }
 
     void start(final String keys, final String policy) {

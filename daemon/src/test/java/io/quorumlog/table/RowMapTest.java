@@ -62,6 +62,52 @@ class RowMapTest {
         });
     }
 
+    @Test
+    void bytesWithPrefixAreExactForAFewPages() {
+        Seeds.run(4, random -> {
+            rows.clear();
+            model.clear();
+            for (int i = 0; i < ROWS; i++) {
+                final String prefix =
+                        (random.nextBoolean() ? "same prefix" : text(random, 1)) + text(random, random.nextInt(3));
+                assertEquals(modelBytes(prefix), measuredBytes(prefix));
+                change(random, 10, random.nextInt(8) == 0);
+            }
+            assertTrue(rows.bytes() > 2 * Page.BYTES, "no page was split");
+        });
+    }
+
+    @Test
+    void bytesWithPrefixAreCloseForManyUnevenPages() {
+        final int count = 200 * Page.BYTES / 100;
+        for (int i = 0; i < count; i++) {
+            final String key = "abbc".substring(i % 4, i % 4 + 1) + (1_000_000 + i);
+            apply(TableEntry.PUT, key, "v".repeat(90));
+            model.put(key, "v".repeat(90));
+        }
+        for (int i = 1; i < count / 2; i += 8) {
+            apply(TableEntry.DELETE, "b" + (1_000_000 + i), "");
+            model.remove("b" + (1_000_000 + i));
+        }
+        for (final String prefix : List.of("a", "b", "c", "d")) {
+            assertEquals(
+                    (double) modelBytes(prefix), (double) measuredBytes(prefix), modelBytes(prefix) * 0.05, prefix);
+        }
+    }
+
+    private long measuredBytes(final String prefix) {
+        return rows.bytesWithPrefix(new UnsafeBuffer((prefix + "#").getBytes(ISO_8859_1)), prefix.length());
+    }
+
+    private long modelBytes(final String prefix) {
+        return model.entrySet().stream()
+                .filter(each -> each.getKey().startsWith(prefix))
+                .mapToLong(each -> (long) Page.ROW_OVERHEAD
+                        + each.getKey().length()
+                        + each.getValue().length())
+                .sum();
+    }
+
     /** Ascending keys leave split pages half empty, and deleting most rows leaves them emptier. */
     @ParameterizedTest
     @ValueSource(ints = {60, 690, 990})
