@@ -12,6 +12,7 @@ import io.quorumlog.net.io.BufferPool;
 import io.quorumlog.net.io.Chunk;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetMemory;
+import io.quorumlog.request.Presence;
 import io.quorumlog.session.SessionSettings;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientConnectionTest {
     private static final int MEBIBYTE = 1 << 20;
@@ -801,6 +804,40 @@ class ClientConnectionTest {
             assertEquals(0, outputBytes());
         } finally {
             end(List.of(socket), senders);
+        }
+    }
+
+    /** The fake replica has no streams, so an XADD that runs gets another error. */
+    @ParameterizedTest
+    @CsvSource({
+        "10, IDMP p 1, true, true",
+        "10, IDMPAUTO p, true, true",
+        "9, IDMP p 1, true, false",
+        "10, MAXLEN 9, true, false",
+        "10, IDMP p 1, false, false"
+    })
+    void stallRefusesOnlyTheIdempotentAddOfAClientThatHasLeft(
+            final int timeouts, final String option, final boolean leaves, final boolean isRefused) throws IOException {
+        final AtomicLong nowNs = new AtomicLong();
+        node.close();
+        node = new TestNode(1, 0, nowNs::get, TestNode.ELECTION_TIMEOUT_NS);
+        try (Socket socket = node.client()) {
+            send(socket, "PING\r\n");
+            assertEquals("+PONG\r\n", read(socket, 7));
+            node.pause();
+            send(socket, "PING\r\nXADD s " + option + " * f v\r\nQUIT\r\n");
+            if (leaves) {
+                socket.shutdownOutput();
+            }
+            nowNs.addAndGet(timeouts * TestNode.ELECTION_TIMEOUT_NS);
+            node.loop.wakeUp(); // Otherwise the time would count as part of its next wait.
+            node.resume();
+            assertEquals("+PONG\r\n", read(socket, 7));
+            node.call(() -> nowNs.addAndGet(TestNode.ELECTION_TIMEOUT_NS));
+            node.loop.wakeUp();
+            final String replies = readAll(socket);
+            assertEquals(isRefused, replies.contains(Presence.REFUSAL), replies);
+            assertEquals(!isRefused, replies.endsWith("+OK\r\n"), replies);
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.request.Presence;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import java.util.List;
@@ -24,6 +25,9 @@ public final class ReplicaClient implements ReplyOutput {
 
     /** Runs when the session can continue. Only a client whose input the iterations do not offer needs it. */
     public Runnable onReady = () -> {};
+
+    /** What the connection would find out after a stall of its node. */
+    public Presence presence = Presence.PRESENT;
 
     private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
@@ -168,5 +172,10 @@ public final class ReplicaClient implements ReplyOutput {
     @Override
     public void resumeNow() {
         offer();
+    }
+
+    @Override
+    public Presence presence() {
+        return presence;
     }
 }
