@@ -739,6 +739,8 @@ tests:
     input_series:
       - series: quorumlog_group_key_waiting_messages{job="quorumlog", instance="node1:7500", stream="s", group="g", key="ada"}
         values: "9999x20"
+      - series: quorumlog_group_held_up{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "1x20"
       - series: quorumlog_groups_held_up{job="quorumlog", instance="node1:7500"}
         values: "1x20"
       - series: quorumlog_stream_overdue_seconds{job="quorumlog", instance="node1:7500", stream="later"}
@@ -781,3 +783,38 @@ tests:
           - exp_labels: {severity: warning, job: quorumlog}
             exp_annotations:
               summary: Scheduled messages in quorumlog can't move, because of an invalid time or their size
+
+  - name: a group that waits on purpose is not stuck, and retries can hold one up
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="s", group="paused"}
+        values: "3x30"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="s", group="deferred"}
+        values: "3x30"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="s", group="resumed"}
+        values: "3x30"
+      - series: quorumlog_group_paused_timestamp_seconds{job="quorumlog", instance="node1:7500", stream="s", group="paused"}
+        values: "1x30"
+      - series: quorumlog_group_deferred{job="quorumlog", instance="node1:7500", stream="s", group="deferred"}
+        values: "1x30"
+      - series: quorumlog_group_deferred{job="quorumlog", instance="node1:7500", stream="s", group="resumed"}
+        values: "1x5 stale"
+      - series: quorumlog_group_held_up{job="quorumlog", instance="node1:7500", stream="s", group="deferred"}
+        values: "1x30"
+      - series: quorumlog_groups_held_up{job="quorumlog", instance="node1:7500"}
+        values: "1x30"
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: QuorumlogGroupStuck
+      - eval_time: 25m
+        alertname: QuorumlogGroupStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: resumed}
+            exp_annotations:
+              summary: Group resumed of stream s gets no messages, and its lag is 3
+      - eval_time: 11m
+        alertname: QuorumlogGroupHeldUp
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: deferred}
+            exp_annotations:
+              summary: Its pending messages hold up group deferred of stream s
