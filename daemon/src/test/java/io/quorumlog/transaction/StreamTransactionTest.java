@@ -327,4 +327,29 @@ public class StreamTransactionTest {
     private static String[] tooManyRows(final String first) {
         return each(600, i -> i == 1 ? first : "XADD " + "n".repeat(200) + i + " * f v");
     }
+
+    @Test
+    void xrequireNamesTheFirstMissingMessage() {
+        member.ask(each(100, id -> "XADD a " + id + " f v"));
+        final String all = "XREQUIRE a " + String.join(" ", each(100, Integer::toString));
+        assertEquals("+OK", member.ask(all));
+        member.assertError("CONFLICT there is no message 1-0 in 'none'", "XREQUIRE none 1");
+        member.assertError("ERR XREQUIRE takes at most 100", all + " 1");
+        member.assertError("ERR Invalid stream ID", "XREQUIRE a 1 x");
+        member.ask("XDEL a 7 100");
+        member.assertError("CONFLICT there is no message 7-0 in 'a'", all);
+    }
+
+    @Test
+    void xrequireMakesEveryFailureAbortTheTransaction() {
+        member.ask("XADD a 1 f v", "XADD a 2 f v");
+        assertAborted("CONFLICT", "XREQUIRE a 1 3", "XDEL a 1");
+        assertAborted("CONFLICT", "XADD b 1 f v", "XDEL a 1", "XREQUIRE a 1");
+        assertAborted("NOGROUP", "XDEL a 1", "XNACK a none FAIL IDS 1 2 FORCE", "XREQUIRE a 2");
+        assertAborted("NOMKSTREAM", "XREQUIRE a 1", "XADD b NOMKSTREAM * f v", "XDEL a 1");
+        assertAborted("equal or smaller", "XREQUIRE a 1", "XADD a 2 f v", "XDEL a 1");
+        assertAborted("Invalid stream ID", "XREQUIRE a x", "XDEL a 1");
+        assertEquals("*3 +OK $3 1-0 :1", exec("XREQUIRE a 1", "XADD b 1 f v", "XDEL a 1"));
+        assertEquals("*2 $-1 :1", exec("XADD c NOMKSTREAM * f v", "XDEL a 2"));
+    }
 }
