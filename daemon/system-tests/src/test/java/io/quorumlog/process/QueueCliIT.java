@@ -84,6 +84,9 @@ final class QueueCliIT {
                 "--timeout 30",
                 "--attempts 0",
                 "--retries 3",
+                "--rate 10",
+                "--rate 1/99ms",
+                "--backoff 29s",
                 "--order-by k --max-in-flight 100001",
                 "--group " + "g".repeat(257))) {
             final ToolRun refused = run("queue create new " + options);
@@ -207,5 +210,39 @@ final class QueueCliIT {
                 List.of("trim jobs 100", "use xtrim"))) {
             ToolRun.client(cluster, "", slip.get(0).split(" ")).expect(1, slip.get(1));
         }
+    }
+
+    @Test
+    void rateAndBackoffAreSetShownAndRemoved() throws IOException {
+        final ToolRun created = run(
+                "queue create q --rate 2/h --backoff 6h",
+                "queue create q --rate 2/60m",
+                "xadd q 1 f v",
+                "xadd q 2 f v",
+                "xadd q 3 f v",
+                "xreadgroup group workers c streams q >",
+                "xack q workers 1 2",
+                "queue create q --attempts 20",
+                "queue list",
+                "queue list --json",
+                "waiting",
+                "queue pause q",
+                "queue purge q --yes");
+        for (final String text : List.of(
+                "XGROUP RATE q workers 2 3600000\n",
+                "has these settings already",
+                "BACKOFF 21600000 MAXDELIVER 20",
+                "q\tworkers\t1\t0\t0\t0\t0\tactive\n",
+                "\"rate\":2,\"rate_ms\":3600000",
+                "rate\t1\t2\t3600000\t",
+                "still paused")) {
+            created.expect(0, text);
+        }
+        assertEquals(new ToolRun(0, "XGROUP RATE q workers OFF\n"), run("queue create q --rate off"));
+        run("queue create empty", "requeue empty").expect(0, "run requeue empty:dead");
+        run("xadd q 4 f v", "requeue q").expect(1, "run requeue q:dead");
+        ToolRun.client(cluster, "", "queue", "retry", "q").expect(1, "run requeue STREAM:dead");
+        ToolRun.client(cluster, "", "queue", "delete", "q").expect(1, "del STREAM STREAM:dead");
+        ToolRun.client(cluster, "", "queue", "create", "q", "--retries", "3").expect(2, "use --attempts");
     }
 }

@@ -143,4 +143,56 @@ final class SixthReleaseIT extends ReleaseFixture {
         final List<?> fields = list(call(nodes, nodes.awaitLeader(), "XINFO WAITING " + stream + " ledger FULL"));
         return (Long) fields.get(fields.indexOf(field) + 1);
     }
+
+    @Test
+    void leaderOfTheReleaseRequeuesButRunsNoTransactionWithXrequire() throws IOException {
+        startReleased();
+        final int leader = cluster.awaitLeader();
+        final int upgraded = cluster.follower(leader);
+        restart(upgraded, Version.TODAY);
+        cluster.lead(leader);
+        run(
+                leader,
+                "XADD s 1 f v",
+                "XGROUP CREATE s ledger 0",
+                "XGROUP POLICY s ledger REDELIVER 3600000 MAXDELIVER 2 DEADLETTER dead",
+                "XREADGROUP GROUP ledger c STREAMS s >",
+                "XNACK s ledger FATAL IDS 1 1");
+        ToolRun.client(cluster, "", "requeue", "dead").expect(0, "\t1-0\n");
+        assertEquals(0L, call(cluster, leader, "XLEN dead"));
+        assertEquals(List.of("1-0"), read(cluster, leader, "s"));
+        try (RespClient client = cluster.client(upgraded)) {
+            client.call("MULTI");
+            client.call("XREQUIRE", "s", 2);
+            client.call("XADD", "results", "*", "f", "v");
+            assertHolds(client.call("EXEC"), "EXECABORT");
+        }
+        assertEquals(0L, call(cluster, leader, "XLEN results"));
+    }
+
+    @Test
+    void rateIsExportedOnlyOnceTheTargetHasItsLevel() throws IOException {
+        other.giveVersion(1, released);
+        other.startAll();
+        other.awaitLevel(Level.VERSION_0_6);
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        run(1, "XADD s 1 f v", "XADD s 2 f v", "XGROUP CREATE s ledger 0", "XGROUP RATE s ledger 1 3600000");
+        final String[] export = {
+            "export",
+            "redis://" + other.clientAddress(1),
+            "--finish",
+            "--state",
+            cluster.directory().resolve("export").toString()
+        };
+        ToolRun.client(cluster, "", export).expect(1, "need LEVEL 9");
+        assertEquals(List.of(), call(other, 1, "XINFO GROUPS s"));
+
+        other.terminate(1);
+        other.giveVersion(1, Version.TODAY);
+        other.startAll();
+        run(other, 1, "LEVEL 9");
+        ToolRun.client(cluster, "", export).expect(0, "");
+        assertEquals(List.of("1-0"), read(other, 1, "s"));
+    }
 }
