@@ -35,6 +35,8 @@ enum Feature {
     QUEUES(70),
     /** An ordered group with more waiting messages than it may look past, which is reset. See {@link SimBacklogClient}. */
     BACKLOGS(40),
+    /** IFOWNER, MAXCOUNT and XGROUP RATE. See {@link SimWorker}. */
+    WORKERS(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

@@ -26,7 +26,8 @@ record Mix(Set<Feature> features) {
             Feature.TRANSACTIONS,
             Feature.PIPELINES,
             Feature.QUEUES,
-            Feature.BACKLOGS);
+            Feature.BACKLOGS,
+            Feature.WORKERS);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -120,7 +121,8 @@ record Mix(Set<Feature> features) {
                         Feature.TRANSACTIONS,
                         Feature.PIPELINES,
                         Feature.FINITE_DISKS,
-                        Feature.QUEUES)
+                        Feature.QUEUES,
+                        Feature.WORKERS)
                 .anyMatch(this::has);
     }
 

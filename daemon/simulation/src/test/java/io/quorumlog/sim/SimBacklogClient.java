@@ -93,7 +93,7 @@ final class SimBacklogClient {
             case 2 -> call("XGROUP SETID " + WHERE + " " + id);
             case 3 -> {
                 rule.onResetToEnd();
-                call("XGROUP SETID " + WHERE + " $");
+                call("XGROUP SETID " + WHERE + " $", rule::onResetToEndDone);
             }
             case 4 -> {
                 rule.onRequeue(id);
@@ -107,13 +107,17 @@ final class SimBacklogClient {
     }
 
     private void call(final String request) {
+        call(request, () -> {});
+    }
+
+    private void call(final String request, final Runnable onSuccess) {
         if (!caller.checkConnection()) {
             return;
         }
         caller.send(request, RequestWording.words(request.strip(), null), reply -> {
-            if (reply instanceof Reply.Failure failure
-                    && !SimGroupClient.isExpected(failure)
-                    && !caller.redirect(failure)) {
+            if (!(reply instanceof Reply.Failure failure)) {
+                onSuccess.run();
+            } else if (!SimGroupClient.isExpected(failure) && !caller.redirect(failure)) {
                 throw new AssertionError(request + " is told " + failure.text());
             }
         });

@@ -1138,7 +1138,10 @@ final class SimNode implements ReplicaHost {
     }
 
     private boolean hasStagedBatch() {
-        if (!isUp() || !(simulation.has(Feature.TRANSACTIONS) || simulation.has(Feature.PIPELINES))) {
+        if (!isUp()
+                || !(simulation.has(Feature.TRANSACTIONS)
+                        || simulation.has(Feature.PIPELINES)
+                        || simulation.has(Feature.WORKERS))) {
             return false;
         }
         try {

@@ -68,6 +68,7 @@ final class Simulation {
     private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimQueueClient> queueClients = new ArrayList<>();
+    private final List<SimWorker> workers = new ArrayList<>();
     private final List<SimBacklogClient> backlogClients = new ArrayList<>();
     private final List<SimScheduleClient> scheduleClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
@@ -164,6 +165,9 @@ final class Simulation {
         if (has(Feature.QUEUES)) {
             scheduleClients.add(new SimScheduleClient(this, ++id, random.split()));
         }
+        while (has(Feature.WORKERS) && workers.size() < STREAM_CLIENTS) {
+            workers.add(new SimWorker(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -197,6 +201,7 @@ final class Simulation {
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
             queueClients.forEach(client -> queue.at(0, client::step));
+            workers.forEach(worker -> queue.at(0, worker::step));
             backlogClients.forEach(client -> queue.at(0, client::step));
             scheduleClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
@@ -601,6 +606,7 @@ final class Simulation {
             return "a fresh read is not answered";
         }
         if (!groupClients.stream().allMatch(SimGroupClient::isAnswered)
+                || !workers.stream().allMatch(SimWorker::isAnswered)
                 || !backlogClients.stream().allMatch(SimBacklogClient::isAnswered)
                 || !queueClients.stream().allMatch(SimQueueClient::isAnswered)) {
             return "a consumer is not answered";

@@ -18,6 +18,7 @@ import static io.quorumlog.sim.Feature.QUEUES;
 import static io.quorumlog.sim.Feature.STREAMS;
 import static io.quorumlog.sim.Feature.TRANSACTIONS;
 import static io.quorumlog.sim.Feature.UPGRADES;
+import static io.quorumlog.sim.Feature.WORKERS;
 import static io.quorumlog.sim.Feature.WRITERS;
 
 import java.util.Set;
@@ -1197,6 +1198,46 @@ enum SourceDefect implements KnownMistake {
             "stream/queue/WaitingSkip.java",
             "&& !groups.queues().mayFoundBeRequeued()",
             ""),
+    REPLAY_WITHOUT_THE_HELD_MESSAGE(
+            "68",
+            "a worker's acknowledgment removes a message that a replay has yet to deliver",
+            Mix.of(BACKLOGS),
+            Set.of("BacklogsKeepTheirOrder"),
+            "stream/queue/Intake.java",
+            "writer.markReplayed(step.id());",
+            ""),
+    REPORT_OF_A_LATE_WORKER(
+            "69",
+            "IFOWNER accepts the job of any consumer",
+            Mix.of(WORKERS),
+            Set.of("WorkersKeepTheirBounds"),
+            "stream/group/GroupWriter.java",
+            "owner == consumerOfPending()",
+            "consumerOfPending() != PendingCursor.RELEASED"),
+    RESULT_OF_A_LOST_JOB(
+            "69",
+            "a transaction runs although its XACK IFOWNER names a lost job",
+            Mix.of(WORKERS),
+            Set.of("WorkersKeepTheirBounds"),
+            "command/stream/OwnerCheck.java",
+            "!groups.writer().isPendingFor(owner, id)",
+            "false"),
+    BULK_JOB_BEFORE_A_LAST_ATTEMPT(
+            "69",
+            "MAXCOUNT serves the next stream while a last attempt waits to be alone",
+            Mix.of(WORKERS),
+            Set.of("WorkersKeepTheirBounds"),
+            "stream/queue/Delivery.java",
+            "return skipsLast ||",
+            "return"),
+    RETRIES_BEYOND_THE_RATE(
+            "69",
+            "the rate limit counts only new messages",
+            Mix.of(WORKERS),
+            Set.of("WorkersKeepTheirBounds"),
+            "stream/queue/Delivery.java",
+            "groups.rate().count(delivered);",
+            "groups.rate().count(delivered - redelivered);"),
     TRIM_OF_RELEASED_MESSAGES(
             "68",
             "TRIMACKED ignores pending messages without a consumer",

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * With the committed log as the witness: an ordered group's waiting messages stay within their share of the table. Only the
- * lowest ID of a key is delivered, also after a reset, and only SETID $ drops a message that was not acknowledged.
+ * lowest ID of a key is delivered, also after a reset, and only SETID $ drops a message that was not acknowledged. A replay
+ * also delivers a message that a worker held when the replay passed it.
  *
  * <p>A message's value is {@code text k key}.
  */
@@ -29,9 +30,13 @@ public final class BacklogsKeepTheirOrder extends SimulationInvariant {
     /** The pending messages that were requeued after they had left the group. No reset may drop them. */
     private final Set<String> returned = new HashSet<>();
 
+    /** The pending messages that a replay has passed, and has yet to deliver. */
+    private final Set<String> owed = new HashSet<>();
+
     private ObservedGroup group = ObservedGroup.of(new TreeMap<>(Arrays::compareUnsigned), GROUP);
     private long maxWaiting = -1;
     private boolean maySkip;
+    private int unansweredSkips;
     private int waits;
     private int replays;
     private boolean hasReachedLimit;
@@ -58,6 +63,12 @@ public final class BacklogsKeepTheirOrder extends SimulationInvariant {
 
     public void onResetToEnd() {
         maySkip = true;
+        unansweredSkips++;
+        owed.clear();
+    }
+
+    public void onResetToEndDone() {
+        unansweredSkips--;
     }
 
     // What clients may know.
@@ -153,6 +164,7 @@ public final class BacklogsKeepTheirOrder extends SimulationInvariant {
             final ObservedGroup before = group;
             group = ObservedGroup.of(tables.rowsAfter(entry.index(), entry.term()), GROUP);
             final String fault = before.number() == group.number() && before.hasPolicy() ? fault(before) : null;
+            owed.retainAll(group.pending().keySet());
             if (fault != null) {
                 throw broken("after " + entry + ", " + fault + ": " + before + " became " + group);
             }
@@ -189,7 +201,20 @@ public final class BacklogsKeepTheirOrder extends SimulationInvariant {
                 }
             }
         }
-        return null;
+        return replayFault(before);
+    }
+
+    private String replayFault(final ObservedGroup before) {
+        // SETID also moves the group, but makes no message pending.
+        if (unansweredSkips == 0
+                && !before.pending().keySet().containsAll(group.pending().keySet())) {
+            withWorkers().stream()
+                    .filter(id -> byId.get(id).compareTo(before.lastId()) > 0
+                            && byId.get(id).compareTo(group.lastId()) <= 0)
+                    .forEach(owed::add);
+        }
+        owed.removeIf(id -> isDelivered(id, before) || requeued.contains(id));
+        return group.pending().keySet().containsAll(owed) ? null : "the replay lacks one of " + owed;
     }
 
     private boolean isDelivered(final String id, final ObservedGroup before) {

@@ -36,6 +36,7 @@ public final class Invariants {
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
+    private final WorkersKeepTheirBounds workers = new WorkersKeepTheirBounds(tables, streams);
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
@@ -93,6 +94,7 @@ public final class Invariants {
             transactions,
             groups,
             queues,
+            workers,
             backlogs,
             schedules,
             messages,
@@ -109,6 +111,10 @@ public final class Invariants {
 
     public QueuesKeepTheirPromises queues() {
         return queues;
+    }
+
+    public WorkersKeepTheirBounds workers() {
+        return workers;
     }
 
     public BacklogsKeepTheirOrder backlogs() {

@@ -56,6 +56,19 @@ record ObservedGroup(
     /** Is added to the end of an XNACK DELAY, which stands above six further bits. */
     private static final long DELAYED = Long.MIN_VALUE / 4;
 
+    /** The rows of one stream's groups, for a name that several streams use. */
+    static SortedMap<byte[], byte[]> rowsOfStream(final SortedMap<byte[], byte[]> rows, final long stream) {
+        final SortedMap<byte[], byte[]> own = new TreeMap<>(rows);
+        own.keySet()
+                .removeIf(key -> (key[0] != 'g' && key[0] != 'G')
+                        || ByteBuffer.wrap(key).order(LITTLE_ENDIAN).getLong(1) != stream);
+        return own;
+    }
+
+    static boolean hasRate(final SortedMap<byte[], byte[]> rows) {
+        return rows.keySet().stream().anyMatch(key -> key[0] == 'G' && key[KIND_IN_KEY] == 'r');
+    }
+
     static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
         return of(rows, 'g');
     }

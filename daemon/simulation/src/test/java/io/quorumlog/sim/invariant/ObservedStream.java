@@ -158,6 +158,17 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         return messages.stream().mapToLong(Message::index).min().orElse(Long.MAX_VALUE);
     }
 
+    /** 0 if the stream does not exist. */
+    static long number(final String name, final SortedMap<byte[], byte[]> rows) {
+        return rows.entrySet().stream()
+                .filter(row -> row.getKey()[0] == 's'
+                        && name.equals(
+                                new String(row.getKey(), NAME_IN_KEY, row.getKey().length - NAME_IN_KEY, US_ASCII)))
+                .mapToLong(row -> next(ByteBuffer.wrap(row.getValue())))
+                .findFirst()
+                .orElse(0);
+    }
+
     static Map<String, ObservedStream> all(
             final SortedMap<byte[], byte[]> rows, final LongFunction<ObservedEntry> log) {
         final Map<String, ObservedStream> streams = new TreeMap<>();

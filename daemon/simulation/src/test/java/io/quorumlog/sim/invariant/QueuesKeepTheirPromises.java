@@ -1,10 +1,7 @@
 package io.quorumlog.sim.invariant;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +32,6 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     private static final int KEY_WORD = 2;
     private static final int DEAD_ID_WORD = -5;
     private static final int DEAD_GROUP_WORD = -3;
-    private static final int NAME_IN_KEY = 7;
 
     /** A stream that was deleted and created again has another number. */
     private record Queue(long number, List<Message> messages) {
@@ -176,14 +172,9 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
     }
 
     private Queue queue(final String name, final SortedMap<byte[], byte[]> rows) {
-        final long number = rows.entrySet().stream()
-                .filter(row -> row.getKey()[0] == 's'
-                        && name.equals(
-                                new String(row.getKey(), NAME_IN_KEY, row.getKey().length - NAME_IN_KEY, US_ASCII)))
-                .mapToLong(row -> ObservedStream.next(ByteBuffer.wrap(row.getValue())))
-                .findFirst()
-                .orElse(0);
-        return new Queue(number, streams.stream(streams.now(), name).messages());
+        return new Queue(
+                ObservedStream.number(name, rows),
+                streams.stream(streams.now(), name).messages());
     }
 
     private String trimFault(final State before) {
