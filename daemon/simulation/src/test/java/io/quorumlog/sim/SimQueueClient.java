@@ -117,12 +117,7 @@ final class SimQueueClient {
             case 3 ->
                 one.forEach(id -> nack(
                         group, random.percent(50) ? "FATAL" : "FAIL", id, random.percent(50) ? " REASON why" : ""));
-            case 8, 9 ->
-                one.forEach(id -> nack(
-                        group,
-                        random.percent(20) ? "SILENT" : "FAIL",
-                        id,
-                        " DELAY " + random.between(1, MAX_DELAY_MS)));
+            case 8, 9 -> one.forEach(id -> postpone(group, id));
             case 4, 5 -> one.forEach(id -> call("XCLAIM " + where + " " + name + " 0 " + id));
             case 6 -> call("XAUTOCLAIM " + where + " " + name + " " + random.below(20) + " - COUNT 2");
             case 7 -> call("XGROUP DELCONSUMER " + where + " " + name);
@@ -130,6 +125,13 @@ final class SimQueueClient {
                 call("XINFO WAITING " + where + " FULL");
                 call("XTRIM " + DEAD_LETTERS + " MAXLEN 2");
             }
+        }
+    }
+
+    private void postpone(final char group, final String id) {
+        nack(group, random.percent(20) ? "SILENT" : "FAIL", id, " DELAY " + random.between(1, MAX_DELAY_MS));
+        if (random.percent(50)) {
+            call("XCLAIM " + QUEUE + " " + group + " " + name + " 0 " + id);
         }
     }
 
