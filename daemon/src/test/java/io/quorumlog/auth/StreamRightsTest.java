@@ -42,6 +42,7 @@ class StreamRightsTest {
         TM  XTRIM S MAXLEN 9
         TM  XDEL S 1
         M   XSETID S 1
+        AM  XCANCEL S key
         CM  XGROUP CREATE S g 0 MKSTREAM
         CM  XGROUP CREATECONSUMER S g c
         CM  XGROUP DELCONSUMER S g c
@@ -65,7 +66,7 @@ class StreamRightsTest {
         RCM XINFO STREAM S
         RCM XINFO GROUPS S
         RCM XINFO CONSUMERS S g
-        RCM XINFO CONFIG S g
+        ARCM XINFO CONFIG S g
         RCM XINFO WAITING S g
         RCM XINFO SCHEDULED S 1
         RCM XINFO LAG S 0
@@ -140,14 +141,15 @@ class StreamRightsTest {
         leader.ask(
                 "XGROUP CREATE own g 0 MKSTREAM",
                 "XGROUP CREATE ours:1 g 0 MKSTREAM",
-                "XCFGSET ours:later SCHEDULE at own",
+                "XCFGSET ours:later SCHEDULE at own REPLACEBY k",
                 "XGROUP CREATE theirs g 0 MKSTREAM",
                 "XADD theirs 1 f v");
         final String theirs = leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs");
         for (final String line : REQUESTS.lines().toList()) {
-            final String request = line.substring(4);
+            final String request = line.substring(4).strip();
             final Command command = commandOf(line);
-            final String ours = command == Command.ZADD || command == Command.ZCOUNT ? "ours:later" : "ours:1";
+            final String ours =
+                    List.of(Command.ZADD, Command.ZCOUNT, Command.XCANCEL).contains(command) ? "ours:later" : "ours:1";
             for (final String stream : List.of(ours, "theirs", "missing")) {
                 final boolean isAllowed = stream.equals(ours)
                         && line.substring(0, 4).contains(right.name().substring(0, 1));
@@ -167,7 +169,7 @@ class StreamRightsTest {
     }
 
     private static Command commandOf(final String line) {
-        return Command.valueOf(line.substring(4).split(" ", 2)[0]);
+        return Command.valueOf(line.substring(4).strip().split(" ", 2)[0]);
     }
 
     private static void check(final boolean isAllowed, final String stream, final String request, final String reply) {
@@ -424,5 +426,27 @@ class StreamRightsTest {
             assertTrue(client.ask("CLIENT LIST").contains(" password=" + shown), shown);
         });
         assertTrue(leader.ask("CLIENT INFO").contains(" password=none"));
+    }
+
+    @Test
+    void producerReplacesAndCancelsButOnlyRepeatsTheSetting() {
+        final ReplicaClient client = logIn(follower, "add=later add=jobs");
+        final String setting = "XCFGSET later SCHEDULE at jobs REPLACEBY k";
+        assertEquals("+OK", leader.ask(setting));
+        assertEquals(
+                "+OK $3 1-0 $3 2-0 :1",
+                client.ask(setting, "XADD later 1 k a at +1h", "XADD later EARLIEST 2 k a at +1h", "XCANCEL later a"));
+        assertTrue(client.ask("XINFO CONFIG later").endsWith("replaceby $1 k"));
+        assertTrue(client.ask("XINFO HELP").startsWith("*"));
+        for (final String request : List.of(
+                "XCFGSET later REPLACEBY OFF",
+                "XCFGSET later REPLACEBY n",
+                "XCFGSET later SCHEDULE OFF REPLACEBY k",
+                "XINFO SCHEDULED later KEY a",
+                "XCANCEL theirs a")) {
+            assertTrue(client.ask(request).startsWith("-NOPERM"), request);
+        }
+        assertTrue(
+                logIn(leader, "consume=later trim=later").ask("XCANCEL later a").startsWith("-NOPERM"));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlog.clock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.ClockReading;
@@ -27,6 +28,7 @@ final class ClockWatchTest {
     private final List<String> lines = new ArrayList<>();
     private final List<List<Integer>> handovers = new ArrayList<>();
     private boolean leads;
+    private boolean hasMajority = true;
     private boolean canHandOver = true;
     private long lastTimestampMs;
     private long confirmedLieMs;
@@ -59,7 +61,7 @@ final class ClockWatchTest {
         return switch (method.getName()) {
             case "isLeader" -> leads;
             case "lastTimestampMs" -> lastTimestampMs;
-            case "onClockMajority" -> null;
+            case "onClockMajority" -> hasMajority = (boolean) arguments[0];
             case "onClockConfirmed" -> confirmedLieMs = (long) arguments[0] - trueMs();
             case "handOver" -> {
                 handovers.add(IntStream.of(2, 3)
@@ -236,5 +238,33 @@ final class ClockWatchTest {
         turns(200);
 
         assertSaid("WARN log=ahead last-timestamp=2099-01-01T00:00:00Z time=2027-01-15T08:00:02Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0, true", "0, 0, 1, true", "-1, 0, 0, true", "-1, 0, 1, false"})
+    void majorityMustAgreeWithTheStamps(
+            final int ownHours, final int secondHours, final int thirdHours, final boolean agrees) {
+        lieMs = ownHours * HOUR_MS;
+        othersLieMs[2] = secondHours * HOUR_MS;
+        othersLieMs[3] = thirdHours * HOUR_MS;
+        begin(2, 3);
+        assertFalse(hasMajority);
+        connectAll();
+        turns(20);
+        assertEquals(agrees, hasMajority);
+    }
+
+    @Test
+    void oneOfOneIsAMajorityButTwoOfFourAreNot() {
+        begin();
+        assertTrue(hasMajority);
+        begin(2, 3, 4);
+        othersLieMs[3] = HOUR_MS;
+        connectAll();
+        turns(20);
+        assertFalse(hasMajority);
+        othersLieMs[3] = 0;
+        turns(200);
+        assertTrue(hasMajority);
     }
 }

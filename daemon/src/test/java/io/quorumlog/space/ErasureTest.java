@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.table.TableLimits;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** The steps of ERASE, as the CLI sends them. */
@@ -147,5 +150,26 @@ class ErasureTest {
         cluster.run(10_000);
         assertTrue(holds(leader, "hunter2"));
         assertTrue(cluster.members.stream().allMatch(each -> retained(each).hasTrimmedData()));
+    }
+
+    @Test
+    void replacedAndCanceledJobsAreErasedAndKeysStay() {
+        add(1000);
+        leader.ask(
+                "XCFGSET later SCHEDULE at jobs REPLACEBY k",
+                "XADD later * at every\t366d k rule",
+                "XADD later * at +1d k a f hunter2",
+                "XADD later * at +1d k hunter2",
+                "XADD later * at +1d k a",
+                "XCANCEL later hunter2");
+        final ScheduleKey key = ScheduleKey.of(new UnsafeBuffer("hunter2".getBytes(ISO_8859_1)));
+        final String hash =
+                new String(ByteBuffer.allocate(Long.BYTES).putLong(key.high()).array(), ISO_8859_1);
+        final String scheduled = leader.ask("XINFO SCHEDULED later 9");
+        assertTrue(holds(leader, hash));
+        erase(() -> {});
+        assertTrue(cluster.members.stream().noneMatch(each -> holds(each, "hunter2") || holds(each, hash)));
+        assertEquals(
+                scheduled + " :1 :1", leader.ask("XINFO SCHEDULED later 9", "XCANCEL later a", "XCANCEL later rule"));
     }
 }

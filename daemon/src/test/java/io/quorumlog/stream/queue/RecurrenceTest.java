@@ -1,0 +1,155 @@
+package io.quorumlog.stream.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The syntax of rules, and their times. */
+class RecurrenceTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final long SPAN_MS = 26 * 60 * MINUTE_MS;
+
+    private static final Map<String, Predicate<LocalDateTime>> RULES = Map.of(
+            "0 0 * * *", time -> time.getHour() == 0 && time.getMinute() == 0,
+            "30 2 * * *", time -> time.getHour() == 2 && time.getMinute() == 30,
+            "59 23 * * *", time -> time.getHour() == 23 && time.getMinute() == 59,
+            "0 */2 * * *", time -> time.getHour() % 2 == 0 && time.getMinute() == 0,
+            "*/15 0-3 * * *", time -> time.getHour() <= 3 && time.getMinute() % 15 == 0,
+            "30 1 * * SUN",
+                    time -> time.getDayOfWeek() == DayOfWeek.SUNDAY && time.getHour() == 1 && time.getMinute() == 30,
+            "0 * * * *", time -> time.getMinute() == 0,
+            "10,45 * * * 7", time -> time.getDayOfWeek() == DayOfWeek.SUNDAY && time.getMinute() % 35 == 10);
+
+    private static ScheduledTime sent(final String text) {
+        return ScheduledTime.sent(new UnsafeBuffer(text.getBytes(UTF_8)), 0);
+    }
+
+    /** They change at midnight, by half an hour, by two hours, for Ramadan, and by a whole day. */
+    @ParameterizedTest
+    @CsvSource({
+        "Europe/Berlin, 2027",
+        "America/New_York, 2027",
+        "America/Havana, 2027",
+        "America/Santiago, 2027",
+        "America/Sao_Paulo, 2018",
+        "Australia/Lord_Howe, 2027",
+        "Pacific/Chatham, 2027",
+        "Antarctica/Troll, 2027",
+        "Africa/Casablanca, 2022",
+        "Pacific/Apia, 2011"
+    })
+    void cronAgreesWithAWallClockAroundEveryChange(final ZoneId zone, final int year) {
+        ZoneOffsetTransition change = zone.getRules().nextTransition(Instant.parse(year + "-01-01T00:00:00Z"));
+        assertEquals(year, change.getDateTimeBefore().getYear());
+        for (;
+                change.getDateTimeBefore().getYear() == year;
+                change = zone.getRules().nextTransition(change.getInstant())) {
+            final long changeMs = change.getInstant().toEpochMilli();
+            RULES.keySet().forEach(fields -> compare(fields, zone, changeMs));
+        }
+    }
+
+    private static void compare(final String fields, final ZoneId zone, final long changeMs) {
+        final Recurrence rule = Recurrence.parse("cron " + fields + " " + zone);
+        final long endMs = changeMs + SPAN_MS;
+        final TreeSet<Long> runs = watchClock(fields, zone, changeMs - SPAN_MS, endMs);
+        runs.add(endMs);
+        for (long ms = changeMs - SPAN_MS; ms < endMs; ms += 15 * MINUTE_MS) {
+            for (final long afterMs : new long[] {ms - 1, ms}) {
+                assertEquals(
+                        runs.higher(afterMs),
+                        Math.min(endMs, rule.nextAfter(afterMs)),
+                        () -> fields + " after " + Instant.ofEpochMilli(afterMs));
+            }
+        }
+    }
+
+    /** An hourly job runs whenever the clock shows its time, and any other when the clock first reaches or passes it. */
+    private static TreeSet<Long> watchClock(
+            final String fields, final ZoneId zone, final long fromMs, final long endMs) {
+        final boolean isHourly = fields.split(" ", -1)[1].equals("*");
+        final TreeSet<Long> runs = new TreeSet<>();
+        LocalDateTime unseen = LocalDateTime.ofInstant(Instant.ofEpochMilli(fromMs), zone);
+        for (long ms = fromMs; ms < endMs; ms += MINUTE_MS) {
+            final LocalDateTime shown = LocalDateTime.ofInstant(Instant.ofEpochMilli(ms), zone);
+            for (unseen = isHourly ? shown : unseen; !unseen.isAfter(shown); unseen = unseen.plusMinutes(1)) {
+                if (RULES.get(fields).test(unseen)) {
+                    runs.add(ms);
+                }
+            }
+        }
+        return runs;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cron 0 1 4 11 * America/Sao_Paulo | 2018-11-03T23:00-03:00 2018-11-04T01:00-02:00
+            cron 0 1 * * 0 America/Sao_Paulo  | 2018-11-03T23:00-03:00 2018-11-04T01:00-02:00
+            cron 0 */2 * * * Africa/Cairo     | 2025-04-24T22:00+02:00 2025-04-25T01:00+03:00 2025-04-25T02:00+03:00 2025-04-25T04:00+03:00
+            cron 0 9 * * mon-FRI Asia/Kolkata | 2027-01-01T09:00+05:30 2027-01-04T09:00+05:30
+            cron 0 0 * * SAT-SUN UTC          | 2027-01-01T00:00Z 2027-01-02T00:00Z 2027-01-03T00:00Z 2027-01-09T00:00Z
+            cron 0 0 15,L FEB * UTC           | 2027-02-15T00:00Z 2027-02-28T00:00Z 2028-02-15T00:00Z 2028-02-29T00:00Z
+            cron 0 0 29 2 * UTC               | 2096-02-29T00:00Z 2104-02-29T00:00Z
+            cron 5/30 0 31 */3 * UTC          | 2027-01-31T00:05Z 2027-01-31T00:35Z 2027-07-31T00:05Z
+            every 1h30m                       | 2027-01-01T00:01Z 2027-01-01T01:30Z 2027-01-01T03:00Z
+            every 366d                        | 1970-06-01T00:00Z 1971-01-02T00:00Z
+            """)
+    void eachTimeLeadsToTheNext(final String rule, final String times) {
+        final long[] ms = Arrays.stream(times.split(" ", -1))
+                .mapToLong(time -> OffsetDateTime.parse(time).toInstant().toEpochMilli())
+                .toArray();
+        for (int i = 1; i < ms.length; i++) {
+            assertEquals(ms[i], Recurrence.parse(rule).nextAfter(ms[i - 1]));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            time zone   | cron; cron 0 9 * * *; cron 0 0 9 * * *; cron 0 0 9 * * * UTC; cron 0 9 * * * Berlin; cron 0 9 * * * Zürich
+            both kinds  | cron 0 9 1 * MON UTC; cron 0 9 */2 * MON UTC
+            reversed    | cron 0 22-2 * * * UTC; cron 0 0 * * FRI-MON UTC
+            a step      | cron */60 * * * * UTC; cron */0 * * * * UTC; cron 0 1-3/5 * * * UTC; cron */ * * * * UTC
+            never comes | cron 0 0 30 2 * UTC; cron 0 0 31 4,6 * UTC
+            values from | cron 60 * * * * UTC; cron 0 0 0 * * UTC; cron 1, * * * * UTC; cron 0 0 ? * 1 UTC; cron 0 0 * * L UTC; cron *-5 * * * * UTC
+            1s to 366d  | every; every 5; every 999ms; every 367d; every 5 m; every -5s; every 999999999999999999d; every 99999999999999999999d
+            the word    | everyday; crontab 0 9 * * * UTC
+            """)
+    void slipsAreRefused(final String fault, final String rules) {
+        for (final String rule : rules.split("; ", -1)) {
+            assertTrue(String.valueOf(sent(rule).fault()).contains(fault), rule + ": " + sent(rule));
+        }
+    }
+
+    /** Their hashes are stored. */
+    @Test
+    void identitiesNeverChange() {
+        assertEquals("300000", Recurrence.parse("every 5m").identity());
+        assertEquals(
+                "1 512 4294967294 8190 62 Europe/Berlin",
+                Recurrence.parse("cron 0 9 * * MON-FRI Europe/Berlin").identity());
+    }
+
+    @Test
+    void dateMayHaveASpaceButNeedsItsOffset() {
+        assertEquals(1_800_000_000_000L, sent("2027-01-15 10:00:00+02").ms());
+        assertEquals(
+                1_800_000_000_124L, sent("2027-01-15 08:00:00.123456+00:00").ms());
+        assertNotNull(sent("2027-01-15 08:00:00").fault());
+    }
+}
