@@ -37,6 +37,8 @@ enum Feature {
     BACKLOGS(40),
     /** IFOWNER, MAXCOUNT and XGROUP RATE. See {@link SimWorker}. */
     WORKERS(40),
+    /** REPLACEBY, XCANCEL and recurring messages. See {@link SimKeyClient}. */
+    KEYED_JOBS(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

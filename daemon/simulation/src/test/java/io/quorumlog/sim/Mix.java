@@ -27,7 +27,8 @@ record Mix(Set<Feature> features) {
             Feature.PIPELINES,
             Feature.QUEUES,
             Feature.BACKLOGS,
-            Feature.WORKERS);
+            Feature.WORKERS,
+            Feature.KEYED_JOBS);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -106,12 +107,12 @@ record Mix(Set<Feature> features) {
 
     /** Whether any client uses streams. */
     boolean usesStreams() {
-        return has(Feature.BACKLOGS) || hasOtherStreams();
+        return has(Feature.BACKLOGS) || has(Feature.KEYED_JOBS) || hasOtherStreams();
     }
 
-    /** Whether a backlog can reach its share of the table. Other clients of streams do not expect the table to be small. */
+    /** Whether a backlog or a schedule can reach its share of the table. Other clients of streams do not expect the table to be small. */
     boolean hasSmallTable() {
-        return has(Feature.BACKLOGS) && !hasOtherStreams();
+        return has(Feature.BACKLOGS) != has(Feature.KEYED_JOBS) && !hasOtherStreams();
     }
 
     private boolean hasOtherStreams() {

@@ -33,7 +33,7 @@ final class ScheduleLiveness {
         simulation.comeToRest();
     }
 
-    private static void call(final String request, final SimStreamClient client, final Simulation simulation) {
+    static void call(final String request, final SimStreamClient client, final Simulation simulation) {
         final int before = client.successes();
         client.call(request, reply -> {});
         simulation.await(request + " does not succeed", () -> client.successes() > before);

@@ -68,6 +68,7 @@ final class Simulation {
     private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimQueueClient> queueClients = new ArrayList<>();
+    private final List<SimKeyClient> keyClients = new ArrayList<>();
     private final List<SimWorker> workers = new ArrayList<>();
     private final List<SimBacklogClient> backlogClients = new ArrayList<>();
     private final List<SimScheduleClient> scheduleClients = new ArrayList<>();
@@ -168,6 +169,9 @@ final class Simulation {
         while (has(Feature.WORKERS) && workers.size() < STREAM_CLIENTS) {
             workers.add(new SimWorker(this, ++id, random.split()));
         }
+        if (has(Feature.KEYED_JOBS)) {
+            keyClients.add(new SimKeyClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -201,6 +205,7 @@ final class Simulation {
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
             queueClients.forEach(client -> queue.at(0, client::step));
+            keyClients.forEach(client -> queue.at(0, client::step));
             workers.forEach(worker -> queue.at(0, worker::step));
             backlogClients.forEach(client -> queue.at(0, client::step));
             scheduleClients.forEach(client -> queue.at(0, client::step));
@@ -239,6 +244,7 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
+            keyClients.forEach(SimKeyClient::checkLiveness);
             if (has(Feature.QUEUES)) {
                 ScheduleLiveness.check(this);
                 new QueueLiveness(this).check();
@@ -611,7 +617,8 @@ final class Simulation {
                 || !queueClients.stream().allMatch(SimQueueClient::isAnswered)) {
             return "a consumer is not answered";
         }
-        if (!scheduleClients.stream().allMatch(SimScheduleClient::isAnswered)) {
+        if (!scheduleClients.stream().allMatch(SimScheduleClient::isAnswered)
+                || !keyClients.stream().allMatch(SimKeyClient::isAnswered)) {
             return "a producer of scheduled messages is not answered";
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {

@@ -8,6 +8,7 @@ import static io.quorumlog.sim.Feature.FINITE_DISKS;
 import static io.quorumlog.sim.Feature.FORWARDING;
 import static io.quorumlog.sim.Feature.GATHERING;
 import static io.quorumlog.sim.Feature.GROUPS;
+import static io.quorumlog.sim.Feature.KEYED_JOBS;
 import static io.quorumlog.sim.Feature.LONG_OUTAGES;
 import static io.quorumlog.sim.Feature.MEMBERSHIP_CHANGES;
 import static io.quorumlog.sim.Feature.OPERATOR_MISTAKES;
@@ -1118,6 +1119,62 @@ enum SourceDefect implements KnownMistake {
             "command/stream/AddCommand.java",
             "if (scheduled == null) {",
             "if (scheduled == null || trim.isGiven()) {"),
+    REPLACED_JOB_THAT_STAYS(
+            "70",
+            "XADD leaves the message that had its key",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "command/stream/ScheduledMessage.java",
+            "replacement == null ? null : replacement.removal",
+            "null"),
+    EARLIEST_THAT_POSTPONES(
+            "70",
+            "EARLIEST takes the later time",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "stream/queue/ScheduledTime.java",
+            "latestMs < ms",
+            "latestMs > ms"),
+    CANCEL_THAT_KEEPS_ITS_JOB(
+            "70",
+            "XCANCEL removes only the rows",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "command/stream/CancelCommand.java",
+            "removal.applyReserved();",
+            ""),
+    KEY_THAT_OUTLIVES_ITS_JOB(
+            "70",
+            "a key's row stays when its message moves",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "stream/ScheduleRows.java",
+            "keys.delete(entry.key());",
+            ""),
+    REGISTRATION_THAT_SKIPS_A_RUN(
+            "70",
+            "the same rule starts from now",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "command/stream/ScheduledMessage.java",
+            "old.series().ruleHash() != next.series().ruleHash()",
+            "true"),
+    RUN_IN_TWO_BATCHES(
+            "70",
+            "a run is added in one batch, and the next time is stored in another",
+            Mix.of(KEYED_JOBS),
+            Set.of("KeysNameOneJob"),
+            "stream/queue/ScheduleMover.java",
+            "schedule.add(next);",
+            "streams.writer().endBatch(); schedule.reserve(2); schedule.add(next);"),
+    RULE_THAT_A_CLOCK_SILENCES(
+            "70",
+            "a time that a wrong clock has computed stays",
+            Mix.of(KEYED_JOBS),
+            Set.of("Liveness"),
+            "stream/queue/ScheduleIndexer.java",
+            "schedule.replace(entry, entry.at(ScheduleRows.HELD));",
+            ""),
     CLAIM_THAT_IGNORES_A_DELAY(
             "68",
             "a claim takes a message before its DELAY has ended",

@@ -39,6 +39,7 @@ public final class Invariants {
     private final WorkersKeepTheirBounds workers = new WorkersKeepTheirBounds(tables, streams);
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
+    private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -97,6 +98,7 @@ public final class Invariants {
             workers,
             backlogs,
             schedules,
+            keys,
             messages,
         };
     }
@@ -119,6 +121,10 @@ public final class Invariants {
 
     public BacklogsKeepTheirOrder backlogs() {
         return backlogs;
+    }
+
+    public KeysNameOneJob keys() {
+        return keys;
     }
 
     public SchedulesKeepTheirTimes schedules() {
