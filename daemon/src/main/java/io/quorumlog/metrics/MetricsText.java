@@ -25,7 +25,7 @@ public final class MetricsText {
     private static final double MS_PER_SECOND = 1e3;
     private static final double NS_PER_SECOND = 1e9;
 
-    /** For the labels of all listed groups, because a METRICS reply is queued whole. Any three groups fit. */
+    /** For the labels of all listed groups, because a METRICS reply is queued whole. Any three active groups fit. */
     private static final int GROUP_LABEL_BYTES = 8 * 1024;
 
     /** The same for the five further series per group. */
@@ -339,7 +339,8 @@ public final class MetricsText {
         int bytes = 0;
         for (final GroupLags.Group group : groups) {
             final String both = labels(group.stream(), group.name());
-            bytes += both.getBytes(StandardCharsets.UTF_8).length;
+            // A deferred group has a third series.
+            bytes += both.getBytes(StandardCharsets.UTF_8).length * (group.isDeferred() ? 5 : 3) / 3;
             if (bytes > maxBytes) {
                 break;
             }

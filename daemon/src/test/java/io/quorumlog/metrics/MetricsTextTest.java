@@ -145,11 +145,12 @@ class MetricsTextTest {
 
     @Test
     void longNamesLeaveRoomForFewerGroups() {
-        assertEquals(GroupLags.MAX_LISTED, listedGroups(70, 'x'));
-        assertEquals(3, listedGroups(256, 0xff));
+        assertEquals(GroupLags.MAX_LISTED, listedGroups(70, 'x', false));
+        assertEquals(3, listedGroups(256, 0xff, false));
+        assertTrue(listedGroups(70, 'x', true) > GroupLags.MAX_LISTED / 2);
     }
 
-    private static long listedGroups(final int nameLength, final int filler) {
+    private static long listedGroups(final int nameLength, final int filler, final boolean isDeferred) {
         final byte[] name = new byte[nameLength];
         Arrays.fill(name, (byte) filler);
         final List<GroupLags.Group> groups = IntStream.range(0, GroupLags.MAX_LISTED)
@@ -163,7 +164,7 @@ class MetricsTextTest {
                         1,
                         1,
                         1,
-                        true))
+                        isDeferred))
                 .toList();
         final String text = text(
                 "leader",
