@@ -214,7 +214,9 @@ public final class ConfigCommand implements Handler {
             return CommandError.of(
                     "ERR this stream has groups, which would get its messages early; set SCHEDULE on another stream, with this one as its target");
         }
-        final CommandError full = streams.row().number == 0 ? Lookups.tableError(streams, TableRoom.Use.STREAM) : null;
+        // Each small schedule may use the reserve, so their number must not grow once the streams have used their
+        // share.
+        final CommandError full = old == null ? Lookups.tableError(streams, TableRoom.Use.STREAM) : null;
         if (full != null) {
             return full;
         }
