@@ -186,6 +186,10 @@ final class QueueCreation {
                                         .orElse(null)),
                 "'" + escaped(later) + "' has other fields than " + JOB_TIME_FIELD + " and " + JOB_KEY_FIELD
                         + ", so it serves another purpose");
+        require(
+                old.scheduleTarget() != null || old.keyField() == null,
+                "'" + escaped(later) + "' is suspended, as after an import; to resume it, run: xcfgset "
+                        + escaped(later) + " schedule " + JOB_TIME_FIELD + " " + escaped(stream));
         neededLevel = Level.VERSION_0_7;
         planSchedule(later, "SCHEDULE", JOB_TIME_FIELD, stream, "REPLACEBY", JOB_KEY_FIELD);
     }
