@@ -39,6 +39,7 @@ class StreamRightsTest {
         RCM XREAD COUNT 1 STREAMS S 0
         RCM XREAD STREAMS own S 0 0
         RCM XLEN S
+        RCM XREQUIRE S
         TM  XTRIM S MAXLEN 9
         TM  XDEL S 1
         M   XSETID S 1
@@ -50,6 +51,7 @@ class StreamRightsTest {
         M   XGROUP DESTROY S h
         M   XGROUP PAUSE S g
         M   XGROUP RESUME S g
+        M   XGROUP RATE S g 1000 1000
         RCM XGROUP POLICY S g
         M   XGROUP POLICY S g REDELIVER 77
         AM  XGROUP POLICY own g MAXDELIVER 3 DEADLETTER S
@@ -68,6 +70,7 @@ class StreamRightsTest {
         RCM XINFO CONSUMERS S g
         ARCM XINFO CONFIG S g
         RCM XINFO WAITING S g
+        RCM XINFO PENDING S g - 1
         RCM XINFO SCHEDULED S 1
         RCM XINFO LAG S 0
         M   XCFGSET S IDMP-DURATION 5
