@@ -26,7 +26,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * One client connection's protocol state: it parses requests, dispatches them, applies back-pressure, and keeps replies in
- * request order. One thread. Pipelined commands do not allocate.
+ * request order. One thread. Pipelined appends and plain XADDs do not allocate, but most other commands do.
  *
  * <p>A request that can't run yet stays unconsumed, and the connection offers it again when {@link #wantsInput()}. So waiting
  * requests stay in socket buffers and in the client's memory, not in the node's.

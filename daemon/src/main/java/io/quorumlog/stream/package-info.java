@@ -1,4 +1,7 @@
-/** Named streams: their rows in the replicated table, and their index in the log. */
+/**
+ * Named streams: their rows in the replicated table, and their index in the log. Start with {@code Streams}, which selects one, and
+ * {@code StreamOperations}, which changes it.
+ */
 @NullMarked
 package io.quorumlog.stream;
 

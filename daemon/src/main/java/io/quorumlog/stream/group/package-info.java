@@ -1,4 +1,7 @@
-/** Consumer groups, their consumers and their pending messages, as rows of the replicated table. */
+/**
+ * Consumer groups, their consumers and their pending messages, as rows of the replicated table. Start with {@code Groups}, and then
+ * read {@code PendingState}.
+ */
 @NullMarked
 package io.quorumlog.stream.group;
 
