@@ -700,6 +700,7 @@ public final class QuorumLogClient implements AutoCloseable {
          * {@link QuorumLogClient#DEFAULT_SERVERS}.
          *
          * @param list one or more {@code host:port} addresses separated by commas, with IPv6 addresses in brackets.
+         *     They can also be {@code redis://} URLs, or {@code rediss://} URLs, which turn on TLS.
          * @throws IllegalArgumentException if the list is invalid; the message gives the reason.
          */
         public Builder servers(String list) {

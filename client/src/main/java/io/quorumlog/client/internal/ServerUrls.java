@@ -22,7 +22,7 @@ public record ServerUrls(String addresses, boolean hasTls) {
             Pattern.compile("(?i)redis(s?)://(\\[[^\\]@]*\\]|[^\\[:/@?]+)(:[0-9]+)?(?:/([0-9]*))?");
     private static final String DEFAULT_PORT = ":6379";
 
-    /** @throws IllegalArgumentException if the list is invalid; the message repeats no password. */
+    /** Throws an IllegalArgumentException, which repeats no password, if the list is invalid. */
     public static ServerUrls parse(final String text) {
         final List<String> addresses = new ArrayList<>();
         final Set<Boolean> schemes = new HashSet<>();
