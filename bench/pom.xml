@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-daemon</artifactId>
     </dependency>
     <dependency>

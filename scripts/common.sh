@@ -149,6 +149,7 @@ is_jar_stale() {
     library=$module
     helpers=$module
     [ "$1" != "$client_jar" ] || library=$root/client helpers=$root/client/processes
+    [ "$1" != "$bench_jar" ] || library=$root/client helpers=$root/client/jobs
     is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main" "$helpers/src/main"
 }
 

@@ -40,7 +40,7 @@ final class BenchProgramsIT extends BenchScript {
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
                 outcome.output()
-                        .matches("(?s).*Every job was finished.*--- \\|\\n(\\|[^|]+\\| \\d[^\\n]*\\n){8}\\n"
+                        .matches("(?s).*Every job was finished.*--- \\|\\n(\\|[^|]+\\| \\d[^\\n]*\\n){10}\\n"
                                 + ".*divided by \\| redis-server .*one at a time \\| \\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());

@@ -3,6 +3,7 @@ package io.quorumlog.bench.jobs;
 import io.quorumlog.bench.cluster.ProcessGroup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** A running system with one job queue. Its nodes are numbered from 1. */
 interface Broker {
@@ -59,5 +60,10 @@ interface Broker {
     /** The bytes that a node has written to its log, or NaN if it does not report them. */
     default double logBytes(final int node) throws IOException {
         return Double.NaN;
+    }
+
+    /** The addresses for the job library, if it can use this system. */
+    default Optional<String> libraryServers() {
+        return Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.bench.jobs;
 
+import io.quorumlog.jobs.Jobs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class JobLoad implements AutoCloseable {
     private final Broker broker;
     private final Scenario scenario;
     private final int node;
+    private final @Nullable Jobs library;
     private final JobLedger ledger = new JobLedger();
     private final List<Thread> producers = new ArrayList<>();
     private final List<Thread> workers = new ArrayList<>();
@@ -55,9 +57,18 @@ final class JobLoad implements AutoCloseable {
         this.broker = broker;
         this.scenario = scenario;
         this.node = node;
+        library = scenario.usesLibrary() ? Jobs.connect(broker.libraryServers().orElseThrow()) : null;
+        if (library != null) {
+            library.worker(library.queue(Broker.QUEUE)).concurrency(CLIENTS).start(job -> {
+                run(job.bytes("job"));
+                onFinished(1);
+            });
+        }
         final long startNs = System.nanoTime();
         for (int i = 0; i < CLIENTS; i++) {
-            workers.add(start("worker-" + i, this::work));
+            if (library == null) {
+                workers.add(start("worker-" + i, this::work));
+            }
             producers.add(start("producer-" + i, new Producer(startNs + i * STEP_NS)));
         }
     }
@@ -76,7 +87,7 @@ final class JobLoad implements AutoCloseable {
                 return;
             } catch (IOException | InterruptedException | RuntimeException e) {
                 // Only a client of the killed node may see an error.
-                if (scenario != Scenario.KILL || !(e instanceof IOException)) {
+                if (!scenario.disconnects() || !(e instanceof IOException)) {
                     failure = e;
                     return;
                 }
@@ -126,21 +137,29 @@ final class JobLoad implements AutoCloseable {
         while (!isOver || !jobs.isEmpty()) {
             jobs = client.take();
             for (final byte[] job : jobs) {
-                final long dueNs = ledger.onReceived(job);
-                if (scenario.isPaced()) {
-                    latencies.recordValue(System.nanoTime() - dueNs);
-                } else {
-                    mayFinish.acquire();
-                }
+                run(job);
             }
             if (!jobs.isEmpty()) {
                 client.acknowledge();
-                finished.addAndGet(jobs.size());
-                maySend.release(jobs.size());
-                final long nowNs = System.nanoTime();
-                longestPauseNs.accumulateAndGet(nowNs - lastFinishedNs.getAndSet(nowNs), Math::max);
+                onFinished(jobs.size());
             }
         }
+    }
+
+    private void run(final byte[] job) throws InterruptedException {
+        final long dueNs = ledger.onReceived(job);
+        if (scenario.isPaced()) {
+            latencies.recordValue(System.nanoTime() - dueNs);
+        } else {
+            mayFinish.acquire();
+        }
+    }
+
+    private void onFinished(final int jobs) {
+        finished.addAndGet(jobs);
+        maySend.release(jobs);
+        final long nowNs = System.nanoTime();
+        longestPauseNs.accumulateAndGet(nowNs - lastFinishedNs.getAndSet(nowNs), Math::max);
     }
 
     long finished() {
@@ -177,7 +196,7 @@ final class JobLoad implements AutoCloseable {
         isOver = true;
         await("the workers to stop", () -> workers.stream().noneMatch(Thread::isAlive));
         await("all jobs to be acknowledged", () -> broker.unfinished(leader) == 0);
-        ledger.check(scenario == Scenario.KILL);
+        ledger.check(scenario.disconnects());
     }
 
     private void drain() {
@@ -203,5 +222,8 @@ final class JobLoad implements AutoCloseable {
     public void close() {
         drain();
         isOver = true;
+        if (library != null) {
+            library.close();
+        }
     }
 }

@@ -95,6 +95,8 @@ public final class JobsMain implements Callable<Integer> {
         System.out.println("Measuring the row " + scenario.option() + ".");
         options.run(brokers.stream()
                 .filter(broker -> broker.supports(scenario))
+                .filter(broker ->
+                        !scenario.usesLibrary() || broker.libraryServers().isPresent())
                 .<Experiment.Turn>map(broker -> (turnNs, isCounted) -> {
                     if (isCounted) {
                         table.add(broker.name(), scenario, Measurement.take(broker, scenario, turnNs));

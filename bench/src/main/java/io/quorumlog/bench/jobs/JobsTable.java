@@ -24,6 +24,7 @@ final class JobsTable {
                     Measurement::rate,
                     "%,.0f"),
             new Row("Jobs per second, ten at a time", Scenario.TEN, Measurement::rate, "%,.0f"),
+            new Row("Jobs per second, with the Java job library", Scenario.LIBRARY, Measurement::rate, "%,.0f"),
             new Row(
                     "p99 at " + JobLoad.PACED_RATE + " jobs per second, ms",
                     Scenario.LATENCY,
@@ -31,6 +32,7 @@ final class JobsTable {
                     "%.1f"),
             new Row("Pause when the leader is killed, ms", Scenario.KILL, Measurement::pauseMs, "%,.0f"),
             new Row("The same, for clients of a follower", Scenario.FOLLOWER, Measurement::pauseMs, "%,.0f"),
+            new Row("The same, for the Java job library", Scenario.LIBRARY_KILL, Measurement::pauseMs, "%,.0f"),
             new Row("Leader's CPU time per job, microseconds", Scenario.ONE, Measurement::cpuMicros, "%,.0f"),
             new Row("Log bytes per job", Scenario.ONE, Measurement::logBytes, "%,.0f"));
 

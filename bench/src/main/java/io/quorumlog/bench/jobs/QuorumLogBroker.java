@@ -5,11 +5,15 @@ import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.openjdk.jmh.annotations.Level;
 
 /** A queue with redelivery, dead letters and the removal of finished jobs. */
 final class QuorumLogBroker implements Broker {
     private final String name;
     private final LocalCluster cluster;
+    private final long level;
 
     QuorumLogBroker(final String name, final LocalCluster cluster) throws IOException {
         this.name = name;
@@ -20,6 +24,7 @@ final class QuorumLogBroker implements Broker {
                     "XGROUP POLICY " + QUEUE + " " + GROUP + " REDELIVER " + REDELIVER_MS + " MAXDELIVER "
                             + MAX_DELIVERIES + " DEADLETTER dead",
                     "XCFGSET " + QUEUE + " TRIMACKED 0"));
+            level = ((Reply.Number) ((Reply.Array) query.ask("LEVEL")).values().get(0)).value();
         }
     }
 
@@ -74,5 +79,13 @@ final class QuorumLogBroker implements Broker {
                     .findFirst()
                     .orElse(Double.NaN);
         }
+    }
+
+    @Override
+    public Optional<String> libraryServers() {
+        return Optional.of(cluster.addresses().stream()
+                        .map(node -> node.getHostString() + ":" + node.getPort())
+                        .collect(Collectors.joining(",")))
+                .filter(servers -> level >= Level.VERSION_0_7);
     }
 }
