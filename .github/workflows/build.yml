@@ -89,6 +89,12 @@ jobs:
             echo "::error::the tag $GITHUB_REF_NAME is not the version in pom.xml"
             exit 1
           fi
+      - name: Add the job libraries for Python and JavaScript
+        working-directory: target/release
+        run: |
+          python3 -m pip wheel --no-deps ../../client/python
+          npm pack --ignore-scripts ../../client/javascript
+          sha256sum quorumlog-*.whl quorumlog-*.tgz >>SHA256SUMS
       - uses: docker/setup-qemu-action@v3
         with:
           platforms: arm64

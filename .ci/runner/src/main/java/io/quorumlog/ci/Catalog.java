@@ -65,8 +65,11 @@ final class Catalog {
         final TestModule runner = new TestModule(root.resolve(RUNNER));
         for (final String file : trackedFiles) {
             final Path directory = root.resolve(file).resolveSibling("");
-            // The project outside the checkout has a POM and tests too, but it is no module.
-            if (file.endsWith("/pom.xml") && !file.contains("/src/") && Files.exists(directory.resolve("src/test"))) {
+            // The examples and the project outside the checkout have POMs and tests too, but they are no modules.
+            if (file.endsWith("/pom.xml")
+                    && !file.contains("/src/")
+                    && !file.startsWith("docs/")
+                    && Files.exists(directory.resolve("src/test"))) {
                 jobs.addAll(tests(new TestModule(directory), runner));
             }
         }
@@ -78,11 +81,13 @@ final class Catalog {
         try (Stream<Path> scripts = Files.list(root.resolve(CHECKS))) {
             for (final Path script : scripts.toList()) {
                 final String name = script.getFileName().toString();
-                final Load load = Set.of("models", "release").contains(name) ? Load.BACKGROUND : Load.EXCLUSIVE;
+                final Load load = Set.of("models", "release").contains(name)
+                        ? Load.BACKGROUND
+                        : name.equals("packages") ? Load.SHARED : Load.EXCLUSIVE;
                 jobs.add(new Job(
                         name,
                         CHECKS + "/" + name,
-                        name.equals("outside"),
+                        Set.of("outside", "packages").contains(name),
                         load,
                         root,
                         Map.of(),
