@@ -17,6 +17,9 @@ func bill(job Job) error {
 	if err != nil {
 		return err
 	}
+	if quantity < 0 {
+		return Postpone{Delay: time.Minute}
+	}
 	if quantity > 100 {
 		return RetryLater{Reason: "out of stock", Delay: 2 * time.Second}
 	}
@@ -36,8 +39,17 @@ func run(args []string) error {
 	if len(args) == 1 && args[0] == "work" {
 		return queue.Work(ctx, bill)
 	}
+	if len(args) == 2 && args[0] == "cancel" {
+		found, err := queue.Cancel(ctx, args[1])
+		if found {
+			fmt.Println("canceled")
+		} else if err == nil {
+			fmt.Println("not found")
+		}
+		return err
+	}
 	if len(args) < 3 || args[0] != "send" {
-		return errors.New("usage: billing work | send ORDER QUANTITY [DELAY_MS]")
+		return errors.New("usage: billing work | send ORDER QUANTITY [DELAY_MS] | cancel ID")
 	}
 	var delay time.Duration
 	if len(args) > 3 {

@@ -9,8 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net"
+	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -36,11 +39,17 @@ type RetryLater struct {
 
 func (e RetryLater) Error() string { return e.Reason }
 
+// Postpone runs the job again after a delay without using an attempt, as after an HTTP 429.
+type Postpone struct{ Delay time.Duration }
+
+func (Postpone) Error() string { return "postponed" }
+
 // Queue sends and runs the jobs of a quorumlog queue, through any node that answers. Goroutines can share one.
 type Queue struct {
 	stream, group string
 	nodes         []*redis.Client
 	current       atomic.Int64
+	hasOwnerCheck atomic.Bool
 }
 
 func NewQueue(stream, group string) (*Queue, error) {
@@ -58,6 +67,16 @@ func NewQueue(stream, group string) (*Queue, error) {
 	q := &Queue{stream: stream, group: group}
 	servers := cmp.Or(os.Getenv("QUORUMLOG_SERVERS"), "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502")
 	for server := range strings.SplitSeq(servers, ",") {
+		if server = strings.TrimSpace(server); strings.Contains(server, "://") {
+			address, err := url.Parse(server)
+			if err != nil || address.User != nil {
+				return nil, errors.New("a server must be host:port or redis[s]://host:port, without a user or a password")
+			}
+			server = net.JoinHostPort(address.Hostname(), cmp.Or(address.Port(), "6379"))
+			if address.Scheme == "rediss" && secure == nil {
+				secure = &tls.Config{}
+			}
+		}
 		q.nodes = append(q.nodes, redis.NewClient(&redis.Options{Addr: server, TLSConfig: secure,
 			Username: os.Getenv("QUORUMLOG_USER"), Password: os.Getenv("QUORUMLOG_PASSWORD"),
 			Protocol: 2, ReadTimeout: 5 * time.Second, MaxRetries: -1, DialerRetries: 1}))
@@ -65,7 +84,8 @@ func NewQueue(stream, group string) (*Queue, error) {
 	return q, nil
 }
 
-// Send adds a job and returns its ID. Sending the same key again within 100 seconds adds nothing.
+// Send adds a job and returns its ID.
+// The key is remembered for 100 seconds, even if you cancel the job. Sending it again in that time adds nothing.
 func (q *Queue) Send(ctx context.Context, key string, fields map[string]string, delay time.Duration) (string, error) {
 	// A stream remembers only 100 IDs per producer. With the key as the producer, other jobs can't displace it.
 	add := []any{"XADD", q.stream, "NOMKSTREAM", "IDMP", key, 1, "*"}
@@ -74,7 +94,7 @@ func (q *Queue) Send(ctx context.Context, key string, fields map[string]string, 
 	}
 	if delay > 0 {
 		add[1] = q.stream + ":later"
-		add = append(add, "at", fmt.Sprintf("+%dms", delay.Milliseconds()))
+		add = append(add, "at", fmt.Sprintf("+%dms", milliseconds(delay)))
 	}
 	id, err := retry(ctx, func() (any, error) { return q.attempt(add) })
 	if err != nil {
@@ -85,10 +105,25 @@ func (q *Queue) Send(ctx context.Context, key string, fields map[string]string, 
 	return id.(string), nil
 }
 
+// Cancel cancels a delayed job, which needs the right trim. False means that it was gone, perhaps by a repeat of this call.
+func (q *Queue) Cancel(ctx context.Context, id string) (bool, error) {
+	count, err := retry(ctx, func() (any, error) { return q.attempt([]any{"XDEL", q.stream + ":later", id}) })
+	return count == int64(1), err
+}
+
 // Work runs one job at a time until the context ends, and finishes the last one.
 func (q *Queue) Work(ctx context.Context, handle func(Job) error) error {
 	me := "worker-" + rand.Text()
 	read := []any{"XREADGROUP", "GROUP", q.group, me, "COUNT", 1, "BLOCK", 1000, "STREAMS", q.stream, ">"}
+	ackStart, err := q.prepare(me)
+	for ; errors.Is(err, ErrUnconfirmed); ackStart, err = q.prepare(me) {
+		if ctx.Err() != nil {
+			return nil
+		}
+	}
+	if err != nil {
+		return err
+	}
 	var ack [][]any // It is sent with every read until a node confirms it.
 	for ctx.Err() == nil {
 		reply, err := q.attempt(append(ack, read)...)
@@ -103,7 +138,7 @@ func (q *Queue) Work(ctx context.Context, handle func(Job) error) error {
 		}
 		job := parseJob(reply)
 		if failure := q.run(handle, job, me); failure == nil {
-			ack = [][]any{{"XACK", q.stream, q.group, job.ID}}
+			ack = [][]any{append(ackStart, job.ID)}
 		} else if err := q.fail(job, me, failure); err != nil && !errors.Is(err, ErrUnconfirmed) {
 			return err
 		}
@@ -115,6 +150,22 @@ func (q *Queue) Work(ctx context.Context, handle func(Job) error) error {
 	}
 	_, _ = q.attempt([]any{"XGROUP", "DELCONSUMER", q.stream, q.group, me})
 	return nil
+}
+
+// prepare finds out whether the cluster has IFOWNER, and returns an XACK without its ID.
+func (q *Queue) prepare(me string) ([]any, error) {
+	level, err := q.attempt([]any{"XPENDING", q.stream, q.group}, []any{"LEVEL"})
+	if err != nil {
+		return nil, err
+	}
+	q.hasOwnerCheck.Store(level.([]any)[0].(int64) >= 9)
+	reply, err := q.attempt([]any{"XINFO", "CONFIG", q.stream, q.group})
+	policy, _ := reply.([]any)
+	// Under a limit or an order, a late XACK would start the next job too early. Otherwise it saves an attempt.
+	if q.hasOwnerCheck.Load() && (slices.Contains(policy, "maxpending") || slices.Contains(policy, "orderby")) {
+		return []any{"XACK", q.stream, q.group, "IFOWNER", me}, nil
+	}
+	return []any{"XACK", q.stream, q.group}, err
 }
 
 func (q *Queue) Close() {
@@ -146,11 +197,17 @@ func (q *Queue) run(handle func(Job) error, job Job, me string) error {
 }
 
 func (q *Queue) fail(job Job, me string, failure error) error {
-	log.Println("failed", job.ID, failure)
-	nack := []any{"XNACK", q.stream, q.group, "FAIL", "IDS", 1, job.ID, "REASON", failure.Error()}
+	reason := fmt.Sprintf("%.1024s", failure)
+	log.Println("failed", job.ID, reason)
+	nack := []any{"XNACK", q.stream, q.group, "FAIL", "IDS", 1, job.ID, "REASON", reason}
+	const maxDelay = 366 * 24 * time.Hour
 	var later RetryLater
-	if errors.As(failure, &later) {
-		nack = append(nack, "DELAY", later.Delay.Milliseconds())
+	var postpone Postpone
+	if errors.As(failure, &postpone) {
+		nack[3] = "SILENT"
+		nack = append(nack, "DELAY", milliseconds(min(postpone.Delay, maxDelay)))
+	} else if errors.As(failure, &later) {
+		nack = append(nack, "DELAY", milliseconds(min(later.Delay, maxDelay)))
 	}
 	_, err := retry(context.Background(), func() (any, error) { return q.ifMine(job, me, nack) })
 	return err
@@ -158,6 +215,9 @@ func (q *Queue) fail(job Job, me string, failure error) error {
 
 // After a timeout, XCLAIM and XNACK would take the job away from its next worker.
 func (q *Queue) ifMine(job Job, me string, command []any) (any, error) {
+	if q.hasOwnerCheck.Load() {
+		return q.attempt(append(command, "IFOWNER", me))
+	}
 	pending, err := q.attempt([]any{"XPENDING", q.stream, q.group, job.ID, job.ID, 1, me})
 	if err != nil || len(pending.([]any)) == 0 {
 		return nil, err
@@ -195,6 +255,11 @@ func retry(ctx context.Context, attempt func() (any, error)) (any, error) {
 			return reply, err
 		}
 	}
+}
+
+// milliseconds rounds up, so that no job runs early.
+func milliseconds(delay time.Duration) int64 {
+	return (max(delay, 0) + time.Millisecond - 1).Milliseconds()
 }
 
 // The reply is [[stream, [[id, [name, value, ...]]]]].

@@ -1,4 +1,7 @@
-"""Sends and runs the jobs of a quorumlog queue, through any node that answers."""
+"""Sends and runs the jobs of a quorumlog queue, through any node that answers.
+
+This is the worker to port to another language. In Python, use the package in client/python instead.
+"""
 
 import logging
 import math
@@ -18,6 +21,7 @@ from redis.retry import Retry
 
 Command = Sequence[str | bytes | int]
 log = logging.getLogger(__name__)
+MAX_DELAY_MS = 366 * 86_400_000
 
 
 @dataclass(frozen=True)
@@ -31,18 +35,29 @@ class RetryLater(Exception):
 
     def __init__(self, reason: str, delay_ms: float) -> None:
         super().__init__(reason)
-        self.delay_ms = math.ceil(delay_ms)
+        self.delay_ms = math.ceil(min(max(0, delay_ms), MAX_DELAY_MS))
+
+
+class Postpone(RetryLater):
+    """Runs the job again after a delay without using an attempt, as after an HTTP 429."""
+
+    def __init__(self, delay_ms: float) -> None:
+        super().__init__("postponed", delay_ms)
 
 
 class Queue:
     def __init__(self, stream: str, group: str = "workers") -> None:
         servers = os.getenv("QUORUMLOG_SERVERS") or "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502"
-        self._nodes = [_client(server) for server in servers.split(",")]
+        self._nodes = [_client(server.strip()) for server in servers.split(",")]
         self._current = 0
         self._stream, self._group = stream, group
+        self._has_owner_check = False
 
     def send(self, key: str, fields: Mapping[str, str | bytes], delay_ms: float = 0) -> str:
-        """Adds a job and returns its ID. Sending the same key again within 100 seconds adds nothing."""
+        """Adds a job and returns its ID.
+
+        The key is remembered for 100 seconds, even if you cancel the job. Sending it again in that time adds nothing.
+        """
         stream = self._stream
         words = [word for field in fields.items() for word in field]
         if delay_ms > 0:
@@ -55,6 +70,13 @@ class Queue:
             raise LookupError(f"{stream} does not exist; run 'queue create'")
         return str(replies[0], "ascii")
 
+    def cancel(self, job_id: str) -> bool:
+        """Cancels a delayed job, which needs the right trim. False means that it was gone, perhaps by a repeat of this call."""
+        replies = _retry(lambda: self._attempt(["XDEL", f"{self._stream}:later", job_id]))
+        if replies is None:
+            raise TimeoutError(f"no node has confirmed that {job_id} is canceled")
+        return bool(replies[0])
+
     def work(self, handle: Callable[[Job], object]) -> None:
         """Runs one job at a time until SIGTERM or SIGINT, and finishes the last one. Call it in the main thread."""
         stopping = threading.Event()
@@ -62,6 +84,13 @@ class Queue:
             signal.signal(number, lambda *_: stopping.set())
         me = f"{socket.gethostname()}-{uuid.uuid4()}"
         read = ["XREADGROUP", "GROUP", self._group, me, "COUNT", "1", "BLOCK", "1000", "STREAMS", self._stream, ">"]
+        group = [self._stream, self._group]
+        while not (setup := self._attempt(["XPENDING", *group], ["LEVEL"], ["XINFO", "CONFIG", *group])):
+            if stopping.is_set():
+                return
+        self._has_owner_check = setup[1][0] >= 9
+        # Under a limit or an order, a late XACK would start the next job too early. Otherwise it saves an attempt.
+        owner = ["IFOWNER", me] if self._has_owner_check and {b"maxpending", b"orderby"} & set(setup[2][::2]) else []
         ack: list[Command] = []  # It is sent with every read until a node confirms it.
         while not stopping.is_set():
             replies = self._attempt(*ack, read)
@@ -71,7 +100,7 @@ class Queue:
             for _, [(job_id, words)] in replies[-1] or []:
                 names = [name.decode(errors="replace") for name in words[::2]]
                 if self._run(handle, Job(job_id.decode(), dict(zip(names, words[1::2], strict=True))), me):
-                    ack = [["XACK", self._stream, self._group, job_id]]
+                    ack = [["XACK", self._stream, self._group, *owner, job_id]]
         if ack and _retry(lambda: self._attempt(*ack)) is None:
             raise TimeoutError("no node has confirmed the last job, which may run again")
         self._attempt(["XGROUP", "DELCONSUMER", self._stream, self._group, me])
@@ -81,6 +110,8 @@ class Queue:
 
         def if_mine(command: Command) -> list[Any] | None:
             # After a timeout, XCLAIM and XNACK would take the job away from its next worker.
+            if self._has_owner_check:
+                return self._attempt([*command, "IFOWNER", me])
             replies = self._attempt(["XPENDING", self._stream, self._group, job.id, job.id, 1, me])
             return self._attempt(command) if replies and replies[0] else replies
 
@@ -94,13 +125,14 @@ class Queue:
             handle(job)
             return True
         except Exception as error:
-            log.warning("failed %s %r", job.id, error)
-            reason = (str(error) or repr(error)).encode(errors="replace")
+            log.warning("failed %s %.1000r", job.id, error)
+            reason = (str(error) or repr(error))[:1024].encode(errors="replace")
+            mode = "SILENT" if isinstance(error, Postpone) else "FAIL"
             delay = ["DELAY", str(error.delay_ms)] if isinstance(error, RetryLater) else []
         finally:
             done.set()
             renewal.join()
-        _retry(lambda: if_mine(["XNACK", self._stream, self._group, "FAIL", "IDS", 1, job.id, "REASON", reason, *delay]))
+        _retry(lambda: if_mine(["XNACK", self._stream, self._group, mode, "IDS", 1, job.id, "REASON", reason, *delay]))
         return False
 
     def _attempt(self, *commands: Command) -> list[Any] | None:
@@ -141,8 +173,9 @@ def _is_temporary(error: exceptions.RedisError) -> bool:
 
 def _client(server: str) -> Redis:
     ca = os.getenv("QUORUMLOG_TLS_CA")
+    scheme, _, address = server.rpartition("://")
     client = Redis.from_url(
-        f"rediss://{server}" if ca else f"redis://{server}",
+        f"rediss://{address}" if ca or scheme.lower() == "rediss" else f"redis://{address}",
         **({"ssl_ca_certs": ca} if ca else {}),
         username=os.getenv("QUORUMLOG_USER"),
         password=os.getenv("QUORUMLOG_PASSWORD"),
