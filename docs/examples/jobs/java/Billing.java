@@ -1,25 +1,28 @@
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobFailure;
+import io.quorumlog.jobs.Jobs;
 import java.time.Duration;
 import java.util.Map;
 
 public class Billing {
-    static void bill(JobQueue.Job job) throws Exception {
-        int quantity = Integer.parseInt(new String(job.fields().get("quantity"), UTF_8));
+    static void bill(Job job) throws InterruptedException {
+        int quantity = Integer.parseInt(job.text("quantity"));
         if (quantity > 100) {
-            throw new JobQueue.RetryLater("out of stock", Duration.ofSeconds(2));
+            throw JobFailure.retryIn(Duration.ofSeconds(2), "out of stock");
         }
         Thread.sleep(quantity * 100L); // Do the work here, in a way that is safe to repeat.
         System.out.println("processed " + job.id() + " " + quantity);
     }
 
-    public static void main(String[] args) throws Exception {
-        try (var queue = new JobQueue("orders", "billing")) {
+    public static void main(String[] args) {
+        try (var jobs = Jobs.connect()) {
+            var orders = jobs.queue("orders", "billing");
             if (args.length == 1 && args[0].equals("work")) {
-                queue.work(Billing::bill);
+                jobs.worker(orders).concurrency(4).run(Billing::bill);
             } else if (args.length >= 3 && args[0].equals("send")) {
-                var delay = Duration.ofMillis(args.length > 3 ? Long.parseLong(args[3]) : 0);
-                System.out.println("sent " + queue.send(args[1], Map.of("order", args[1], "quantity", args[2]), delay));
+                var fields = Map.of("order", args[1], "quantity", args[2]);
+                var id = args.length > 3 ? orders.sendIn(Duration.ofMillis(Long.parseLong(args[3])), fields) : orders.send(fields);
+                System.out.println("sent " + id);
             } else {
                 System.err.println("Usage: Billing work | send ORDER QUANTITY [DELAY_MS]");
                 System.exit(1);

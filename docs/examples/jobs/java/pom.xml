@@ -10,9 +10,9 @@
   </properties>
   <dependencies>
     <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <version>8.0.2</version>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-jobs</artifactId>
+      <version>0.7.0</version>
     </dependency>
   </dependencies>
   <build>

@@ -1,4 +1,4 @@
-// Package redis has what the program on docs/develop/languages.md uses of go-redis, as its documentation describes it, and does
+// Package redis has what the program on docs/develop/plain-log.md uses of go-redis, as its documentation describes it, and does
 // nothing: with it the compiler checks the program where the library can't be had.
 package redis
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each Redis library's own transaction, connected as {@code docs/develop/languages.md} says, is an atomic batch. */
+/** Each Redis library's own transaction, connected as {@code docs/develop/plain-log.md} says, is an atomic batch. */
 @Tag("slow")
 final class BatchesIT {
     private static final String PYTHON = """

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The consumers of {@code docs/develop/languages.md} are safe to copy: they survive kills and any payload, and notice another cluster. */
+/** The consumers of {@code docs/develop/plain-log.md} are safe to copy: they survive kills and any payload, and notice another cluster. */
 @Tag("slow")
 final class ConsumerCrashIT {
     private static final int KILLS = 2;

@@ -1,6 +1,7 @@
 package io.quorumlog.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlog.process.Version;
 import java.io.IOException;
@@ -25,6 +26,9 @@ enum JobApplication {
 
     /** A copy of the Go application after {@code go mod tidy}. The GitHub workflow makes one. */
     static final String GO_MODULE = System.getenv().getOrDefault("GO_JOBS_MODULE", "");
+
+    private static final Path RESOURCES =
+            Version.ROOT.resolve("daemon/system-tests/src/test/resources").toAbsolutePath();
 
     record Built(Path directory, List<String> command) {
         RunningProgram start(final Map<String, String> environment, final String... arguments) {
@@ -53,17 +57,65 @@ enum JobApplication {
     }
 
     Built build(final Path parent, final UnaryOperator<String> edit) throws IOException {
-        return buildIn(copy(parent, edit));
+        return buildIn(copy(parent, edit), true);
+    }
+
+    static List<JobApplication> withOneFile() {
+        return GO_MODULE.isEmpty() ? List.of(PYTHON) : List.of(PYTHON, GO);
+    }
+
+    /** Builds an application on {@code jobs.py} or {@code jobs.go}. */
+    Built buildOneFile(final Path parent, final UnaryOperator<String> edit) throws IOException {
+        final Path directory = copy(parent, edit);
+        if (this == PYTHON) {
+            Files.writeString(
+                    directory.resolve("billing.py"),
+                    edit.apply(Files.readString(RESOURCES.resolve("languages/one_file_billing.py"))));
+        }
+        return buildIn(directory, false);
+    }
+
+    /** Builds lines of the manual instead. In Java, they are the body of the main method. */
+    Built buildLines(final Path parent, final String lines) throws IOException {
+        return build(parent, source -> this != JAVA ? lines : """
+                import static org.junit.jupiter.api.Assertions.assertEquals;
+                import io.quorumlog.jobs.*;
+                import java.time.*;
+                import java.util.Map;
+
+                public class Billing {
+                    static void deliver(String to) { System.out.println("to " + to); }
+                    static int post(String url) { return Integer.parseInt(url); }
+                    public static void main(String[] args) throws Exception { %s }
+                }
+                """.formatted(lines));
+    }
+
+    private Built withPackage(final Path directory, final String tool, final String program) {
+        assumeTrue(Files.exists(Library.installed(tool)), tool + " is missing; run .ci/install");
+        RunningProgram.check(
+                directory,
+                "sh",
+                RESOURCES + "/libraries/install.sh",
+                Version.ROOT.toAbsolutePath().normalize().toString(),
+                name());
+        return new Built(directory, List.of(Library.installed(tool).toString(), program));
     }
 
     /** Builds the application as a release shipped it. */
     Built buildReleased(final Path parent, final Version release) throws IOException {
         final Path jobs = Files.createTempDirectory(parent, "jobs").toAbsolutePath();
         release.unpackJobs(jobs);
-        return buildIn(jobs.resolve(name().toLowerCase(Locale.ROOT)));
+        return buildIn(jobs.resolve(name().toLowerCase(Locale.ROOT)), false);
     }
 
-    private Built buildIn(final Path directory) throws IOException {
+    private Built buildIn(final Path directory, final boolean usesLibrary) throws IOException {
+        if (usesLibrary && this == PYTHON) {
+            return withPackage(directory, "python/bin/python", "billing.py");
+        }
+        if (usesLibrary && this == JAVASCRIPT) {
+            return withPackage(directory, "nodejs/bin/node", "billing.mjs");
+        }
         final List<String> command = switch (this) {
             case PYTHON -> {
                 Library.REDIS_PY.assume();
@@ -88,8 +140,7 @@ enum JobApplication {
                                         "-proc:none",
                                         "-cp",
                                         path,
-                                        directory + "/Billing.java",
-                                        directory + "/JobQueue.java"));
+                                        directory + "/Billing.java"));
                 yield List.of(
                         System.getProperty("java.home") + "/bin/java",
                         "-XX:TieredStopAtLevel=1",

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the job applications unchanged, as a user who may only add and consume. They start on node 1, which leads. */
+/** Runs the one-file workers unchanged, as a user who may only add, consume and cancel. They start on node 1, which leads. */
 @NullMarked
 @Tag("slow")
 class JobApplicationsIT {
@@ -59,12 +59,13 @@ class JobApplicationsIT {
     @BeforeAll
     static void startCluster() throws IOException {
         CLUSTER.open();
-        for (final JobApplication language : JobApplication.runnable()) {
-            BUILT.put(language, language.build(CLUSTER.directory(), identity()));
+        for (final JobApplication language : JobApplication.withOneFile()) {
+            BUILT.put(language, language.buildOneFile(CLUSTER.directory(), identity()));
         }
         final String hash = Users.hash(PASSWORD.getBytes(StandardCharsets.US_ASCII));
         final List<String> users = List.of(
-                "test admin " + hash, "billing streams " + hash + " add=orders add=orders:later consume=orders");
+                "test admin " + hash,
+                "billing streams " + hash + " add=orders add=orders:later consume=orders trim=orders:later");
         CLUSTER.setting("users", Files.write(CLUSTER.directory().resolve("users"), users))
                 .startAll();
         CLUSTER.awaitLevel(Level.NEWEST);
@@ -189,22 +190,53 @@ class JobApplicationsIT {
     }
 
     @ParameterizedTest
-    @MethodSource("io.quorumlog.languages.JobApplication#runnable")
+    @MethodSource("io.quorumlog.languages.JobApplication#withOneFile")
     void delayNeverOverwritesTheJobsOwnField(final JobApplication language) throws IOException {
-        final JobApplication.Built application = language.build(
-                CLUSTER.directory(),
-                source -> source.replace("\"order\"", "\"at\"").replace("{ order,", "{ at: order,"));
+        final JobApplication.Built application =
+                language.buildOneFile(CLUSTER.directory(), source -> source.replace("\"order\"", "\"at\""));
 
         assertContains("'at'", run(application, "send", "0", "1", "60000"));
         assertEquals(List.of(0L, 0L), List.of(call("XLEN orders:later"), call("XLEN orders")));
     }
 
-    /** The other languages take a duration, not a number. */
     @ParameterizedTest
-    @EnumSource(names = {"PYTHON", "JAVASCRIPT"})
-    void retryDelayMayHaveAFraction(final JobApplication language) throws IOException {
-        final JobApplication.Built application =
-                language.build(CLUSTER.directory(), source -> source.replace("2000)", "0.5)"));
+    @MethodSource("applications")
+    void delayedJobIsCanceledThroughAUrl(final JobApplication.Built application) {
+        environment.put("QUORUMLOG_SERVERS", "redis://" + CLUSTER.servers().replace(",", ", redis://"));
+        final String id = run(application, "send", "order-1", "1", "600000").substring("sent ".length());
+        assertEquals("canceled", run(application, "cancel", id));
+        assertEquals("not found", run(application, "cancel", id));
+        assertEquals(0L, call("XLEN orders:later"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("applications")
+    void postponedJobKeepsItsAttempts(final JobApplication.Built application) {
+        call("XADD orders * quantity -1");
+        try (RunningProgram worker = application.start(environment, "work")) {
+            worker.awaitLines(
+                    "delay",
+                    lines -> call("XINFO PENDING orders billing - 1").toString().contains(", 0, delayed,"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("applications")
+    void lateWorkerLeavesAnOrderedJobToItsSuccessor(final JobApplication.Built application) {
+        call("XGROUP POLICY orders billing REDELIVER 300000 ORDERBY order");
+        try (RunningProgram worker = workOn(application, 50)) {
+            call("XAUTOCLAIM orders billing rival 0 0");
+            worker.terminate();
+            assertEquals(1, count("processed ", worker.awaitEnd()));
+            assertContains("rival", pending().toString());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "-1"})
+    void retryMayHaveAnyDelayAndReason(final String delay) throws IOException {
+        final JobApplication.Built application = JobApplication.PYTHON.buildOneFile(
+                CLUSTER.directory(), source -> source.replace(", delay_ms=2000", " * 1_000_000, " + delay));
         call("XADD orders * quantity 101");
         try (RunningProgram worker = application.start(environment, "work")) {
             worker.awaitLines("second attempt", lines -> count("failed ", lines) == 2);

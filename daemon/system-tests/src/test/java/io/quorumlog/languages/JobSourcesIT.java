@@ -23,14 +23,22 @@ class JobSourcesIT {
         assumeTrue(Files.isDirectory(tools), "Ruff and mypy are not installed");
         final JobApplication.Built built = JobApplication.PYTHON.build(parent, identity());
         RunningProgram.check(
-                built.directory(), tools + "/ruff", "check", "--select=E,F,W,B,I,UP,SIM", "--line-length=130");
+                built.directory(),
+                tools + "/ruff",
+                "check",
+                "--select=E,F,W,B,I,UP,SIM",
+                "--line-length=130",
+                "--config=src=[]",
+                "billing.py",
+                "jobs.py");
         RunningProgram.check(
                 built.directory(),
                 tools + "/mypy",
                 "--strict",
                 "--python-executable",
                 built.command().get(0),
-                ".");
+                "billing.py",
+                "jobs.py");
     }
 
     @Test
@@ -41,11 +49,11 @@ class JobSourcesIT {
         final Path directory =
                 JobApplication.JAVASCRIPT.build(parent, identity()).directory();
         RunningProgram.check(
-                directory, tools + "/eslint", "--config", web + "/eslint.config.js", "--max-warnings=0", ".");
+                directory, tools + "/eslint", "--config", web + "/eslint.config.js", "--max-warnings=0", "billing.mjs");
         Files.writeString(
                 directory.resolve("tsconfig.json"), """
                 {"compilerOptions": {"checkJs": true, "strict": true, "noEmit": true, "skipLibCheck": true,
-                 "module": "nodenext", "types": ["node"], "typeRoots": ["%s"]}}
+                 "module": "nodenext", "types": ["node"], "typeRoots": ["%s"]}, "files": ["billing.mjs"]}
                 """.formatted(Library.installed("node-types/node_modules/@types")));
         RunningProgram.check(directory, tools + "/tsc");
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The programs that {@code docs/develop/languages.md} links to, as a reader copies them, but for the nodes' ports. */
+/** The programs that {@code docs/develop/plain-log.md} links to, as a reader copies them, but for the nodes' ports. */
 final class LanguagesPage {
     private static final int FIRST_PORT = 6500;
 
@@ -29,7 +29,7 @@ final class LanguagesPage {
     static List<String> programs(final String heading, final ProcessCluster cluster) {
         final Matcher section = match(
                 Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"),
-                text("docs/develop/languages.md"));
+                text("docs/develop/plain-log.md"));
         final List<String> programs = Pattern.compile("\\.\\./examples/(.*?)\\)")
                 .matcher(section.group())
                 .results()

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tlschannel.TlsChannel;
 
-/** A Redis library in one version, for which {@code docs/develop/languages.md} has a program. */
+/** A Redis library in one version, for which {@code docs/develop/plain-log.md} has a program. */
 enum Library {
     /** Debian's. */
     REDIS_PY_4(Language.PYTHON, "Python", "/usr/bin/python3"),

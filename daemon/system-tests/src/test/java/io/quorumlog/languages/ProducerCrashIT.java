@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The producers of {@code docs/develop/languages.md} append each line once, although they and the leader are killed. */
+/** The producers of {@code docs/develop/plain-log.md} append each line once, although they and the leader are killed. */
 @Tag("slow")
 final class ProducerCrashIT {
     /** More lines than a producer appends before it is killed. */

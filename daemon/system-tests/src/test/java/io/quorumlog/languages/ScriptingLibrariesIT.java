@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Debian's libraries for Ruby, PHP and Perl, connected as {@code docs/develop/languages.md} says, follow a leadership transfer and append batches. */
+/** Debian's libraries for Ruby, PHP and Perl, connected as {@code docs/develop/plain-log.md} says, follow a leadership transfer and append batches. */
 @Tag("slow")
 final class ScriptingLibrariesIT {
     /** In the page's order. Each loop prints the index of every append that succeeds. */

@@ -9,7 +9,6 @@ import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -18,6 +17,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Types the commands of the manual's {@code console} blocks, and compares their output with the page. */
 class TranscriptsIT {
@@ -38,10 +39,11 @@ class TranscriptsIT {
         follow(quickStart[0]);
         try (RunningProgram worker = billing.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()), "work")) {
             follow(quickStart[1]);
+            worker.terminate();
             assertEquals(
                     3,
-                    worker.lines().stream()
-                            .filter(line -> line.startsWith("failed "))
+                    worker.awaitEnd().stream()
+                            .filter(line -> line.endsWith(" has failed"))
                             .count());
         }
         checkErrors(page("develop/streams.md"));
@@ -49,31 +51,22 @@ class TranscriptsIT {
         follow(page("develop/languages.md"));
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "PYTHON"})
     @Tag("slow")
-    void readmesProgramSurvivesTheLeadersDeath() throws IOException {
-        Library.REDIS_PY.assume();
+    void readmesProgramSurvivesTheLeadersDeath(final JobApplication language) throws IOException {
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
         cluster.lead(1);
         RunningProgram.check(cluster.directory(), "sh", "-c", command(inReadme("(scripts/client queue create .*)")));
-        final Path modules = Version.ROOT.resolve(inReadme("PYTHONPATH=(\\S+)")).toAbsolutePath();
-        final Map<String, String> environment = Map.of(
-                "QUORUMLOG_SERVERS",
-                cluster.servers(),
-                "PYTHONPATH",
-                modules.toString(),
-                "PYTHONUNBUFFERED",
-                "1",
-                "PYTHONDONTWRITEBYTECODE",
-                "1");
-        try (RunningProgram demo =
-                        Library.REDIS_PY.start(cluster.directory(), inReadme("(?s)```python\n(.*?)```"), environment);
+        try (RunningProgram demo = language.buildLines(
+                                cluster.directory(), inReadme("(?si)```" + language + "\n(.*?)```"))
+                        .start(Map.of("QUORUMLOG_SERVERS", cluster.servers(), "PYTHONUNBUFFERED", "1"));
                 RespClient client = cluster.client(2)) {
-            demo.awaitLines("first job", lines -> lines.contains("resizing b'cat.png'"));
+            demo.awaitLines("first job", lines -> lines.contains("resizing cat.png"));
             cluster.kill(1);
             client.call("XADD", "images", "*", "file", "dog.png");
-            final List<String> output = demo.awaitLines("second job", lines -> lines.contains("resizing b'dog.png'"));
+            final List<String> output = demo.awaitLines("second job", lines -> lines.contains("resizing dog.png"));
             assertEquals(
                     2,
                     output.stream().filter(line -> line.startsWith("resizing")).count());

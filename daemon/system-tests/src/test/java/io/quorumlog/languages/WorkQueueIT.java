@@ -108,7 +108,7 @@ class WorkQueueIT {
 
     /** All languages read the same monotonic clock, which orders the lines of different workers. */
     private static String withTimes(final String source) {
-        return source.replace("print(\"processed\",", "print(\"processed\", time.monotonic_ns(),")
+        return source.replace("f\"processed ", "f\"processed {__import__('time').monotonic_ns()} ")
                 .replace("log(\"processed\",", "log(\"processed\", `${process.hrtime.bigint()}`,")
                 .replace("\"processed \" +", "\"processed \" + System.nanoTime() + \" \" +")
                 .replace("Println(\"processed\",", "Println(\"processed\", nanotime(),")

@@ -1,0 +1,127 @@
+package io.quorumlog.languages;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.RespClient;
+import io.quorumlog.process.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs each language's lines of {@code docs/develop/jobs.md} as one program, and the application that the page links to. */
+@NullMarked
+@Tag("slow")
+class JobGuideIT {
+    @RegisterExtension
+    final ProcessCluster cluster = new ProcessCluster(1);
+
+    @BeforeEach
+    void startCluster() {
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "PYTHON", "JAVASCRIPT"})
+    void everyTaskHasItsEffect(final JobApplication language) throws IOException {
+        final JobApplication.Built guide = language.buildLines(cluster.directory(), program(language));
+        try (RunningProgram program = guide.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            program.awaitLines("mails", lines -> lines.containsAll(List.of("to ada", "to bob", "to started")));
+            List.of(
+                            "resets * to reset",
+                            "newsletter * to news",
+                            "payments * account payer",
+                            "api * url 429",
+                            "api * url 503",
+                            "api * url 404")
+                    .forEach(job -> call("XADD " + job));
+            program.awaitLines(
+                    "further jobs",
+                    lines -> lines.containsAll(List.of("to reset", "to news", "to payer"))
+                            && call("XRANGE api:dead - +").contains("not found"));
+            Files.createFile(guide.directory().resolve("stop"));
+            assertTrue(
+                    program.awaitEnd().contains("to ended"),
+                    () -> program.lines().toString());
+        }
+        assertReply(", 0, delayed,.*, 1, delayed,", "XINFO PENDING api workers - 9");
+        assertReply("rate, 10, rate-ms, 1000", "XINFO WAITING api workers FULL");
+        assertReply("orderby, account", "XINFO CONFIG payments workers");
+        assertReply("digest", "XRANGE mail:scheduled - +");
+        assertEquals("1", call("XLEN mail:scheduled"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "PYTHON", "JAVASCRIPT"})
+    void applicationSendsDelaysAndFailsJobs(final JobApplication language) throws IOException {
+        call("XGROUP CREATE orders billing 0 MKSTREAM");
+        call("XGROUP POLICY orders billing REDELIVER 300000 MAXDELIVER 1 DEADLETTER orders:dead");
+        call("XCFGSET orders:scheduled SCHEDULE job-at orders REPLACEBY job-key");
+        final JobApplication.Built billing = language.build(cluster.directory(), source -> source);
+        final Map<String, String> environment = Map.of("QUORUMLOG_SERVERS", cluster.servers());
+        try (RunningProgram now = billing.start(environment, "send", "order-1", "1");
+                RunningProgram later = billing.start(environment, "send", "order-2", "101", "100");
+                RunningProgram worker = billing.start(environment, "work")) {
+            final String processed = now.awaitEnd().get(0).replace("sent", "processed") + " 1";
+            later.awaitEnd();
+            worker.awaitLines(
+                    "both jobs",
+                    lines -> lines.contains(processed)
+                            && call("XRANGE orders:dead - +").matches(".*job-at.*out of stock.*"));
+        }
+    }
+
+    /** Adds the functions that the page leaves to its reader, and waits for a file before the shutdown. */
+    private static String program(final JobApplication language) throws IOException {
+        final String page = Files.readString(Version.ROOT.resolve("docs/develop/jobs.md"));
+        final String[] parts = page.split("## Shut down", -1);
+        final String block = "(?si)```" + language + "\n(.*?)```";
+        final String start = switch (language) {
+            case PYTHON ->
+                find("`(from quorumlog .*)`", page)
+                        + "\nimport os, time\npost = int\ndef deliver(to): os.write(1, f'to {to}\\n'.encode())\n";
+            case JAVASCRIPT ->
+                find("`(import \\{.*)`", page) + "import assert from 'node:assert'; import fs from 'node:fs';"
+                        + "const post = Number, deliver = to => console.log('to', to);";
+            default -> "";
+        };
+        final String pause = switch (language) {
+            case PYTHON -> "while not os.path.exists('stop'): time.sleep(0.1)\n";
+            case JAVASCRIPT -> "while (!fs.existsSync('stop')) await new Promise(wake => setTimeout(wake, 100));";
+            default -> "while (!new java.io.File(\"stop\").exists()) Thread.sleep(100);";
+        };
+        return start + find(block, parts[0]) + "deliver(\"started\");\n" + pause + find(block, parts[1])
+                + "deliver(\"ended\");";
+    }
+
+    private static String find(final String regex, final String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining());
+    }
+
+    private void assertReply(final String regex, final String command) {
+        final String reply = call(command);
+        assertTrue(Pattern.compile(regex).matcher(reply).find(), reply);
+    }
+
+    private String call(final String command) {
+        try (RespClient client = cluster.client(1)) {
+            return String.valueOf(client.call((Object[]) command.split(" ", -1)));
+        }
+    }
+}
