@@ -4,6 +4,7 @@ import static io.quorumlog.client.cli.text.Words.format;
 import static io.quorumlog.client.cli.text.Words.withoutFormat;
 
 import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import java.util.List;

@@ -7,6 +7,8 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.cli.admin.DataCommands;
 import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.JsonMessages;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.ArgumentBytes;
@@ -87,7 +89,7 @@ public final class ClientMain {
     int run(String[] args) {
         Output output = new Output(out);
         try {
-            Options options = Options.parse(args, environment);
+            Options options = Options.parse(args, environment, Completion::script);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
             if (!words.isEmpty() && Words.command(words).equals(UserCommand.NAME)) {
                 throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size())), errors), 0);

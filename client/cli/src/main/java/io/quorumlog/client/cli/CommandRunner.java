@@ -4,6 +4,8 @@ import static io.quorumlog.client.cli.text.Words.checkCount;
 import static io.quorumlog.client.cli.text.Words.checkedNumber;
 import static io.quorumlog.client.cli.text.Words.command;
 
+import io.quorumlog.client.cli.session.Session;
+import io.quorumlog.client.cli.session.Transaction;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;

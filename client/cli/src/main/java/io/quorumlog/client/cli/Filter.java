@@ -5,6 +5,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.client.cli.log.ImportPosition;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;

@@ -1,6 +1,8 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogException;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Output;

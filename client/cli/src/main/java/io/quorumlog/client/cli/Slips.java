@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Keywords;
@@ -16,13 +17,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Points out what a valid command probably does not mean. Only a person is asked, so that scripts keep working. */
 @NullMarked
-final class Slips {
+public final class Slips {
     private final Session session;
 
     /** A script may add a million messages with the same field. */
     private boolean hasWarnedOfField;
 
-    Slips(final Session session) {
+    public Slips(final Session session) {
         this.session = session;
     }
 

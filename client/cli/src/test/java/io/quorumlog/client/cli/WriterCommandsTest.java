@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.client.cli.log.Start;
+import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.fake.FakeNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

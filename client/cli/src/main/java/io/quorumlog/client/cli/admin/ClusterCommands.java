@@ -10,7 +10,7 @@ import static io.quorumlog.client.cli.text.Words.withoutFormat;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.client.cli.CliCommands;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.codec.resp.Reply;

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CliCommands;
-import io.quorumlog.client.cli.Options;
 import io.quorumlog.client.cli.backup.Backup;
 import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.cli.migrate.Migration;
 import io.quorumlog.client.cli.migrate.Server;
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Output;

@@ -1,6 +1,6 @@
 package io.quorumlog.client.cli.admin;
 
-import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.codec.command.StreamRule;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.quorumlog.client.cli.admin;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.web.WebConsole;

@@ -2,6 +2,8 @@ package io.quorumlog.client.cli.log;
 
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.session.LastEntries;
+import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.stream.StreamTail;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;

@@ -5,6 +5,7 @@ import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.LogTail;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
+import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.OutputWatch;

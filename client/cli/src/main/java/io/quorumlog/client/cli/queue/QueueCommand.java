@@ -3,12 +3,12 @@ package io.quorumlog.client.cli.queue;
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 import static io.quorumlog.client.cli.text.Words.checkCount;
 
-import io.quorumlog.client.cli.Options;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Keywords;
-import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupCounts;

@@ -4,12 +4,12 @@ import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.Options;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.RetentionWarning;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
-import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupCounts;

@@ -2,11 +2,11 @@ package io.quorumlog.client.cli.queue;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
-import io.quorumlog.client.cli.Options;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.JsonLine;
-import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.json.JsonText;

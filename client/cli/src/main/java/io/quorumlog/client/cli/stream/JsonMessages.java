@@ -10,7 +10,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.MisplacedOptions;
-import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Format;
 import io.quorumlog.client.cli.text.JsonLine;

@@ -1,7 +1,7 @@
 package io.quorumlog.client.cli.stream;
 
 import io.quorumlog.client.QuorumLogException;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;

@@ -6,11 +6,11 @@ import static io.quorumlog.client.cli.text.Words.text;
 import static io.quorumlog.client.cli.text.Words.texts;
 
 import io.quorumlog.client.cli.CliCommands;
-import io.quorumlog.client.cli.Options;
-import io.quorumlog.client.cli.Session;
+import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Format;
-import io.quorumlog.client.cli.text.NamedOptions;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamReader;

@@ -1,6 +1,6 @@
 package io.quorumlog.client.cli.stream;
 
-import io.quorumlog.client.cli.log.Start;
+import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Outage;

@@ -1,8 +1,9 @@
-package io.quorumlog.client.cli;
+package io.quorumlog.client.cli.session;
 
 import static io.quorumlog.client.cli.text.Words.command;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.Slips;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
@@ -30,7 +31,7 @@ public final class Session {
     private volatile @Nullable Transaction transaction;
 
     /** @param errors takes the messages that a command prints while it continues */
-    Session(QuorumLogClient client, Options options, ErrorLines errors) {
+    public Session(QuorumLogClient client, Options options, ErrorLines errors) {
         this.client = client;
         this.options = options;
         this.errors = errors;
@@ -56,12 +57,12 @@ public final class Session {
         return options.writer() != null;
     }
 
-    String writerName() {
+    public String writerName() {
         return options.writer();
     }
 
     /** The next command is from this line of the input. */
-    void atLine(long number) {
+    public void atLine(long number) {
         lineNumber = number;
     }
 
@@ -74,13 +75,12 @@ public final class Session {
         return stop;
     }
 
-    void setStop(BooleanSupplier condition) {
+    public void setStop(BooleanSupplier condition) {
         stop = condition;
     }
 
     /** Null outside multi. */
-    @Nullable
-    Transaction transaction() {
+    public @Nullable Transaction transaction() {
         return transaction;
     }
 
@@ -89,12 +89,12 @@ public final class Session {
     }
 
     /** Whether multi has begun a batch, which takes all appends. */
-    boolean isInBatch() {
+    public boolean isInBatch() {
         return transaction != null;
     }
 
     /** A line has failed, so an open batch is incomplete and must not be appended. */
-    void abortBatch() {
+    public void abortBatch() {
         Transaction open = transaction;
         if (open != null) {
             open.abort();
@@ -102,7 +102,7 @@ public final class Session {
     }
 
     /** Whether payloads to be appended are written as entries are printed. */
-    boolean isEscaped() {
+    public boolean isEscaped() {
         return options.escaped();
     }
 
@@ -123,7 +123,7 @@ public final class Session {
         }
     }
 
-    Slips slips() {
+    public Slips slips() {
         return slips;
     }
 
@@ -131,7 +131,7 @@ public final class Session {
         return confirmation;
     }
 
-    void confirmBy(final Confirmation person) {
+    public void confirmBy(final Confirmation person) {
         confirmation = person;
     }
 }

@@ -1,4 +1,4 @@
-package io.quorumlog.client.cli.log;
+package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
@@ -7,21 +7,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds where the last entries of the log begin. Indexes have gaps, so it counts entries, range by range from the end. */
-final class LastEntries {
+public final class LastEntries {
     private static final int LONGEST_RANGE = 10_000;
 
     /** @param trimmedBefore the log's first index if the read started before it; otherwise 0. */
-    record Page(List<Long> indexes, long trimmedBefore) {}
+    public record Page(List<Long> indexes, long trimmedBefore) {}
 
     /** Reads the indexes of the entries that count. */
-    interface Source {
+    public interface Source {
         Page read(long from, int count);
     }
 
     private LastEntries() {}
 
     /** The index from which a read returns the last {@code count} entries; 0 if the log has fewer. */
-    static long firstIndex(QuorumLogClient client, long count) {
+    public static long firstIndex(QuorumLogClient client, long count) {
         return firstIndex(client.last() + 1, count, (from, most) -> {
             try {
                 return new Page(
@@ -36,7 +36,7 @@ final class LastEntries {
     }
 
     /** The same for the entries of a source below {@code logEnd}. */
-    static long firstIndex(long logEnd, long count, Source source) {
+    public static long firstIndex(long logEnd, long count, Source source) {
         long end = logEnd;
         if (count == 0) {
             return end;

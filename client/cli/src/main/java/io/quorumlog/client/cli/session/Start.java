@@ -1,4 +1,4 @@
-package io.quorumlog.client.cli.log;
+package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -22,7 +22,7 @@ public record Start(long index, Instant time, long lastEntries) {
     }
 
     /** Parses an index, {@code @ms} or {@code $}; null if the word is none of them. */
-    static Start ofWord(String word) {
+    public static Start ofWord(String word) {
         if (word.equals("$")) {
             return new Start(0, null, 0);
         }
@@ -52,7 +52,7 @@ public record Start(long index, Instant time, long lastEntries) {
         return start;
     }
 
-    static CommandFailure onlyOne() {
+    public static CommandFailure onlyOne() {
         return new CommandFailure("give only one of FROM, --since and --last");
     }
 

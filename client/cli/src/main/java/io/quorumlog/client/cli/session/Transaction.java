@@ -1,4 +1,4 @@
-package io.quorumlog.client.cli;
+package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.stream.StreamWrites;
@@ -48,7 +48,7 @@ public final class Transaction {
         commands.add(command);
     }
 
-    void abort() {
+    public void abort() {
         aborted = true;
     }
 
@@ -57,7 +57,7 @@ public final class Transaction {
      *
      * @param lastNumber a named writer's sequence number for the last entry; 0 if the writer has no name.
      */
-    void exec(QuorumLogClient client, long lastNumber, ReplyPrinter printer) {
+    public void exec(QuorumLogClient client, long lastNumber, ReplyPrinter printer) {
         if (aborted) {
             throw new CommandFailure("the batch was discarded because of an earlier error");
         }

@@ -1,4 +1,4 @@
-package io.quorumlog.client.cli;
+package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.Format;
@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -36,7 +37,7 @@ public record Options(
         boolean escaped,
         int wordCount) {
     /** How the program is called: from the archive that the build makes, or from a clone. */
-    static final String COMMAND = System.getProperty("java.class.path").endsWith("lib/quorumlog-client.jar")
+    public static final String COMMAND = System.getProperty("java.class.path").endsWith("lib/quorumlog-client.jar")
             ? "bin/quorumlog-client"
             : "scripts/client";
 
@@ -61,12 +62,13 @@ public record Options(
             this.status = status;
         }
 
-        int status() {
+        public int status() {
             return status;
         }
     }
 
-    public static Options parse(String[] args, Map<String, String> environment) throws Ends {
+    public static Options parse(
+            String[] args, Map<String, String> environment, Function<CommandSpec, String> completion) throws Ends {
         CommandLine commandLine = new CommandLine(spec());
         commandLine.setStopAtPositional(true);
         commandLine.setExpandAtFiles(false); // a payload may begin with @
@@ -80,7 +82,7 @@ public record Options(
                 throw new Ends(version(), 0);
             }
             if (parsed.matchedOptionValue("--completion", false)) {
-                throw new Ends(Completion.script(spec()), 0);
+                throw new Ends(completion.apply(spec()), 0);
             }
             List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
             final ServerUrls servers = servers(parsed, environment);
@@ -220,7 +222,7 @@ public record Options(
     }
 
     /** What {@code --version} prints. */
-    static String version() {
+    public static String version() {
         String version = Options.class.getPackage().getImplementationVersion();
         return "quorumlog client " + (version == null ? "(not packaged)" : version);
     }

@@ -1,7 +1,8 @@
-package io.quorumlog.client.cli.text;
+package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.cli.MisplacedOptions;
-import io.quorumlog.client.cli.Options;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
