@@ -29,7 +29,6 @@ import org.jspecify.annotations.NullMarked;
 /** The commands that the client does not just send to a node. Completion and dispatch come from this table. */
 @NullMarked
 public final class CliCommands {
-    public static final String SKIP_TRIMMED = "--skip-trimmed";
 
     private static final String RAW = "--raw";
     private static final String JSON = "--json";
@@ -49,7 +48,7 @@ public final class CliCommands {
                     .formatAfter(2)
                     .runs(LogCommands::read),
             command("tail")
-                    .options(Start.SINCE, Start.LAST, "--state", SKIP_TRIMMED, RAW, JSON)
+                    .options(Start.SINCE, Start.LAST, "--state", Start.SKIP_TRIMMED, RAW, JSON)
                     .formatAfter(1)
                     .runs(LogCommands::tail),
             command("streams")
@@ -102,7 +101,7 @@ public final class CliCommands {
                     .runs(StreamDispatch::read),
             command("xrevrange").options(RAW, JSON).formatAfter(2).runs(StreamDispatch::read),
             command("xtail")
-                    .options(Start.SINCE, Start.LAST, SKIP_TRIMMED, RAW, JSON)
+                    .options(Start.SINCE, Start.LAST, Start.SKIP_TRIMMED, RAW, JSON)
                     .quotedAsStreams()
                     .formatAfter(2)
                     .runs(StreamDispatch::read),

@@ -122,7 +122,12 @@ public final class ClientMain {
 
     private int run(QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
             throws Options.Ends {
-        Session session = new Session(client, options, errors);
+        Session session = new Session(
+                client,
+                options,
+                errors,
+                new Session.Commands(
+                        CliCommands.NAMES, name -> CliCommands.of(name).options()));
         if (isTerminal) {
             session.confirmBy(Confirmation.atTerminal(in, output));
         }
@@ -145,7 +150,9 @@ public final class ClientMain {
                 messages.run(in, errors);
             } else if (DataCommands.NAMES.contains(Words.command(words))) {
                 new DataCommands(client, options, access.access(), environment, output, errors, session.confirmation())
-                        .run(Words.texts(words));
+                        .run(
+                                Words.texts(words),
+                                CliCommands.of(Words.command(words)).options());
             } else {
                 new CommandRunner(session).run(words, printer, () -> false);
             }

@@ -7,6 +7,7 @@ import static io.quorumlog.client.cli.text.Words.command;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Transaction;
 import io.quorumlog.client.cli.stream.StreamDispatch;
+import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.StreamException;
@@ -15,10 +16,12 @@ import java.util.function.BooleanSupplier;
 
 /** Carries out one command and prints its result; the same for arguments, lines and the prompt. */
 final class CommandRunner {
+    final Slips slips;
     private final Session session;
 
     CommandRunner(Session session) {
         this.session = session;
+        slips = new Slips(session);
     }
 
     /**
@@ -33,7 +36,7 @@ final class CommandRunner {
         session.setStop(stop);
         try {
             MisplacedOptions.check(typed);
-            session.slips().check(typed);
+            slips.check(typed);
             final List<byte[]> words = DurationArguments.asNumbers(typed);
             Transaction open = session.transaction();
             if (open == null) {
@@ -64,7 +67,11 @@ final class CommandRunner {
             case "exec" -> {
                 checkCount(words, words.size() == 1);
                 session.setTransaction(null);
-                open.exec(session.client(), session.isNamedWriter() ? session.lineNumber() : 0, printer);
+                open.exec(
+                        session.client(),
+                        session.isNamedWriter() ? session.lineNumber() : 0,
+                        StreamWrites::checked,
+                        printer);
             }
             case "discard" -> {
                 session.setTransaction(null);

@@ -301,7 +301,7 @@ final class Filter {
         if (isMessage(line, words)) {
             try {
                 MisplacedOptions.check(words);
-                session.slips().checkFields(words);
+                runner.slips.checkFields(words);
                 Step step = new Step(lineNumber, session.unescaped(words), null, null);
                 step.isMessage = true;
                 return step;

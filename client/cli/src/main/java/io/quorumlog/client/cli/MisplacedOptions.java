@@ -1,11 +1,10 @@
 package io.quorumlog.client.cli;
 
-import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.NamedOptions;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Keywords;
-import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamNames;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Refuses a command in which an option would become the name of a stream or of a field. */
 @NullMarked
-public final class MisplacedOptions {
+final class MisplacedOptions {
     private MisplacedOptions() {}
 
     /**
@@ -24,29 +23,25 @@ public final class MisplacedOptions {
      *
      * @throws CommandFailure with the exit status 2.
      */
-    public static void check(final List<byte[]> words) {
-        if (words.stream().noneMatch(MisplacedOptions::looksLikeOption)) {
+    static void check(final List<byte[]> words) {
+        if (words.stream().noneMatch(NamedOptions::looksLikeOption)) {
             return;
         }
         final List<Integer> keywords = Keywords.positions(words);
         for (final int position : streams(words, keywords)) {
-            if (position < words.size() && looksLikeOption(words.get(position))) {
-                throw refusal(words, position, "stream");
+            if (position < words.size() && NamedOptions.looksLikeOption(words.get(position))) {
+                throw NamedOptions.refusal(words, position, "stream");
             }
         }
         if (Words.command(words).equals(StreamWrites.XADD) && !keywords.isEmpty()) {
             final int id = keywords.get(keywords.size() - 1);
             for (int position = id; position < words.size(); position += position == id ? 1 : 2) {
-                if (looksLikeOption(words.get(position)) && CliCommands.isOption(Words.text(words.get(position)))) {
-                    throw refusal(words, position, "field");
+                if (NamedOptions.looksLikeOption(words.get(position))
+                        && CliCommands.isOption(Words.text(words.get(position)))) {
+                    throw NamedOptions.refusal(words, position, "field");
                 }
             }
         }
-    }
-
-    /** Whether it starts with two dashes, or asks for help. */
-    public static boolean looksLikeOption(final byte[] word) {
-        return word.length >= 2 && word[0] == '-' && (word[1] == '-' || (word[1] == 'h' && word.length == 2));
     }
 
     private static List<Integer> streams(final List<byte[]> words, final List<Integer> keywords) {
@@ -76,16 +71,5 @@ public final class MisplacedOptions {
             }
         }
         return positions;
-    }
-
-    public static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
-        final String word = ReplyPrinter.escaped(words.get(position));
-        final String advice = Options.isOption(word)
-                ? "put " + word + " before " + Words.command(words)
-                : Words.command(words) + " takes no option " + word + " there";
-        return new CommandFailure(
-                "nothing was sent: " + advice + "; if it is the name of a " + what + ", use --escaped and write \\x2d"
-                        + word.substring(1),
-                Options.WRONG);
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
+import io.quorumlog.client.cli.session.NamedOptions;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -17,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Points out what a valid command probably does not mean. Only a person is asked, so that scripts keep working. */
 @NullMarked
-public final class Slips {
+final class Slips {
     private final Session session;
 
     /** A script may add a million messages with the same field. */
     private boolean hasWarnedOfField;
 
-    public Slips(final Session session) {
+    Slips(final Session session) {
         this.session = session;
     }
 
@@ -49,12 +50,12 @@ public final class Slips {
     void checkFields(final List<byte[]> typed) {
         if (hasWarnedOfField
                 || !Words.command(typed).equals(StreamWrites.XADD)
-                || typed.stream().noneMatch(MisplacedOptions::looksLikeOption)) {
+                || typed.stream().noneMatch(NamedOptions::looksLikeOption)) {
             return;
         }
         final int id = Keywords.positions(typed).stream().reduce(typed.size(), (first, later) -> later);
         for (int field = id + 1; field < typed.size() - 1 && !hasWarnedOfField; field += 2) {
-            if (MisplacedOptions.looksLikeOption(typed.get(field))) {
+            if (NamedOptions.looksLikeOption(typed.get(field))) {
                 hasWarnedOfField = true;
                 warn("xadd has no option " + escaped(typed.get(field))
                         + ", and stores a field with this name; to delay a job, see help queue create");

@@ -9,7 +9,6 @@ import static io.quorumlog.client.cli.text.Words.withoutFormat;
 
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.UncertainException;
-import io.quorumlog.client.cli.CliCommands;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -121,10 +120,14 @@ public final class ClusterCommands {
     private static Reply sent(Session session, List<byte[]> words) {
         Reply reply = session.client().command(words.toArray(new byte[0][]));
         if (reply instanceof Reply.Failure failure) {
-            boolean misspelt =
-                    failure.text().startsWith("ERR unknown command") && !CliCommands.NAMES.contains(command(words));
+            boolean misspelt = failure.text().startsWith("ERR unknown command")
+                    && !session.commands().names().contains(command(words));
             final String meant = SYNONYMS.getOrDefault(
-                    command(words), misspelt ? Spelling.closest(command(words), CliCommands.NAMES) : null);
+                    command(words),
+                    misspelt
+                            ? Spelling.closest(
+                                    command(words), session.commands().names())
+                            : null);
             throw new CommandFailure(failure.text() + (meant == null ? "" : "; did you mean '" + meant + "'?"));
         }
         return reply;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.CliCommands;
 import io.quorumlog.client.cli.backup.Backup;
 import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.cli.migrate.Migration;
@@ -41,10 +40,10 @@ public record DataCommands(
     /** A step of an erasure copies an eighth of the log before it deletes a file. */
     private static final Duration ERASE_TIMEOUT = Duration.ofMinutes(10);
 
-    public void run(List<String> words) throws Options.Ends, IOException {
+    public void run(List<String> words, List<String> ownOptions) throws Options.Ends, IOException {
         String command = words.get(0).toLowerCase(Locale.ROOT);
         CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-        for (String option : CliCommands.of(command).options()) {
+        for (String option : ownOptions) {
             spec.addOption(CommandLine.Model.OptionSpec.builder(option)
                     .type(List.of("--state", "--match", "--prefix").contains(option) ? String.class : boolean.class)
                     .build());

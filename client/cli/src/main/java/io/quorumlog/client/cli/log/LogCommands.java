@@ -8,7 +8,6 @@ import static io.quorumlog.client.cli.text.Words.texts;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
-import io.quorumlog.client.cli.CliCommands;
 import io.quorumlog.client.cli.admin.ClusterCommands;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Start;
@@ -84,7 +83,7 @@ public final class LogCommands {
 
     public static void tail(Session session, List<byte[]> words, ReplyPrinter printer) {
         List<byte[]> rest = new ArrayList<>(words.subList(1, words.size()));
-        boolean skips = rest.removeIf(word -> text(word).equals(CliCommands.SKIP_TRIMMED));
+        boolean skips = rest.removeIf(word -> text(word).equals(Start.SKIP_TRIMMED));
         TailState state = null;
         for (int i = 0; i + 1 < rest.size(); i++) {
             if (state == null && text(rest.get(i)).equals("--state")) {

@@ -1,7 +1,7 @@
 package io.quorumlog.client.cli.session;
 
-import io.quorumlog.client.cli.MisplacedOptions;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,16 +27,14 @@ public final class NamedOptions {
             final String word = Words.text(words.get(position));
             if (valued.contains(word)) {
                 position++;
-                if (position == words.size()
-                        || MisplacedOptions.looksLikeOption(words.get(position))
-                        || values.containsKey(word)) {
+                if (position == words.size() || looksLikeOption(words.get(position)) || values.containsKey(word)) {
                     throw new CommandFailure("nothing was sent: " + word + " needs one value", Options.WRONG);
                 }
                 values.put(word, words.get(position));
             } else if (flags.contains(word)) {
                 values.put(word, words.get(position));
-            } else if (MisplacedOptions.looksLikeOption(words.get(position))) {
-                throw MisplacedOptions.refusal(words, position, "stream");
+            } else if (looksLikeOption(words.get(position))) {
+                throw refusal(words, position, "stream");
             } else {
                 others.add(words.get(position));
             }
@@ -54,5 +52,21 @@ public final class NamedOptions {
 
     public Optional<byte[]> value(final String option) {
         return Optional.ofNullable(values.get(option));
+    }
+
+    /** Whether it starts with two dashes, or asks for help. */
+    public static boolean looksLikeOption(final byte[] word) {
+        return word.length >= 2 && word[0] == '-' && (word[1] == '-' || (word[1] == 'h' && word.length == 2));
+    }
+
+    public static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
+        final String word = ReplyPrinter.escaped(words.get(position));
+        final String advice = Options.isOption(word)
+                ? "put " + word + " before " + Words.command(words)
+                : Words.command(words) + " takes no option " + word + " there";
+        return new CommandFailure(
+                "nothing was sent: " + advice + "; if it is the name of a " + what + ", use --escaped and write \\x2d"
+                        + word.substring(1),
+                Options.WRONG);
     }
 }

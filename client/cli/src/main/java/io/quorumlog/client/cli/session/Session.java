@@ -3,25 +3,28 @@ package io.quorumlog.client.cli.session;
 import static io.quorumlog.client.cli.text.Words.command;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.Slips;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.PayloadText;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** What the commands of one run of the client share: its connection, its options and its open batch. */
 @NullMarked
 public final class Session {
+    /** The commands to suggest, and the options that each takes after its name. */
+    public record Commands(List<String> names, Function<String, List<String>> options) {}
+
     private static final int MOST_REPEATS = 5;
 
     private final QuorumLogClient client;
     private final ErrorLines errors;
     private final Options options;
-    private final Slips slips = new Slips(this);
+    private final Commands commands;
 
     /** A named writer's sequence number. */
     private long lineNumber;
@@ -31,7 +34,8 @@ public final class Session {
     private volatile @Nullable Transaction transaction;
 
     /** @param errors takes the messages that a command prints while it continues */
-    public Session(QuorumLogClient client, Options options, ErrorLines errors) {
+    public Session(QuorumLogClient client, Options options, ErrorLines errors, Commands commands) {
+        this.commands = commands;
         this.client = client;
         this.options = options;
         this.errors = errors;
@@ -123,8 +127,8 @@ public final class Session {
         }
     }
 
-    public Slips slips() {
-        return slips;
+    public Commands commands() {
+        return commands;
     }
 
     public Confirmation confirmation() {

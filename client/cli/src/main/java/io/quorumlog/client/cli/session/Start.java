@@ -16,6 +16,7 @@ import java.util.List;
 public record Start(long index, Instant time, long lastEntries) {
     public static final String SINCE = "--since";
     public static final String LAST = "--last";
+    public static final String SKIP_TRIMMED = "--skip-trimmed";
 
     public static Start at(long index) {
         return new Start(index, null, -1);

@@ -1,13 +1,13 @@
 package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** Collects the commands between multi and exec. Nothing is sent before exec, and nothing after an error. */
 public final class Transaction {
@@ -57,7 +57,11 @@ public final class Transaction {
      *
      * @param lastNumber a named writer's sequence number for the last entry; 0 if the writer has no name.
      */
-    public void exec(QuorumLogClient client, long lastNumber, ReplyPrinter printer) {
+    public void exec(
+            QuorumLogClient client,
+            long lastNumber,
+            BiFunction<List<byte[]>, Reply, Reply> errorCheck,
+            ReplyPrinter printer) {
         if (aborted) {
             throw new CommandFailure("the batch was discarded because of an earlier error");
         }
@@ -65,7 +69,7 @@ public final class Transaction {
             append(client, lastNumber).forEach(printer::index);
             return;
         }
-        Reply reply = StreamWrites.checked(List.of(StreamReplies.words("exec")), client.transaction(commands));
+        Reply reply = errorCheck.apply(List.of(StreamReplies.words("exec")), client.transaction(commands));
         printer.reply(reply);
         if (StreamReplies.array(reply, 0).stream().anyMatch(Reply.Failure.class::isInstance)) {
             throw new CommandFailure("a command of the transaction failed, and the others took effect");

@@ -5,10 +5,10 @@ import static io.quorumlog.client.cli.text.Words.command;
 import static io.quorumlog.client.cli.text.Words.text;
 import static io.quorumlog.client.cli.text.Words.texts;
 
-import io.quorumlog.client.cli.CliCommands;
 import io.quorumlog.client.cli.session.NamedOptions;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
+import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Format;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -119,7 +119,7 @@ public final class StreamDispatch {
         byte[] name = session.payload(words.get(1));
         List<String> arguments = texts(words.subList(2, words.size()));
         if (command(words).equals("xtail")) {
-            boolean skips = arguments.remove(CliCommands.SKIP_TRIMMED);
+            boolean skips = arguments.remove(Start.SKIP_TRIMMED);
             new StreamTail(new StreamReader(session.client(), name), printer, skips ? session.errors() : null)
                     .run(arguments, session.stop());
         } else {
@@ -142,7 +142,10 @@ public final class StreamDispatch {
             hasOption = known.takes(i) && Options.isOption(word);
             if (hasOption
                     && (i < typed.size() - 1
-                            || !CliCommands.of(command(typed)).options().contains(word))) {
+                            || !session.commands()
+                                    .options()
+                                    .apply(command(typed))
+                                    .contains(word))) {
                 throw new CommandFailure("nothing was sent: put " + word + " before " + command(typed)
                         + "; if it is a name, use --escaped and write \\x2d" + word.substring(1));
             }
