@@ -52,8 +52,10 @@ final class TestLauncher implements TestExecutionListener {
         for (final TestIdentifier engine : plan.getRoots()) {
             for (final TestIdentifier type : plan.getChildren(engine)) {
                 final String name = ((ClassSource) type.getSource().orElseThrow()).getClassName();
-                for (final TestIdentifier test : plan.getDescendants(type)) {
-                    if (test.getSource().orElseThrow() instanceof MethodSource) {
+                // A parameterized class shows its methods only when it runs.
+                final Set<TestIdentifier> tests = plan.getDescendants(type);
+                for (final TestIdentifier test : tests.isEmpty() ? Set.of(type) : tests) {
+                    if (plan.getChildren(test).isEmpty()) {
                         out.println(LISTED + name + " "
                                 + test.getTags().stream().map(TestTag::getName).collect(joining(" ")));
                     }

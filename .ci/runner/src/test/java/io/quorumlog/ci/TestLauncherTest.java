@@ -112,6 +112,13 @@ class TestLauncherTest {
         assertEquals("test: " + TestLauncherTest.class.getName() + " listed\n", text());
     }
 
+    @Test
+    void listingHasParameterizedClasses() {
+        TestLauncher.list(Path.of("target/test-classes"), "template", out);
+
+        assertEquals("test: " + ParameterizedSampleTest.class.getName() + " template\n", text());
+    }
+
     private boolean run(final Class<?> type, final Part part) {
         return TestLauncher.run(type.getName(), new Tests(type.getName(), part, false).tags(), out);
     }
