@@ -111,7 +111,8 @@ export class Ledger {
 
     /** @param {Held} job */
     #settle(job) {
-        if (this.isClosing && isReadyToStart(job)) {
+        // Under a retired name, a report that runs late would release the job during its run.
+        if ((this.isClosing || job.consumer !== this.#consumer) && isReadyToStart(job)) {
             job.awaitsStart = false;
             job.report = {consumer: job.consumer, options: GIVE_BACK};
         }

@@ -107,7 +107,8 @@ class Ledger:
         job.run = self._starter(job)
 
     def _settle(self, job: Held) -> None:
-        if self.is_closing and job.is_ready_to_start():
+        # Under a retired name, a report that runs late would release the job during its run.
+        if (self.is_closing or job.consumer != self._consumer) and job.is_ready_to_start():
             job.awaits_start, job.report = False, (job.consumer, GIVE_BACK)
         key = job.queue, job.id
         if not (job.run or job.report or job.awaits_start) and self._held.get(key) is job:

@@ -134,7 +134,8 @@ final class Ledger {
 
     /** Takes the next step for a job that may have neither a run nor a report left. */
     private void settle(final HeldJob job) {
-        if (isClosing && job.isReadyToStart()) {
+        // Under a retired name, a report that runs late would release the job during its run.
+        if ((isClosing || !job.consumer.equals(consumer)) && job.isReadyToStart()) {
             job.awaitsStart = false;
             job.report = new HeldJob.Report(job.id, job.consumer, GIVE_BACK);
         }
