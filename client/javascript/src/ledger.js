@@ -39,6 +39,8 @@ export class Ledger {
     #held = new Map();
     #endedDuringRead = new Set();
     #consumer = newName();
+    /** The name of the outstanding read. */
+    #readsAs = '';
     #hasUnconfirmedReports = false;
     /** @type {Set<() => void>} */
     #waiters = new Set();
@@ -90,7 +92,12 @@ export class Ledger {
 
     beginRead() {
         this.#endedDuringRead.clear();
-        return this.#consumer;
+        return this.#readsAs = this.#consumer;
+    }
+
+    endRead() {
+        this.#readsAs = '';
+        this.notify();
     }
 
     /** @param {string} queue @param {string} id @param {Record<string, Buffer>} fields @param {string} consumer */
@@ -129,6 +136,21 @@ export class Ledger {
         job.run = undefined;
         job.report = options && {consumer: job.consumer, options};
         this.#settle(job);
+    }
+
+    /** Those that may be sent now. */
+    reports() {
+        return [...this.#held.values()].flatMap(job => {
+            if (!job.report) {
+                return [];
+            }
+            const {consumer, options} = job.report;
+            if (consumer === this.#consumer || options[0] !== 'FAIL') {
+                return [{job, consumer, options}];
+            }
+            // If the last read under this name has brought the job again, a repeat would fail that attempt too.
+            return consumer === this.#readsAs ? [] : [{job, consumer, options: job.awaitsStart ? GIVE_BACK : options}];
+        });
     }
 
     /** @param {Held} job */

@@ -64,10 +64,14 @@ export class Receiver {
             this.#nextRecovery = performance.now() + BLOCK_MS;
         }
         const free = ledger.freePlaces();
-        if (!free) {
-            return;
+        if (free) {
+            await this.#read(ledger.beginRead(), free).finally(() => ledger.endRead());
         }
-        const consumer = ledger.beginRead();
+    }
+
+    /** @param {string} consumer @param {number} free */
+    async #read(consumer, free) {
+        const ledger = this.#ledger;
         const streams = ['STREAMS', ...this.#order, ...this.#order.map(() => '>')];
         const [reply] = await this.#reads.pipeline([['XREADGROUP', 'GROUP', this.group, consumer, 'MAXCOUNT', free, 'BLOCK', BLOCK_MS, ...streams]]);
         if (has(reply, 'UNCERTAIN')) {
@@ -127,7 +131,7 @@ export class Receiver {
     /** Sends the acknowledgments and failures that are not confirmed yet. */
     async report() {
         const ledger = this.#ledger;
-        const reports = ledger.select(job => job.report).slice(0, PAGE).flatMap(job => job.report ? [{job, ...job.report}] : []);
+        const reports = ledger.reports().slice(0, PAGE);
         const batches = [...Map.groupBy(reports, ({job, consumer, options}) => JSON.stringify([job.queue, consumer, options])).values()];
         try {
             const replies = await this.link.pipeline(batches.map(batch => this.#command(batch[0].job.queue, batch[0].consumer, batch[0].options, batch.map(({job}) => job.id))));

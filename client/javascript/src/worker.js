@@ -90,7 +90,7 @@ export class Worker {
             this.#isReading = false;
             ledger.notify();
         });
-        void this.#repeat(async () => await ledger.wait(() => this.#hasEnded || this.#hasReports(), 1000) && !this.#hasEnded && receiver.report());
+        void this.#repeat(async () => await ledger.wait(() => this.#hasEnded || ledger.reports().length, 1000) && !this.#hasEnded && receiver.report());
         void this.#repeat(async () => {
             await sleep(TICK_MS);
             this.#enforceTimeLimit();

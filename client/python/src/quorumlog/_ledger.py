@@ -66,6 +66,7 @@ class Ledger:
         self._held: dict[tuple[str, str], Held] = {}
         self._ended_during_read: set[tuple[str, str]] = set()
         self._consumer = _new_name()
+        self._reads_as: str | None = None
         self._has_unconfirmed_reports = False
 
     def wait(self, condition: Callable[[], object], most: float) -> bool:
@@ -86,7 +87,14 @@ class Ledger:
     def begin_read(self) -> str:
         with self._changed:
             self._ended_during_read.clear()
+            self._reads_as = self._consumer
             return self._consumer
+
+    def end_read(self) -> None:
+        with self._changed:
+            if self._reads_as != self._consumer:
+                self._changed.notify_all()
+            self._reads_as = None
 
     def on_delivered(self, jobs: Iterable[Held]) -> None:
         with self._changed:
@@ -135,6 +143,21 @@ class Ledger:
                 if excess > _STOP_TIME:
                     job.is_stuck = True
                     log.warning("the handler of %s ignores its time limit, so the job is no longer renewed", job.run)
+
+    def reports(self) -> list[tuple[Held, str, Report]]:
+        """Those that may be sent now, with their consumers."""
+        reports = []
+        with self._changed:
+            for job in self._held.values():
+                if job.report is None:
+                    continue
+                consumer, report = job.report
+                if consumer == self._consumer or report[:1] != ("FAIL",):
+                    reports.append((job, consumer, report))
+                elif consumer != self._reads_as:
+                    # If the last read under this name has brought the job again, a repeat would fail that attempt too.
+                    reports.append((job, consumer, GIVE_BACK if job.awaits_start else report))
+        return reports
 
     def on_confirmed(self, jobs: Iterable[Held]) -> None:
         with self._changed:

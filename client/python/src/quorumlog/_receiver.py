@@ -93,8 +93,14 @@ class Receiver:
         # Jobs that came together often end together, and one read should replace them all.
         ledger.wait(lambda: ledger.free_places() == ledger.places, 0.001)
         consumer = ledger.begin_read()
-        if not (free := ledger.free_places()):
-            return
+        try:
+            if free := ledger.free_places():
+                self._read(consumer, free)
+        finally:
+            ledger.end_read()
+
+    def _read(self, consumer: str, free: int) -> None:
+        ledger = self.ledger
         streams = ["STREAMS", *self._order, *">" * len(self._order)]
         try:
             reply = self.link.call(
@@ -159,12 +165,12 @@ class Receiver:
 
     def _report(self) -> None:
         ledger = self.ledger
-        if not ledger.wait(lambda: ledger.select(lambda job: job.report), 1):
-            return
+        ledger.wait(ledger.reports, 1)
         batches: dict[tuple[str, str, Report], list[Held]] = {}
-        for job in ledger.select(lambda each: each.report)[:_PAGE]:
-            assert job.report is not None
-            batches.setdefault((job.queue, *job.report), []).append(job)
+        for job, consumer, report in ledger.reports()[:_PAGE]:
+            batches.setdefault((job.queue, consumer, report), []).append(job)
+        if not batches:
+            return
         commands = [self._command(*kind, [job.id for job in jobs]) for kind, jobs in batches.items()]
         try:
             replies = self.link.pipeline(commands)

@@ -45,8 +45,12 @@ final class Fetcher {
         ledger.await(() -> ledger.freePlaces() == places, GATHER);
         final String consumer = ledger.beginRead();
         final int free = ledger.freePlaces();
-        if (free > 0) {
-            ledger.onDelivered(read(consumer, free));
+        try {
+            if (free > 0) {
+                ledger.onDelivered(read(consumer, free));
+            }
+        } finally {
+            ledger.endRead();
         }
     }
 

@@ -43,6 +43,10 @@ final class Ledger {
     private final Map<String, Long> retiredNs = new HashMap<>();
 
     private String consumer = newName();
+
+    /** The name of the outstanding read. */
+    private @Nullable String readsAs;
+
     private boolean isClosing;
     private boolean hasUnconfirmedReports;
 
@@ -104,7 +108,15 @@ final class Ledger {
     /** Returns the consumer's name. */
     synchronized String beginRead() {
         endedDuringRead.clear();
+        readsAs = consumer;
         return consumer;
+    }
+
+    synchronized void endRead() {
+        if (!consumer.equals(readsAs)) {
+            notifyAll();
+        }
+        readsAs = null;
     }
 
     synchronized void onDelivered(final List<HeldJob> jobs) {
@@ -190,8 +202,15 @@ final class Ledger {
     synchronized List<HeldJob.Report> reports() {
         final List<HeldJob.Report> reports = new ArrayList<>();
         for (final HeldJob job : held.values()) {
-            if (job.report != null && reports.size() < MAX_REPORTS) {
-                reports.add(job.report);
+            final HeldJob.Report report = job.report;
+            if (report == null || reports.size() == MAX_REPORTS) {
+                continue;
+            }
+            if (report.consumer().equals(consumer) || report.options().indexOf("FAIL") != 0) {
+                reports.add(report);
+            } else if (!report.consumer().equals(readsAs)) {
+                // If the last read under this name has brought the job again, a repeat would fail that attempt too.
+                reports.add(job.awaitsStart ? new HeldJob.Report(job.id, report.consumer(), GIVE_BACK) : report);
             }
         }
         return reports;

@@ -24,7 +24,7 @@ final class Reporter {
     }
 
     void step() {
-        if (!ledger.await(() -> ledger.any(job -> job.report != null), Duration.ofSeconds(1))) {
+        if (!ledger.await(() -> !ledger.reports().isEmpty(), Duration.ofSeconds(1))) {
             return;
         }
         final Map<Kind, List<HeldJob.Report>> batches = new LinkedHashMap<>();
@@ -33,6 +33,9 @@ final class Reporter {
                             new Kind(report.job().queue(), report.consumer(), report.options()),
                             unused -> new ArrayList<>())
                     .add(report);
+        }
+        if (batches.isEmpty()) {
+            return;
         }
         try {
             send(batches);
