@@ -141,7 +141,8 @@ export class Worker {
         running().forEach(job => job.run?.cancel('closing'));
         await wait(() => !running().length, 2000);
         if (await wait(() => !this.#isReading && !this.#hasReports(), 4000)) {
-            const deleted = this.#receiver.recover().catch(error => this.#log.warn(`${this.#name} could not delete its consumer: ${error.message}`));
+            const deleted = this.#receiver.link.retry(() => this.#receiver.recover())
+                .catch(error => this.#log.warn(`${this.#name} could not delete its consumer: ${error.message}`));
             await Promise.race([deleted, wait(() => this.#hasEnded, 4500)]);
         } else {
             this.#log.warn(`${this.#name} closes without an answer from the cluster, so its last jobs may run again`);

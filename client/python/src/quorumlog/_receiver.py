@@ -123,8 +123,13 @@ class Receiver:
         if not self.ledger.wait(lambda: not self.ledger.select(lambda job: job.report), deadline - time.monotonic()):
             log.warning("%s closes without an answer from the cluster, so its last jobs may run again", self)
         elif self._policies:
-            spawn("closer", lambda: self.attempt(self._recover, 0)).join(max(0, deadline - time.monotonic()))
+            spawn("closer", self._recover_at_end).join(max(0, deadline - time.monotonic()))
         self.ended.set()
+
+    def _recover_at_end(self) -> None:
+        failures = self.attempt(self._recover, 0)
+        while failures and self.failure is None and not self.ended.is_set():
+            failures = self.attempt(self._recover, failures)
 
     def _refresh(self) -> None:
         if self._policies and time.monotonic() - self._refreshed < REFRESH:

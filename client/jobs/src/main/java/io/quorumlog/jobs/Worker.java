@@ -187,7 +187,12 @@ public final class Worker implements AutoCloseable {
 
     private void deleteConsumers() {
         try {
-            fetcher.recover();
+            link.retry(
+                    () -> {
+                        fetcher.recover();
+                        return true;
+                    },
+                    unused -> !hasEnded());
         } catch (JobsException e) {
             Link.LOG.log(WARNING, this + " could not delete its consumer: " + e.getMessage());
         }
