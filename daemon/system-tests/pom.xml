@@ -31,6 +31,11 @@
       <artifactId>quorumlog-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-jobs</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the order of the build: tests start its runnable jar. -->
     <dependency>
       <groupId>io.quorumlog</groupId>

@@ -1,0 +1,153 @@
+package io.quorumlog.libraries;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.auth.Users;
+import io.quorumlog.certificates.TestCertificates;
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.RespClient;
+import io.quorumlog.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Users, TLS and a full table, on a node that accepts only TLS. */
+@Tag("slow")
+@ParameterizedClass
+@MethodSource("io.quorumlog.libraries.Language#selected")
+final class AccessRulesIT extends Scenarios {
+    private static final String PASSWORD = "a-long/p@ssword+";
+    private static TestCertificates certificates;
+    private static SSLContext context;
+
+    private static final ProcessCluster CLUSTER = new ProcessCluster(1) {
+        @Override
+        public RespClient client(final int id) {
+            final RespClient client = new RespClient("127.0.0.1", clientPort(id), context);
+            assertEquals("OK", client.call("AUTH", "admin", PASSWORD));
+            return client;
+        }
+    };
+
+    @Parameter
+    Language language;
+
+    @BeforeAll
+    static void startNode() throws IOException {
+        CLUSTER.open();
+        certificates = TestCertificates.in(CLUSTER.directory().resolve("certificates"));
+        context = new TlsFiles(null, null, certificates.ca()).context();
+        final TestCertificates.Pair node = certificates.local("node");
+        final Path users = Files.writeString(
+                CLUSTER.directory().resolve("users"), """
+                admin admin HASH
+                sender streams HASH add=q*
+                reader streams HASH read=q*
+                worker streams certificate consume=q*
+                """.replace("HASH", Users.hash(PASSWORD.getBytes(UTF_8))));
+        CLUSTER.setting("tls-cert", node.cert())
+                .setting("tls-key", node.key())
+                .setting("tls-ca", certificates.ca())
+                .setting("tls-clients", "only")
+                .setting("users", users)
+                .setting("table-bytes", 1 << 20)
+                .startAll();
+        CLUSTER.awaitLevel(9);
+    }
+
+    @AfterAll
+    static void endNode() throws IOException {
+        CLUSTER.close();
+    }
+
+    @Override
+    ProcessCluster cluster() {
+        return CLUSTER;
+    }
+
+    private Driver with(final Map<String, Object> variables) {
+        final Map<String, String> all = new HashMap<>(Map.of(
+                "QUORUMLOG_SERVERS",
+                CLUSTER.servers(),
+                "QUORUMLOG_TLS_CA",
+                certificates.ca().toString()));
+        variables.forEach((name, value) -> all.put("QUORUMLOG_" + name, value.toString()));
+        return launch(language, all);
+    }
+
+    private Driver as(final String user) {
+        return with(Map.of("USER", user, "PASSWORD", PASSWORD));
+    }
+
+    @Test
+    void eachRightIsEnoughForItsPart() {
+        with(Map.of("SERVERS", "rediss://" + CLUSTER.servers(), "USER", "admin", "PASSWORD", PASSWORD))
+                .call("declare", queue, "attempts=1");
+        final Driver sender = as("sender");
+        sender.call("declare", queue);
+        sender.call("sendAll", queue, 2, 0);
+        sender.call("send", queue, "n=forbidden do=follow:" + queue);
+        sender.call("yearly", queue, "k UTC");
+        final Driver reader = as("reader");
+        assertFinds("^k@", reader.call("scheduled", queue));
+        reader.fails("uncertain=0.*NOPERM", "send", queue, "n=a");
+        reader.fails("NOPERM", "run", queue);
+
+        final TestCertificates.Pair pair = certificates.user("worker");
+        final Driver worker = with(Map.of("TLS_CERT", pair.cert(), "TLS_KEY", pair.key()));
+        worker.call("declare", queue);
+        worker.call("start", queue);
+        assertFinds("0 DONE.*1 DONE.*forbidden FAILED", worker.await("result", 3));
+        assertEquals(0, worker.exit());
+        assertFinds("NOPERM", values(dead, "dead-letter-reason"));
+        assertEquals(0, consumers());
+    }
+
+    @Test
+    void aWrongPasswordOrAnUntrustedNodeIsNoOutage() {
+        with(Map.of("USER", "sender", "PASSWORD", "wrong")).fails("(?i)password", "run", queue);
+        launch(language, "rediss://" + CLUSTER.servers()).fails("(?i)certificate", "run", queue);
+    }
+
+    @Test
+    void aFullTableLeavesNoJobAcknowledgedWithoutItsFollowUps() {
+        final Driver app = as("admin");
+        app.call("declare", queue);
+
+        app.call("start", queue);
+        add("a", ("followLater:" + queue + ",").repeat(50) + "wait");
+        app.await("start a");
+
+        try (RespClient client = CLUSTER.client(1)) {
+            for (boolean isFull = false; !isFull; ) {
+                numbers(500).forEach(n -> client.send("XADD", scheduled, "NOKEY", "*", "job-at", "+1h"));
+                for (int i = 0; i < 500; i++) {
+                    if (client.receive() instanceof RespClient.Failure failure) {
+                        assertFinds("^OOM", failure.message());
+                        isFull = true;
+                    }
+                }
+            }
+            app.tell("a", "return");
+            ProcessCluster.untilTrue(
+                    "a refusal", () -> app.logged("OOM") > 0 || pending().isEmpty());
+
+            assertEquals(1, pending().size());
+        } finally {
+            redis("XTRIM", scheduled, "MAXLEN 0");
+        }
+        app.await("result a DONE");
+        assertEquals(50L, redis("XLEN", scheduled));
+    }
+}

@@ -1,0 +1,216 @@
+package io.quorumlog.libraries;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobFailure;
+import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.QueueOptions;
+import io.quorumlog.jobs.Rule;
+import io.quorumlog.jobs.SendException;
+import io.quorumlog.jobs.Worker;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Makes one call of the library for each line of its input, and prints "reply ok …" or "reply error …". A line has a command, its
+ * arguments, and fields or options as name=value. A job's field "n" names it, and "do" lists the steps of its handler.
+ */
+final class JavaDriver {
+    private Jobs jobs;
+    private Worker worker;
+
+    public static void main(final String[] arguments) {
+        final JavaDriver driver = new JavaDriver();
+        new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(line -> {
+            try {
+                say("reply ok " + driver.call(line.split(" ", -1)));
+            } catch (SendException e) {
+                say("reply error added=" + e.added().size() + " uncertain=" + e.uncertain() + " " + e.getMessage());
+            } catch (RuntimeException e) {
+                say("reply error " + e.getMessage());
+            }
+        });
+        driver.jobs.close();
+    }
+
+    private static void say(final String line) {
+        System.out.println(line);
+    }
+
+    private static Duration ms(final String number) {
+        return Duration.ofMillis(Long.parseLong(number));
+    }
+
+    private Object call(final String[] words) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        Stream.of(words)
+                .map(word -> word.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> fields.put(
+                        pair[0], pair[1].startsWith("0x") ? HexFormat.of().parseHex(pair[1].substring(2)) : pair[1]));
+        final JobQueue queue = jobs != null && words.length > 1 ? jobs.queue(words[1]) : null;
+        Object result = "";
+        switch (words[0]) {
+            case "connect" -> jobs = Jobs.connect(QuorumLogClient.builder().environment(System.getenv()), ms(words[1]));
+            case "declare" -> jobs.declare(words[1], options(fields));
+            case "send" -> result = queue.send(fields);
+            case "sendValues" -> queue.send(Map.of("number", 17, "flag", true));
+            case "sendObject" -> queue.send(Map.of("thing", new Object()));
+            case "sendJson" -> queue.send(Map.of("data", fields.get("data")));
+            case "sendOnce" -> result = queue.sendOnce(words[2], fields);
+            case "sendAll" ->
+                queue.sendAll(IntStream.range(0, Integer.parseInt(words[2]))
+                        .mapToObj(n -> Map.of("n", "" + n, "pad", "x".repeat(Integer.parseInt(words[3]))))
+                        .toList());
+            case "sendTogether" ->
+                Stream.of("a", "b")
+                        .map(n -> CompletableFuture.runAsync(
+                                () -> queue.send(Map.of("n", n)), task -> new Thread(task).start()))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            case "sendIn" -> queue.sendIn(ms(words[2]), fields);
+            case "schedule" -> queue.schedule(words[2], Instant.ofEpochMilli(Long.parseLong(words[3])), fields);
+            case "every" -> queue.repeat(words[2], Rule.every(ms(words[3])), fields);
+            case "yearly" -> queue.repeat(words[2], Rule.cron("0 9 1 7 *", ZoneId.of(words[3])), fields);
+            case "cancel" -> result = queue.cancel(words[2]);
+            case "scheduled" ->
+                result = queue.scheduled(1000).stream()
+                        .map(next -> next.job().key().orElse("-") + "@"
+                                + next.nextRun().orElseThrow().toEpochMilli())
+                        .collect(Collectors.joining(" "));
+            case "start" -> worker = worker(words[1], fields).start(this::handle);
+            case "run" -> worker(words[1], fields).run(this::handle);
+            case "state" -> result = worker.state();
+            case "stop" -> worker.stop();
+            case "close" -> worker.close();
+            default -> throw new AssertionError(words[0]);
+        }
+        return result;
+    }
+
+    private static QueueOptions options(final Map<String, Object> given) {
+        QueueOptions options = QueueOptions.defaults();
+        for (final Map.Entry<String, Object> option : given.entrySet()) {
+            final String value = (String) option.getValue();
+            options = switch (option.getKey()) {
+                case "group" -> options.group(value);
+                case "timeout" -> options.timeout(ms(value));
+                case "backoff" -> options.backoff(ms(value));
+                case "attempts" -> options.attempts(Integer.parseInt(value));
+                case "maxInFlight" -> options.maxInFlight(Integer.parseInt(value));
+                case "orderBy" -> options.orderBy(value);
+                case "rate" -> options.rate(Integer.parseInt(value), Duration.ofSeconds(1));
+                default -> throw new AssertionError(option);
+            };
+        }
+        return options;
+    }
+
+    private Worker.Builder worker(final String queues, final Map<String, Object> options) {
+        final Worker.Builder builder =
+                jobs.worker(Stream.of(queues.split(",", -1)).map(jobs::queue).toArray(JobQueue[]::new));
+        options.forEach((name, value) -> {
+            switch (name) {
+                case "concurrency" -> builder.concurrency(Integer.parseInt((String) value));
+                case "rotate" -> builder.rotate();
+                case "limit" -> builder.timeLimit(ms((String) value));
+                case "grace" -> builder.gracePeriod(ms((String) value));
+                default -> throw new AssertionError(name);
+            }
+        });
+        return builder.onResult(result -> {
+            final String name = field(result.job(), "n", "-");
+            say("result " + name + " " + result.outcome() + " "
+                    + result.duration().toMillis());
+            if (name.equals("hook")) {
+                throw new IllegalStateException("a faulty hook");
+            }
+        });
+    }
+
+    private static String field(final Job job, final String name, final String otherwise) {
+        return job.fields().containsKey(name) ? job.text(name) : otherwise;
+    }
+
+    private void handle(final Job job) throws Exception {
+        final String name = field(job, "n", "-");
+        say("start " + name);
+        try {
+            perform(job, name, field(job, "do", job.fields().containsKey("data") ? "json" : "return"));
+        } finally {
+            say("end " + name);
+        }
+    }
+
+    private void perform(final Job job, final String name, final String steps) throws Exception {
+        for (final String step : steps.split(",", -1)) {
+            final String[] words = step.split(":", 2);
+            switch (words[0]) {
+                case "return" -> {}
+                case "wait", "deaf" -> perform(job, name, awaitSteps(name, step.equals("deaf")));
+                case "sleep" -> Thread.sleep(Long.parseLong(words[1]));
+                case "spin" -> {
+                    while (Files.notExists(Path.of(name))) {
+                        Thread.onSpinWait();
+                    }
+                }
+                case "throw" -> throw new AssertionError("boom");
+                case "huge" -> throw new AssertionError("€".repeat(2_000_000));
+                case "overflow" -> perform(job, name, step);
+                case "odd" -> {
+                    Thread.currentThread().interrupt();
+                    throw new InterruptedException();
+                }
+                case "retry" -> throw JobFailure.retryIn(ms(words[1]), "later");
+                case "postpone" -> throw JobFailure.postpone(ms(words[1]));
+                case "reject" -> throw JobFailure.reject("never");
+                case "follow" -> job.followUp(words[1], Map.of("n", name));
+                case "followLater" -> job.followUpIn(words[1], Duration.ofHours(1), Map.of("n", name));
+                case "attempt" -> say("attempt " + name + " " + job.attempt());
+                case "json" -> say("json " + HexFormat.of().formatHex(job.bytes("data")));
+                case "bytes" -> say("bytes " + HexFormat.of().formatHex(job.bytes(words[1])));
+                case "show" ->
+                    say("show " + String.join(",", new TreeSet<>(job.fields().keySet())) + " "
+                            + job.key().orElse("-") + " "
+                            + job.dueAt().map(Instant::toEpochMilli).orElse(0L));
+                case "close" -> jobs.close();
+                case "exit" -> System.exit(7);
+                default -> throw new AssertionError(step);
+            }
+        }
+    }
+
+    /** The test writes further steps to a file with the job's name. */
+    private static String awaitSteps(final String name, final boolean ignoresCancellation) throws Exception {
+        final Path file = Path.of(name);
+        while (Files.notExists(file)) {
+            try {
+                Thread.sleep(10);
+            } catch (InterruptedException e) {
+                say("canceled " + name);
+                if (!ignoresCancellation) {
+                    throw e;
+                }
+            }
+        }
+        final String steps = Files.readString(file);
+        Files.delete(file);
+        return steps;
+    }
+}

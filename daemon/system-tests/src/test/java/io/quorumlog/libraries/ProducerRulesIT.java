@@ -1,0 +1,214 @@
+package io.quorumlog.libraries;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.Version;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Declaring queues, and sending, scheduling and canceling jobs. */
+@Tag("slow")
+final class ProducerRulesIT extends WiredScenarios {
+    private final long later = System.currentTimeMillis() + HOUR;
+
+    private List<String> producers() {
+        return wire.requests("XADD").stream()
+                .map(request -> request.replaceAll(".* IDMP (\\S+) .*", "$1"))
+                .distinct()
+                .toList();
+    }
+
+    private String settings(final String name) {
+        return List.of(
+                        redis("XINFO CONFIG", name),
+                        redis("XINFO CONFIG", name, "workers"),
+                        redis("XINFO CONFIG", name + ":scheduled"))
+                .toString()
+                .replace(name, "Q");
+    }
+
+    @Test
+    void declaresWhatTheCliCreates() throws Exception {
+        assertEquals(
+                0,
+                Version.TODAY
+                        .script(
+                                "client",
+                                List.of("--servers", cluster().servers(), "queue", "create", other, "--scheduled"))
+                        .start()
+                        .waitFor());
+        app.call("declare", queue);
+        assertEquals(settings(other), settings(queue));
+    }
+
+    @Test
+    void declareKeepsWhatAnotherProcessHasJustCreated() {
+        final Driver first = rival();
+        wire.once("MULTI", node -> {
+            first.call("declare", queue, "timeout=7000 backoff=9000 attempts=3 maxInFlight=4 orderBy=user rate=10");
+            return node.call();
+        });
+        declare("attempts=3");
+        List.of("redeliver, 7000", "backoff, 9000", "maxdeliver, 3", "maxpending, 4", "orderby, user")
+                .forEach(setting -> assertFinds(setting, settings(queue)));
+        assertFinds("rate, 10, rate-ms, 1000", redis("XINFO WAITING", queue, "workers FULL"));
+        assertEquals(1, app.logged("redeliver=7000"));
+        assertEquals(0, app.logged("maxdeliver"));
+    }
+
+    @Test
+    void declareRespectsExistingStreamsAndGroups() {
+        redis("XGROUP CREATE", queue, "mine 0 MKSTREAM");
+        final Object before = redis("XINFO CONFIG", queue);
+        declare("");
+        app.fails("REDELIVER and DEADLETTER.*queue create.*mine", "start", queue);
+        declare("group=second");
+        app.fails("2 consumer groups", "start", queue);
+        assertEquals(before, redis("XINFO CONFIG", queue));
+
+        redis("XADD", other + ":scheduled * a b");
+        app.fails("another purpose", "declare", other);
+        assertEquals(0L, redis("EXISTS", other));
+    }
+
+    @Test
+    void errorsNameTheRemedyAndCreateNothing() {
+        wire.once("LEVEL", node -> node.call().replace(":9", ":8"));
+        app.fails("run: level 9", "declare", queue);
+        app.fails("uncertain=0.*queue create", "send", queue, "n=a");
+        app.fails("queue create", "start", queue);
+        assertEquals(0L, redis("EXISTS", queue));
+        add("a", "return");
+        app.call("send", queue, "n=b");
+        app.fails("--scheduled", "sendIn", queue, 1, "n=c");
+        redis("DEL", queue);
+        app.fails("uncertain=0.*queue create", "sendAll", queue, 3, 0);
+        assertEquals(0L, redis("EXISTS", queue, scheduled));
+    }
+
+    @Test
+    void convertsOrRefusesValues() {
+        declare("");
+        app.fails("thing", "sendObject", queue);
+        app.fails("reserved", "send", queue, "job-at=1");
+        app.fails("reserved", "send", queue, "job-key=1");
+        app.call("sendValues", queue);
+        assertEquals(List.of("17"), values(queue, "number"));
+        assertEquals(List.of("true"), values(queue, "flag"));
+    }
+
+    @Test
+    void addsOnceIfAReplyIsLostOrARequestRunsLate() {
+        declare("");
+        wire.once("XADD", Wire.LOSE_REPLY);
+        app.call("send", queue, "n=lost");
+        final Wire.Gate silence = new Wire.Gate();
+        final Wire.Gate ran = new Wire.Gate();
+        wire.once("XADD", node -> silence.pass("") + ran.pass(node.call()));
+        app.call("send", queue, "n=late");
+        // Under the same name, these would make the stream forget the ID.
+        app.call("sendAll", queue, 150, 0);
+        silence.open();
+        ran.awaitReached();
+        assertEquals(152L, redis("XLEN", queue));
+    }
+
+    @Test
+    void aProducerNameServesOneCallAtATimeAndIsReused() {
+        declare("");
+        wire.always(
+                "XADD", node -> Set.copyOf(wire.requests("XADD")).size() > 1 ? node.call() : "-TRYAGAIN not alone\r\n");
+        app.call("sendTogether", queue);
+        assertEquals(2, producers().size());
+        numbers(10).forEach(n -> app.call("send", queue, "n=" + n));
+        assertEquals(2, producers().size());
+        assertEquals(12L, redis("XLEN", queue));
+    }
+
+    @Test
+    void stopsRetryingBeforeTheStreamForgets() {
+        declare("");
+        redis("XCFGSET", queue, "IDMP-DURATION 1");
+        wire.always("XADD", Wire.LOSE_REPLY);
+        app.fails("uncertain=1", "send", queue, "n=a");
+        assertEquals(1L, redis("XLEN", queue));
+    }
+
+    @Test
+    void aFailureSaysWhatWasAdded() {
+        declare("");
+        wire.once("XADD", node -> "-OOM the table is full\r\n");
+        app.call("send", queue, "n=a");
+        app.call("connect", 2000);
+        wire.always("XADD", node -> "-OOM the table is full\r\n");
+        app.fails("added=0 uncertain=0.*the table is full", "send", queue, "n=b");
+        wire.heal();
+        wire.always("EXEC", node -> wire.requests("EXEC").size() <= 2 ? node.call() : Wire.LOSE_REPLY.reply(node));
+        app.fails("added=100 uncertain=100", "sendAll", queue, 250, 0);
+        assertEquals(201L, redis("XLEN", queue));
+    }
+
+    @Test
+    void sendsManyInOrderAndInBoundedTransactions() {
+        declare("");
+        redis("XCFGSET", queue, "IDMP-MAXSIZE 10");
+        wire.once("EXEC", Wire.LOSE_REPLY);
+        app.call("sendAll", queue, 35, 0);
+        assertEquals(numbers(35), values(queue, "n"));
+        final int before = wire.requests("EXEC").size();
+        app.call("sendAll", queue, 6, 100_000);
+        app.call("sendAll", queue, 2, 300_000);
+        assertEquals(before + 3, wire.requests("EXEC").size());
+        assertEquals(43L, redis("XLEN", queue));
+    }
+
+    @Test
+    void deduplicatesAcrossProcesses() {
+        declare("");
+        final String id = app.call("sendOnce", queue, "order-1 n=a");
+        app.call("sendAll", queue, 150, 0);
+        assertEquals(id, rival().call("sendOnce", queue, "order-1 n=b"));
+        app.call("sendOnce", queue, "order-2 n=c");
+        assertEquals(152L, redis("XLEN", queue));
+    }
+
+    @Test
+    void aReminderIsCanceledSentAgainAndMoved() {
+        work("", "");
+        app.call("schedule", queue, "k", later, "n=old");
+        assertEquals("CANCELED", app.call("cancel", queue, "k"));
+        assertEquals("NOT_FOUND", app.call("cancel", queue, "k"));
+        app.call("schedule", queue, "k", later, "n=old");
+        wire.once("XCANCEL", Wire.LOSE_REPLY);
+        assertEquals("UNKNOWN", app.call("cancel", queue, "k"));
+        app.call("schedule", queue, "k", later, "n=old");
+        assertEquals("k@" + later, app.call("scheduled", queue));
+        app.call("schedule", queue, "k", later - HOUR, "n=moved do=show");
+        assertEquals("do,n k " + (later - HOUR), app.await("show"));
+        app.call("sendIn", queue, HOUR, "n=distant");
+        app.call("sendIn", queue, -5, "n=now");
+        assertEquals(List.of("moved", "now"), app.await("start", 2));
+        assertFinds("^-@\\d+$", app.call("scheduled", queue));
+    }
+
+    @Test
+    void registeringARecurringJobAgainIsHarmless() {
+        declare("");
+        ProcessCluster.untilTrue("three runs", () -> {
+            app.call("every", queue, "tick 1000");
+            return (Long) redis("XLEN", queue) >= 3;
+        });
+        assertEquals("CANCELED", app.call("cancel", queue, "tick"));
+        final List<String> times = values(queue, "job-at");
+        assertEquals(times.stream().distinct().toList(), times);
+        app.call("yearly", queue, "report Europe/Berlin");
+        app.call("yearly", queue, "report Europe/Berlin");
+        assertFinds(
+                "07-01T07:00",
+                Instant.ofEpochMilli(Long.parseLong(app.call("scheduled", queue).replace("report@", ""))));
+    }
+}

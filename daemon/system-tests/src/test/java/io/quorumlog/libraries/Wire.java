@@ -1,0 +1,170 @@
+package io.quorumlog.libraries;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.processes.FreePorts;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** A proxy for one node, which records requests and injects faults. It replaces the node's port in replies, so no client goes around it. */
+final class Wire implements AutoCloseable {
+    interface Fault {
+        /** Returns the reply, or null to close the connection. The request runs only if the node is called. */
+        String reply(Callable<String> node) throws Exception;
+    }
+
+    static final Fault LOSE_REPLY = node -> {
+        node.call();
+        return null;
+    };
+
+    /** Delays a reply or a request until the test opens it. */
+    static final class Gate {
+        private final CountDownLatch reached = new CountDownLatch(1);
+        private final CountDownLatch opened = new CountDownLatch(1);
+
+        String pass(final String reply) throws InterruptedException {
+            reached.countDown();
+            return opened.await(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS) ? reply : null;
+        }
+
+        void awaitReached() {
+            ProcessCluster.untilTrue("a request at the gate", () -> reached.getCount() == 0);
+        }
+
+        void open() {
+            opened.countDown();
+        }
+    }
+
+    private final ServerSocket server = new ServerSocket(FreePorts.nextRun(1), 50, InetAddress.getLoopbackAddress());
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final Map<String, Fault> faults = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final int port;
+
+    Wire(final int port) throws IOException {
+        this.port = port;
+        threads.execute(() -> {
+            try {
+                while (true) {
+                    final Socket client = server.accept();
+                    threads.execute(() -> serve(client));
+                }
+            } catch (IOException closed) {
+                threads.shutdownNow();
+            }
+        });
+    }
+
+    String address() {
+        return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    /** Applies to the requests that start with this text. */
+    void always(final String start, final Fault fault) {
+        faults.put(start, fault);
+    }
+
+    void once(final String start, final Fault fault) {
+        always(start, node -> faults.remove(start) != null ? fault.reply(node) : node.call());
+    }
+
+    /** Applies to the next read that has got a job. */
+    void onDelivery(final Fault fault) {
+        always("XREADGROUP", node -> {
+            final String reply = node.call();
+            return reply.contains("$") && faults.remove("XREADGROUP") != null ? fault.reply(() -> reply) : reply;
+        });
+    }
+
+    void heal() {
+        faults.clear();
+    }
+
+    List<String> requests(final String start) {
+        return requests.stream().filter(request -> request.startsWith(start)).toList();
+    }
+
+    /** Lets the program make progress, before a test asserts that something has not happened. */
+    void awaitMore(final String start, final int count) {
+        final int goal = requests(start).size() + count;
+        ProcessCluster.untilTrue(
+                count + " more of " + start, () -> requests(start).size() >= goal);
+    }
+
+    private void serve(final Socket client) {
+        try (client;
+                Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            client.setTcpNoDelay(true);
+            node.setTcpNoDelay(true);
+            final InputStream fromClient = new BufferedInputStream(client.getInputStream());
+            final InputStream fromNode = new BufferedInputStream(node.getInputStream());
+            while (true) {
+                final String frame = frame(fromClient);
+                final String request =
+                        frame.replaceAll("(^\\*\\d+)?\r\n\\$\\d+\r\n", " ").strip();
+                final Fault fault = faults.entrySet().stream()
+                        .filter(entry -> request.startsWith(entry.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findAny()
+                        .orElse(Callable::call);
+                requests.add(request);
+                final String reply = fault.reply(() -> {
+                    node.getOutputStream().write(frame.getBytes(ISO_8859_1));
+                    final String answer = frame(fromNode);
+                    return request.matches("STATUS|MEMBERS")
+                            ? answer.replaceAll(":" + port + "\\b", ":" + server.getLocalPort())
+                            : answer;
+                });
+                if (reply == null) {
+                    return;
+                }
+                client.getOutputStream().write(reply.getBytes(ISO_8859_1));
+            }
+        } catch (Exception closed) {
+            // The program, the node or the test has ended.
+        }
+    }
+
+    private static String frame(final InputStream in) throws IOException {
+        final StringBuilder text = new StringBuilder();
+        for (int next = 0; next != '\n'; text.append((char) next)) {
+            next = in.read();
+            if (next < 0) {
+                throw new EOFException();
+            }
+        }
+        final char kind = text.charAt(0);
+        final int count = "$=*~%".indexOf(kind) < 0
+                ? -1
+                : Integer.parseInt(text.substring(1).strip());
+        if (count >= 0 && (kind == '$' || kind == '=')) {
+            return text + new String(in.readNBytes(count + 2), ISO_8859_1);
+        }
+        for (int i = 0; i < (kind == '%' ? 2 * count : count); i++) {
+            text.append(frame(in));
+        }
+        return text.toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}

@@ -1,0 +1,178 @@
+package io.quorumlog.libraries;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Taking, running and reporting jobs. */
+@Tag("slow")
+final class WorkerRulesIT extends WiredScenarios {
+    @Test
+    void takesOnlyWhatItCanStartAndRenewsItInOneCommand() {
+        declare("");
+        final List<String> ids = numbers(5).stream().map(n -> add(n, "wait")).toList();
+        app.call("start", queue, "concurrency=3");
+        app.await("start", 3);
+        wire.awaitMore("XCLAIM", 1);
+        assertEquals(1, wire.requests("XREADGROUP").size());
+        assertEquals(3, pending().size());
+        assertFinds(".-" + app.process.pid() + "-.", pending().get(0));
+        assertFinds(String.join(" ", ids.subList(0, 3)) + " JUSTID IFOWNER", wire.requests("XCLAIM"));
+
+        // Neither the other jobs nor a read without a reply delay an acknowledgment.
+        wire.always("XREADGROUP", node -> "");
+        app.tell("0", "return");
+        awaitEquals(true, () -> wire.requests("XREADGROUP").size() > 1);
+        app.tell("1", "return");
+        awaitEquals(1, () -> pending().size());
+    }
+
+    @Test
+    void batchesAcknowledgmentsAndOnlyReadsWhenIdle() {
+        declare("");
+        app.call("sendAll", queue, 16, 0);
+        wire.once("XACK", node -> {
+            app.await("result", 16);
+            return node.call();
+        });
+        app.call("start", queue, "concurrency=16");
+        app.await("result", 16);
+        awaitPending();
+        assertTrue(wire.requests("XACK").size() < 8);
+        wire.awaitMore("XREADGROUP", 1);
+        final int before = wire.requests("X").size();
+        wire.awaitMore("XREADGROUP", 2);
+        wire.requests("X").stream().skip(before).forEach(request -> assertFinds("MAXCOUNT 16 BLOCK 1000", request));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"concurrency=1, a b 0 1", "rotate=yes, a 0 b 1"})
+    void takesQueuesInOrderOrInRotation(final String option, final String order) {
+        declare("");
+        app.call("declare", other);
+        app.call("sendAll", other, 2, 0);
+        add("a", "return");
+        add("b", "return");
+        app.call("start", queue + "," + other, option);
+        assertEquals(order, String.join(" ", app.await("start", 4)));
+    }
+
+    @Test
+    void noJobEndsTheWorker() {
+        work("attempts=1", "");
+        final List<String> poison = List.of("throw", "huge", "overflow", "odd", "json");
+        poison.forEach(step -> add(step, step));
+        add("hook", "return");
+        redis("XDEL", queue, running("deleted", "wait"));
+        app.await("result deleted LOST");
+        redis("XADD", queue, "* n foreign do show job-at soon __proto__ x");
+        app.await("result foreign DONE");
+        assertEquals("__proto__,do,n - 0", app.await("show"));
+        add("last", "sleep:50");
+        assertTrue(Long.parseLong(app.await("result last DONE")) >= 40);
+        awaitPending();
+        assertEquals(poison, values(dead, "n"));
+        poison.forEach(name -> app.await("result " + name + " FAILED"));
+        assertFinds("Error: boom", values(dead, "dead-letter-reason").get(0));
+        wire.requests("XNACK").forEach(request -> assertTrue(request.length() < 5000));
+        assertEquals("RUNNING", app.call("state"));
+    }
+
+    @Test
+    void onlyFailuresUseAttempts() {
+        work("", "concurrency=2");
+        add("a", "attempt,wait");
+        int runs = 0;
+        for (final String step : List.of("postpone:-5", "postpone:20", "retry:-5", "retry:20", "reject")) {
+            app.await("attempt a", ++runs);
+            app.tell("a", step);
+        }
+        awaitEquals(List.of("never"), () -> values(dead, "dead-letter-reason"));
+        assertEquals(List.of("1", "1", "1", "2", "3"), app.lines("attempt a"));
+        assertFinds("POSTPONED.*POSTPONED.*FAILED.*FAILED.*REJECTED", app.await("result a", 5));
+        add("b", "retry:9000000000000");
+        add("c", "postpone:" + HOUR);
+        awaitPending("/1", "/0");
+        assertFinds("FAIL DELAY " + Duration.ofDays(366).toMillis(), wire.requests("XNACK"));
+        assertFinds("SILENT DELAY " + HOUR + " ", wire.requests("XNACK"));
+    }
+
+    @Test
+    void followUpsAreAddedOnceOrTheJobFails() {
+        app.call("declare", other);
+        work("", "");
+        wire.once("EXEC", Wire.LOSE_REPLY);
+        add("a", "follow:" + other + ",followLater:" + other);
+        add("missing", "follow:" + other + ",follow:nowhere");
+        add("thrown", "follow:" + other + ",throw");
+        steal(running("stolen", "follow:" + other + ",deaf"));
+        app.tell("stolen", "return");
+        assertFinds("a DONE.*missing FAILED.*thrown FAILED.*stolen LOST", app.await("result", 4));
+        app.call("close");
+        assertEquals(List.of("a"), values(other, "n"));
+        assertEquals(List.of("a"), values(other + ":scheduled", "n"));
+        assertEquals(List.of("/1", "/1", "thief/2"), pending());
+        wire.requests("XACK").forEach(request -> assertFinds("IFOWNER", request));
+    }
+
+    @Test
+    void aTimeLimitFailsOnlyAHandlerThatThrows() {
+        work("attempts=1", "limit=200");
+        add("stops", "wait");
+        add("returns", "deaf");
+        app.await("canceled returns");
+        app.tell("returns", "return");
+        awaitPending();
+        assertEquals(List.of("stops"), values(dead, "n"));
+        assertFinds("time limit", values(dead, "dead-letter-reason"));
+    }
+
+    @Test
+    void aHandlerThatIgnoresItsTimeLimitKeepsItsPlaceButNotItsJob() {
+        work("timeout=1000", "limit=100");
+        running("a", "deaf");
+        app.awaitState("UNHEALTHY");
+        assertNotNull(redis("XREADGROUP GROUP workers thief BLOCK 15000 STREAMS", queue, ">"));
+        assertEquals(1, app.lines("start").size());
+        final int reads = wire.requests("XREADGROUP").size();
+        add("b", "return");
+        assertEquals("UNHEALTHY", app.call("state"));
+        assertEquals(reads, wire.requests("XREADGROUP").size());
+        app.tell("a", "return");
+        app.await("result b DONE");
+        app.awaitState("RUNNING");
+    }
+
+    @Test
+    void refusalsAreOutagesButADeletedQueueIsNot() {
+        work("", "");
+        int outages = 0;
+        for (final String code : List.of("OOM", "TRYAGAIN", "READONLY")) {
+            wire.always("XREADGROUP", node -> "-" + code + " not now\r\n");
+            wire.awaitMore("XREADGROUP", 4);
+            app.awaitState("WAITING");
+            wire.heal();
+            running(code, "return");
+            app.awaitState("RUNNING");
+            assertEquals(++outages, app.logged("waits for the cluster"));
+        }
+        app.begin("run", queue);
+        awaitEquals(
+                2L,
+                () -> wire.requests("XREADGROUP").stream()
+                        .map(read -> read.split(" ", -1)[3])
+                        .distinct()
+                        .count());
+        redis("DEL", queue);
+        assertFinds(queue, app.reply("error"));
+        app.awaitState("FAILED");
+        assertEquals(0, app.exit());
+    }
+}

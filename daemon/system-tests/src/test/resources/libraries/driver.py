@@ -1,0 +1,182 @@
+"""JavaDriver in Python."""
+
+import json
+import multiprocessing
+import os
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timezone
+from pathlib import Path
+
+from quorumlog import Jobs, Postpone, Reject, Retry, SendError, as_json
+
+FORK = multiprocessing.get_context("fork")
+
+
+def say(*words):
+    os.write(1, (" ".join(map(str, words)) + "\n").encode())
+
+
+def seconds(ms):
+    return int(ms) / 1000
+
+
+def unix_ms(when):
+    return round(when.timestamp() * 1000) if when else 0
+
+
+def options(given):
+    known = {
+        "group": ("group", str),
+        "timeout": ("timeout", seconds),
+        "backoff": ("backoff", seconds),
+        "attempts": ("attempts", int),
+        "maxInFlight": ("max_in_flight", int),
+        "orderBy": ("order_by", str),
+        "rate": ("rate", lambda count: (int(count), 1)),
+        "concurrency": ("concurrency", int),
+        "rotate": ("rotate", bool),
+        "limit": ("time_limit", seconds),
+        "grace": ("grace_period", seconds),
+    }
+    return {known[name][0]: known[name][1](value) for name, value in given.items()}
+
+
+def call(words):
+    global jobs, worker
+    pairs = [word.split("=", 1) for word in words if "=" in word]
+    fields = {name: bytes.fromhex(value[2:]) if value.startswith("0x") else value for name, value in pairs}
+    command, name, first, second, *_ = *words, "-", "-", "-"
+    if command == "connect":
+        jobs = Jobs(timeout=seconds(name))
+        return None
+    queue = jobs.queue(name)
+
+    def new_worker():
+        return jobs.worker(*map(jobs.queue, name.split(",")), on_result=on_result, **options(fields))
+
+    def send_in_child():
+        child = FORK.Process(target=lambda: queue.send(fields))
+        child.start()
+        child.join()
+
+    if command == "start":
+        worker = new_worker().start(handle)
+        return None
+    return {
+        "declare": lambda: jobs.declare(name, **options(fields)).name,
+        "send": lambda: queue.send(fields),
+        "sendInChild": send_in_child,
+        "sendValues": lambda: queue.send({"number": 17, "flag": True}),
+        "sendObject": lambda: queue.send({"thing": object()}),
+        "sendJson": lambda: queue.send(as_json(json.loads(fields["data"]))),
+        "sendOnce": lambda: queue.send_once(first, fields),
+        "sendAll": lambda: len(queue.send_all({"n": n, "pad": "x" * int(second)} for n in range(int(first)))),
+        "sendTogether": lambda: list(ThreadPoolExecutor().map(queue.send, [{"n": "a"}, {"n": "b"}])),
+        "sendIn": lambda: queue.send_in(seconds(first), fields),
+        "schedule": lambda: queue.schedule(first, datetime.fromtimestamp(seconds(second), timezone.utc), fields),
+        "every": lambda: queue.repeat(first, fields, every=seconds(second)),
+        "yearly": lambda: queue.repeat(first, fields, cron="0 9 1 7 *", zone=second),
+        "cancel": lambda: {True: "CANCELED", False: "NOT_FOUND", None: "UNKNOWN"}[queue.cancel(first)],
+        "scheduled": lambda: " ".join(f"{one.job.key or '-'}@{unix_ms(one.next_run)}" for one in queue.scheduled(1000)),
+        "run": lambda: new_worker().run(handle),
+        "state": lambda: worker.state.upper(),
+        "stop": lambda: worker.stop(),
+        "close": lambda: worker.close(),
+    }[command]()
+
+
+def field(job, name, otherwise):
+    return job.text(name) if name in job.fields else otherwise
+
+
+def on_result(result):
+    name = field(result.job, "n", "-")
+    say("result", name, result.outcome.upper(), round(result.duration * 1000))
+    assert name != "hook", "a faulty hook"
+
+
+def handle(job):
+    name = field(job, "n", "-")
+    say("start", name)
+    try:
+        perform(job, name, field(job, "do", "json" if "data" in job.fields else "return"))
+    finally:
+        say("end", name)
+
+
+def perform(job, name, steps):
+    for step in steps.split(","):
+        match step.split(":", 1):
+            case ["wait" | "deaf"]:
+                perform(job, name, await_steps(job, name, step == "deaf"))
+            case ["sleep", ms]:
+                job.sleep(seconds(ms))
+            case ["spin"]:
+                while not Path(name).exists():
+                    sum(range(100_000))
+            case ["throw"]:
+                raise AssertionError("boom")
+            case ["huge"]:
+                raise AssertionError("€" * 2_000_000)
+            case ["overflow"]:
+                perform(job, name, step)
+            case ["odd"]:
+                raise KeyboardInterrupt("\ud800")
+            case ["retry", ms]:
+                raise Retry(seconds(ms), "later")
+            case ["postpone", ms]:
+                raise Postpone(seconds(ms))
+            case ["reject"]:
+                raise Reject("never")
+            case ["follow", queue]:
+                job.follow_up(queue, {"n": name})
+            case ["followLater", queue]:
+                job.follow_up(queue, {"n": name}, delay=3600)
+            case ["attempt"]:
+                say("attempt", name, job.attempt())
+            case ["json"]:
+                say("json", json.dumps(job.json()).encode().hex())
+            case ["bytes", which]:
+                say("bytes", job.fields[which].hex())
+            case ["show"]:
+                say("show", ",".join(sorted(job.fields)), job.key or "-", unix_ms(job.due_at))
+            case ["terminateChild"]:
+                started = FORK.Event()
+                child = FORK.Process(target=lambda event: (event.set(), time.sleep(10)), args=[started])
+                child.start()
+                started.wait()
+                child.terminate()
+                child.join()
+                say("child", child.exitcode)
+            case ["close"]:
+                jobs.close()
+            case ["exit"]:
+                sys.exit(7)
+            case _:
+                assert step == "return", step
+
+
+def await_steps(job, name, ignores_cancellation):
+    file, has_heard = Path(name), False
+    while not file.exists():
+        if job.canceled.is_set() and not has_heard:
+            has_heard = True
+            say("canceled", name)
+            if not ignores_cancellation:
+                job.sleep()
+        time.sleep(0.01)
+    steps = file.read_text()
+    file.unlink()
+    return steps
+
+
+for line in sys.stdin:
+    try:
+        say("reply ok", call(line.split()) or "")
+    except SendError as error:
+        say(f"reply error added={len(error.added)} uncertain={error.uncertain}", error)
+    except Exception as error:
+        say("reply error", error)
+jobs.close()
