@@ -67,7 +67,16 @@ class Worker:
         In the main thread, SIGTERM and SIGINT close it.
         """
         numbers = (signal.SIGTERM, signal.SIGINT) if threading.current_thread() is threading.main_thread() else ()
-        previous = {number: signal.signal(number, lambda *_: self.stop()) for number in numbers}
+        pid = os.getpid()
+
+        def on_signal(number: int, frame: object) -> None:
+            if os.getpid() == pid:
+                self.stop()
+            else:  # A handler has forked this process, and may want to terminate it.
+                signal.signal(number, signal.SIG_DFL)
+                signal.raise_signal(number)
+
+        previous = {number: signal.signal(number, on_signal) for number in numbers}
         try:
             self.start(handler)
             while not self._receiver.ended.wait(0.2):
