@@ -21,7 +21,6 @@ import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -75,15 +74,15 @@ public final class InfoCommand implements Handler {
     private void parsePending(final ArgumentCursor arguments) {
         pendingFrom.set(arguments.at(4).bound(true));
         pendingCount = arguments.number("count", 1, Long.MAX_VALUE);
-        final List<String> names =
-                Arrays.stream(PendingState.values()).map(PendingState::text).toList();
+        final List<PendingState> states = List.of(PendingState.values());
+        final List<String> names = states.stream().map(PendingState::text).toList();
         while (arguments.hasNext()) {
             final int state =
                     names.indexOf(arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT));
             if (state < 0) {
                 arguments.fail("ERR a state must be one of " + String.join(", ", names));
             } else {
-                wantedStates.add(PendingState.values()[state]);
+                wantedStates.add(states.get(state));
             }
         }
     }

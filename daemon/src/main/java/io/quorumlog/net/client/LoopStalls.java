@@ -1,8 +1,10 @@
 package io.quorumlog.net.client;
 
 import io.quorumlog.connection.NodeContext;
+import org.jspecify.annotations.NullMarked;
 
 /** Notices that the loop has not run for so long that clients may have turned to other nodes. */
+@NullMarked
 public final class LoopStalls {
     private final long timeoutNs;
     private final long stallNs;

@@ -96,7 +96,7 @@ final class ScheduleMover {
             // Version 0.5 has given the time 0 also to the messages whose field it could not read.
             return next.timeMs() == 0 ? moveOnce(entry, index, settings) : schedule.replace(entry, next);
         }
-        return entry.isHeld() || next.isHeld() ? schedule.replace(entry, next) : addRun(entry, next, index, settings);
+        return (entry.isHeld() || next.isHeld()) ? schedule.replace(entry, next) : addRun(entry, next, index, settings);
     }
 
     /** Adds the message to the target and deletes it, in one atomic batch. */
