@@ -13,6 +13,8 @@ import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -68,7 +70,7 @@ class RecurrenceTest {
     private static void compare(final String fields, final ZoneId zone, final long changeMs) {
         final Recurrence rule = Recurrence.parse("cron " + fields + " " + zone);
         final long endMs = changeMs + SPAN_MS;
-        final TreeSet<Long> runs = watchClock(fields, zone, changeMs - SPAN_MS, endMs);
+        final NavigableSet<Long> runs = watchClock(fields, zone, changeMs - SPAN_MS, endMs);
         runs.add(endMs);
         for (long ms = changeMs - SPAN_MS; ms < endMs; ms += 15 * MINUTE_MS) {
             for (final long afterMs : new long[] {ms - 1, ms}) {
@@ -81,15 +83,15 @@ class RecurrenceTest {
     }
 
     /** An hourly job runs whenever the clock shows its time, and any other when the clock first reaches or passes it. */
-    private static TreeSet<Long> watchClock(
+    private static NavigableSet<Long> watchClock(
             final String fields, final ZoneId zone, final long fromMs, final long endMs) {
         final boolean isHourly = fields.split(" ", -1)[1].equals("*");
-        final TreeSet<Long> runs = new TreeSet<>();
+        final NavigableSet<Long> runs = new TreeSet<>();
         LocalDateTime unseen = LocalDateTime.ofInstant(Instant.ofEpochMilli(fromMs), zone);
         for (long ms = fromMs; ms < endMs; ms += MINUTE_MS) {
             final LocalDateTime shown = LocalDateTime.ofInstant(Instant.ofEpochMilli(ms), zone);
             for (unseen = isHourly ? shown : unseen; !unseen.isAfter(shown); unseen = unseen.plusMinutes(1)) {
-                if (RULES.get(fields).test(unseen)) {
+                if (Objects.requireNonNull(RULES.get(fields)).test(unseen)) {
                     runs.add(ms);
                 }
             }
