@@ -5,6 +5,7 @@ set -eu
 tools=$1/target/libraries
 cp "$(dirname "$0")"/driver.* .
 if [ "$2" = PYTHON ]; then
+    cp "$(dirname "$0")/celery_app.py" .
     "$tools/python/bin/python" -m pip install --no-index --no-build-isolation --no-deps --target . "$1/client/python"
 else
     PATH=$tools/nodejs/bin:$PATH

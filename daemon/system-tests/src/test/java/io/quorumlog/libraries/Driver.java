@@ -25,11 +25,11 @@ final class Driver {
     private final PrintStream input;
     private int calls;
 
-    Driver(final Language language, final Path parent, final Map<String, String> environment) throws IOException {
-        directory = Files.createTempDirectory(parent, language.name());
+    Driver(final String label, final ProcessBuilder builder, final Path parent, final Map<String, String> environment)
+            throws IOException {
+        directory = Files.createTempDirectory(parent, label);
         final Path output = directory.resolve("output");
-        final ProcessBuilder builder = language.driver()
-                .directory(directory.toFile())
+        builder.directory(directory.toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(directory.resolve("log").toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
@@ -115,7 +115,9 @@ final class Driver {
     }
 
     void kill() {
+        final List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly().onExit().join();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     void assertNoJobRanTwiceAtOnce() {

@@ -50,7 +50,7 @@ enum Language {
         };
     }
 
-    private ProcessBuilder installed(final String tool, final String driver) {
+    ProcessBuilder installed(final String tool, final String driver) {
         assumeTrue(Files.exists(TOOLS.resolve(tool)), tool + " is missing; run .ci/install");
         return new ProcessBuilder(
                 TOOLS.resolve(tool).toString(),

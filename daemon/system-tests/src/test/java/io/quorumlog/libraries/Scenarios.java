@@ -50,10 +50,15 @@ abstract class Scenarios {
     }
 
     Driver launch(final Language language, final Map<String, String> environment) {
+        final Driver driver = launch(language.name(), language.driver(), environment);
+        driver.call("connect", 60_000);
+        return driver;
+    }
+
+    Driver launch(final String name, final ProcessBuilder builder, final Map<String, String> environment) {
         try {
-            final Driver driver = new Driver(language, cluster().directory(), environment);
+            final Driver driver = new Driver(name, builder, cluster().directory(), environment);
             drivers.add(driver);
-            driver.call("connect", 60_000);
             return driver;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

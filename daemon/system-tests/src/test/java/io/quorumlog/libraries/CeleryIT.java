@@ -1,0 +1,306 @@
+package io.quorumlog.libraries;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real Celery workers on the installed package. The comments name reports on Celery's Redis and SQS transports. */
+@Tag("slow")
+final class CeleryIT extends Scenarios {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
+        cluster.setting("election-timeout-ms", 1500).startAll();
+        cluster.awaitLevel(9);
+    });
+
+    private int timeout = HOUR;
+    private String settings = "";
+
+    @Override
+    ProcessCluster cluster() {
+        return SHARED.get();
+    }
+
+    private Driver celery(final String... arguments) {
+        final ProcessBuilder builder = Language.PYTHON.installed("python/bin/python", "celery_app.py");
+        builder.command().addAll(List.of(arguments));
+        return launch(
+                "celery",
+                builder,
+                Map.of(
+                        "SERVERS",
+                        cluster().servers(),
+                        "QUEUE",
+                        queue,
+                        "TIMEOUT_MS",
+                        "" + timeout,
+                        "SETTINGS",
+                        settings));
+    }
+
+    /** It prefetches four tasks for each that it can run. */
+    private Driver worker(final String pool, final int concurrency) {
+        return celery("--quiet", "worker", "-P", pool, "-c", "" + concurrency, "-Q", queue + "," + other);
+    }
+
+    private static List<String> started(final Driver... workers) {
+        return Stream.of(workers)
+                .flatMap(worker -> worker.lines("start").stream())
+                .sorted()
+                .toList();
+    }
+
+    private static void stop(final Driver worker) {
+        worker.signal("TERM");
+        assertEquals(0, worker.exit());
+    }
+
+    private void assertAdded(final int count) {
+        assertFinds("entries-added, " + count + ",", redis("XINFO STREAM", queue));
+    }
+
+    /** Also kombu#1125: failed tasks kept their places in the prefetch. */
+    @ParameterizedTest
+    @ValueSource(strings = {"prefork", "threads", "solo"})
+    void tasksSucceedFailRetryAndAreRejected(final String pool) {
+        final Driver worker = worker(pool, 1);
+        final Driver app = celery();
+        app.call("[late.delay('f', 'fail') for _ in range(5)]");
+        app.call("late.delay('r', 'reject'), late.delay('q', 'requeue'), app.send_task('unknown')");
+        assertEquals("a", app.call("early.delay('a', 'retry').get(60, interval=0.05)"));
+        assertEquals("b", app.call("(late.s('b') | late.s().set(queue=QUEUE + '-other'))().get(60, interval=0.05)"));
+        awaitEquals(Collections.nCopies(3, "Celery has rejected the task"), () -> values(dead, "dead-letter-reason"));
+        awaitPending();
+        assertEquals("aabbfffffqqqr", String.join("", started(worker)));
+        assertFinds("redeliver, 30000, .*" + other + ":dead", redis("XINFO CONFIG", other, "workers"));
+    }
+
+    /** In celery#3802, #4002 and #9492, a shutdown doubled tasks. In #8875, it hid them until their timeout. */
+    @ParameterizedTest
+    @ValueSource(strings = {"prefork", "threads", "solo"})
+    void aWarmShutdownFinishesTheRunningTaskAndGivesBackTheOthers(final String pool) {
+        celery().call("late.delay('a', 'wait'), [early.delay(n) for n in range(5)]");
+        final Driver worker = worker(pool, 1);
+        worker.await("start a");
+        worker.signal("TERM");
+        worker.await("worker: Warm shutdown");
+        if (!pool.equals("solo")) {
+            awaitEquals(3, () -> Collections.frequency(pending(), "/0"));
+        }
+        worker.tell("a", "");
+        assertEquals(0, worker.exit());
+        assertEquals(List.of("a"), started(worker));
+        assertFinds("^\\[/0(, /0){2,3}]$", pending());
+        assertEquals(0, consumers());
+        assertAdded(6);
+    }
+
+    /** As in kombu#2049. */
+    @Test
+    void aColdShutdownAlsoGivesBackTheRunningTask() {
+        final Driver worker = worker("prefork", 1);
+        celery().call("late.delay('a', 'wait'), late.delay('b')");
+        worker.await("start a");
+        awaitEquals(2, () -> pending().size());
+        worker.signal("QUIT");
+        worker.exit();
+        assertEquals(List.of("/0", "/0"), pending());
+        assertAdded(2);
+    }
+
+    /** Otherwise, a task without acks_late would run again if its worker were killed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"prefork", "solo"})
+    void aRunningTaskDelaysNoAcknowledgment(final String pool) {
+        celery().call("late.delay('a'), early.delay('b', 'wait'), late.delay('c')");
+        worker(pool, 1).await("start b");
+        awaitEquals(1, () -> pending().size());
+    }
+
+    /** In celery#5935 and kombu#337, a task or a countdown that outlasted the timeout ran twice. */
+    @Test
+    void tasksAreRenewedWithAFullPrefetchUntilTheirWorkersAreKilled() {
+        timeout = 3000;
+        final Driver app = celery();
+        final List<Driver> busy = Stream.of("prefork", "threads", "solo")
+                .map(pool -> worker(pool, 1))
+                .toList();
+        app.call("[late.delay(n, 'wait') for n in range(12)]");
+        busy.forEach(worker -> worker.await("start"));
+        awaitEquals(12, () -> pending().size());
+        final List<String> owners = pending();
+        final Driver idle = worker("threads", 12);
+        app.call("late.apply_async(['later'], countdown=2 * TIMEOUT)");
+        idle.await("end later");
+        awaitEquals(owners, this::pending);
+        assertEquals(List.of("later"), started(idle));
+        busy.forEach(Driver::kill);
+        numbers(12).forEach(name -> idle.tell(name, ""));
+        awaitPending();
+        assertEquals(
+                Stream.concat(numbers(12).stream().sorted(), Stream.of("later")).toList(), started(idle));
+    }
+
+    @Test
+    void aLostChildFollowsCelerysRules() {
+        final Driver worker = worker("prefork", 2);
+        final Driver app = celery();
+        app.call("insistent.delay('a', 'die')");
+        app.fails("WorkerLostError", "late.delay('b', 'die').get(60)");
+        awaitEquals(1L, () -> redis("XLEN", dead));
+        awaitPending();
+        assertEquals(List.of("a", "a", "a", "b"), started(worker));
+    }
+
+    @Test
+    void aWorkerReplacesAChildThatIsKilledWhileIdle() {
+        final Driver worker = worker("prefork", 1);
+        final Driver app = celery();
+        app.call("late.delay('a').get(60)");
+        awaitPending();
+        final ProcessHandle child = worker.process.children().findAny().orElseThrow();
+        child.destroyForcibly();
+        awaitEquals(false, child::isAlive);
+        assertEquals("b", app.call("late.delay('b').get(30)"));
+    }
+
+    @Test
+    void dueTasksDoNotExceedThePrefetch() {
+        celery().call("[late.apply_async([n, 'wait'], countdown=0.1) for n in range(20)]");
+        final Driver first = worker("solo", 1);
+        first.await("start");
+        worker("threads", 20).await("start", 16);
+        assertEquals(List.of("0"), started(first));
+    }
+
+    /** Also kombu#1835: a shutdown hid a task that waited for its countdown. */
+    @Test
+    void etasWaitInTheClusterUntilAPurge() {
+        final Driver worker = worker("solo", 1);
+        final Driver app = celery();
+        app.call("late.apply_async(['naive'], eta=datetime(2100, 1, 1))");
+        app.call("late.apply_async(['zoned'], eta=datetime(2100, 1, 2, 9, tzinfo=app.timezone))");
+        app.call("late.apply_async(['hour'], countdown=3600)");
+        app.call("late.apply_async(['past'], eta=datetime(1999, 1, 1)).get(60)");
+        stop(worker);
+        assertEquals(List.of(), pending());
+        for (final String time : List.of("2100-01-01T00:00:00Z", "2100-01-02T00:00:00Z")) {
+            assertFinds(", " + Instant.parse(time).toEpochMilli(), redis("XINFO SCHEDULED", scheduled, 10));
+        }
+        final String released = add("released", "nothing");
+        redis("XREADGROUP GROUP workers c STREAMS", queue, ">");
+        redis("XNACK", queue, "workers SILENT IDS 1", released);
+        app.call("late.delay('ready')");
+        assertFinds("^5 messages", celery("purge", "-f").await("Purged"));
+        assertEquals(0L, redis("XLEN", scheduled));
+        celery("beat");
+        assertEquals(
+                List.of("tick", "tick"), worker("solo", 1).await("start", 2).subList(0, 2));
+        assertEquals(0L, redis("XLEN", dead));
+    }
+
+    /** In kombu#2421, such a message ended every worker. */
+    @Test
+    void malformedMessagesBecomeDeadLetters() {
+        final Driver app = celery();
+        app.call("late.delay('a')");
+        final String task = values(queue, "data").get(0).replace(" ", "");
+        redis("XDEL", queue, add("deleted", "nothing"));
+        add("foreign", "nothing");
+        for (final String data : List.of("text", "{}", task.replace("\"id\"", "\"other\""))) {
+            redis("XADD", queue, "* data", data);
+        }
+        app.call("late.delay('b')");
+        assertEquals(List.of("a", "b"), worker("prefork", 1).await("end", 2));
+        awaitEquals(4L, () -> redis("XLEN", dead));
+    }
+
+    @Test
+    void controlEventsAndPrioritiesNeitherHangNorLoseATask() {
+        settings = "'worker_send_task_events': True, 'task_send_sent_event': True";
+        final Driver app = celery();
+        app.call("[late.apply_async([n], priority=n) for n in (5, 0, 9)]");
+        assertEquals(1, app.logged("UserWarning: quorumlog ignores a task's priority"));
+        final Object streams = redis("KEYS *celery*");
+        final Driver worker = worker("prefork", 1);
+        for (final String call : List.of(
+                "control.ping()",
+                "control.revoke('a')",
+                "control.inspect().active()",
+                "events.Receiver(app.connection()).capture()")) {
+            app.fails("remote control, events and rpc:// do not work", "app." + call);
+        }
+        app.fails("no queue is bound", "late.apply_async(['lost'], exchange='nowhere', routing_key='k')");
+        assertEquals(List.of("5", "0", "9"), worker.await("end", 3));
+        stop(worker);
+        assertEquals(streams, redis("KEYS *celery*"));
+        assertAdded(3);
+    }
+
+    /** A worker would add a permanent queue for each producer's results. */
+    @Test
+    void rpcIsRefused() {
+        celery().call("late.delay('a')");
+        settings = "'result_backend': 'rpc://'";
+        final Driver worker = worker("solo", 1);
+        celery().fails("rpc:// do not work", "late.delay('b')");
+        assertNotEquals(0, worker.exit());
+        assertEquals(1, worker.logged("rpc:// do not work"));
+        assertEquals(List.of(), started(worker));
+        assertAdded(1);
+    }
+
+    /** In kombu#113, tasks vanished after a key was deleted. */
+    @Test
+    void aDeletedQueueEndsItsWorkerAndFailsItsProducer() {
+        final Driver worker = worker("threads", 1);
+        final Driver app = celery();
+        app.call("late.delay('a').get(60)");
+        redis("DEL", queue);
+        app.fails("nothing was added", "late.delay('b')");
+        assertNotEquals(0, worker.exit());
+        assertEquals(1, worker.logged("Unrecoverable error"));
+    }
+
+    /** In celery#8030 and #1789, a worker stopped reading or lost tasks after it had reconnected. */
+    @Test
+    void everyTaskRunsOnceThroughAKilledLeaderAndARestart() {
+        final Driver[] workers = {worker("prefork", 2), worker("threads", 1), worker("solo", 1)};
+        final Driver app = celery();
+        Stream.of(workers).forEach(worker -> worker.await("ready"));
+        final String send = "[(early, late)[n %% 2].apply_async([n, 'retry'], countdown=n %% 3) for n in range(%s)]";
+        final int leader = cluster().awaitLeader();
+        app.begin(send.formatted("150"));
+        workers[0].await("start");
+        cluster().kill(leader);
+        app.reply("ok");
+        cluster().killAll();
+        app.begin(send.formatted("150, 200"));
+        cluster().startAll();
+        app.reply("ok");
+        ProcessCluster.untilTrue("all runs", () -> started(workers).size() >= 400);
+        awaitPending();
+        Stream.of(workers).parallel().forEach(CeleryIT::stop);
+        assertEquals(
+                numbers(200).stream()
+                        .flatMap(name -> Stream.of(name, name))
+                        .sorted()
+                        .toList(),
+                started(workers));
+        assertAdded(400);
+        assertEquals(0L, redis("XLEN", scheduled));
+        assertEquals(0L, redis("XLEN", dead));
+    }
+}

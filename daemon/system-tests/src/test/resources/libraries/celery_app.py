@@ -1,0 +1,67 @@
+"""CeleryIT's application. With arguments, it is the celery command. Without, it evaluates each line of its input."""
+
+import ast
+import datetime
+import os
+import signal
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+import celery
+from celery.bin.celery import celery as command
+from celery.exceptions import Reject
+
+QUEUE = os.environ["QUEUE"]
+TIMEOUT = int(os.environ["TIMEOUT_MS"]) / 1000
+
+app = celery.Celery("test")
+app.conf.update(
+    broker_transport="quorumlog.celery:Transport",
+    broker_transport_options={
+        "servers": os.environ["SERVERS"],
+        "queues": {QUEUE: {"timeout": TIMEOUT, "backoff": TIMEOUT, "attempts": 3}},
+    },
+    result_backend=f"file://{Path.cwd().parent}",
+    task_default_queue=QUEUE,
+    timezone="Asia/Tokyo",
+    worker_lost_wait=1,
+    beat_schedule={"tick": {"task": "late", "schedule": 0.5, "args": ["tick"]}},
+)
+app.conf.update(ast.literal_eval("{" + os.environ["SETTINGS"] + "}"))
+
+
+def say(*words: object) -> None:
+    os.write(1, (" ".join(map(str, words)) + "\n").encode())
+
+
+def run(task: Any, name: object, step: str = "") -> object:
+    say("start", name)
+    while step == "wait" and not Path(str(name)).exists():
+        time.sleep(0.02)
+    say("end", name)
+    if step == "retry" and not task.request.retries:
+        raise task.retry(countdown=0.5)
+    if step in ("reject", "requeue"):
+        raise Reject(requeue=step == "requeue")
+    if step == "fail":
+        raise ValueError(name)
+    if step == "die":
+        os.kill(os.getpid(), signal.SIGKILL)
+    return name
+
+
+early = app.task(run, name="early", bind=True)
+late = app.task(run, name="late", bind=True, acks_late=True)
+insistent = app.task(run, name="insistent", bind=True, acks_late=True, reject_on_worker_lost=True)
+celery.signals.worker_ready.connect(lambda **_: say("ready"), weak=False)
+
+if sys.argv[1:]:
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGQUIT])  # A JVM's children inherit it blocked.
+    command(["--app", "__main__:app", *sys.argv[1:]])
+for line in sys.stdin:
+    try:
+        say("reply ok", eval(line, {**globals(), "datetime": datetime.datetime}))
+    except Exception as error:
+        say("reply error", repr(error))
