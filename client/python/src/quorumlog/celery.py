@@ -8,6 +8,8 @@ The options are the arguments of `Jobs`. The option "queues" maps a queue's name
 
 import contextlib
 import os
+import socket
+import threading
 import time
 import uuid
 import warnings
@@ -27,7 +29,7 @@ from ._jobs import Jobs
 from ._ledger import DONE, GIVE_BACK, Held, Ledger, Report
 from ._link import log
 from ._queue import Queue
-from ._receiver import Receiver
+from ._receiver import Receiver, spawn
 from ._run import reason
 
 __all__ = ["Transport"]
@@ -35,8 +37,7 @@ __all__ = ["Transport"]
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
 _UNSUPPORTED = "quorumlog has no broadcasts or temporary queues, so remote control, events and rpc:// do not work"
 _UNLIMITED_PREFETCH = 1000
-# Celery sends its acknowledgments only between two waits, so those must be short while the prefetch is full.
-_FULL_WAIT = 0.005
+_POLL = 0.01
 
 
 @contextlib.contextmanager
@@ -55,11 +56,11 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def __init__(self, connection: "Transport", **options: Any) -> None:
         super().__init__(connection, **options)
         self._pid = os.getpid()
-        # By their queues. If those change, the earlier receivers still renew their tasks.
-        self._receivers: dict[tuple[str, ...], Receiver] = {}
+        # With their reading threads. If the queues change, the earlier receivers still renew their tasks.
+        self._receivers: dict[Receiver, threading.Thread] = {}
+        self._current: Receiver | None = None
         self._arrived: deque[tuple[Ledger, Held]] = deque()
         self._unacknowledged: dict[str, tuple[Ledger, Held]] = {}
-        self._failures = 0
 
     def queue_declare(self, queue: str | None = None, passive: bool = False, **options: Any) -> Any:
         if not queue or options.get("auto_delete") or options.get("exclusive"):
@@ -121,21 +122,41 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def basic_consume(self, queue: str, no_ack: bool, *arguments: Any, **options: Any) -> Any:
         if no_ack:
             raise OperationalError("quorumlog needs acknowledgments, so no_ack is not supported")
+        self._stop_reading()
         return super().basic_consume(queue, no_ack, *arguments, **options)
+
+    def basic_cancel(self, consumer_tag: str) -> None:
+        super().basic_cancel(consumer_tag)
+        self._stop_reading()
+
+    def _stop_reading(self) -> None:
+        if self._current and self._pid == os.getpid():
+            self._current.ledger.close()
+            self._current = None
+            while self._arrived:
+                ledger, held = self._arrived.popleft()
+                ledger.end_run(held, None if held.cancellation else GIVE_BACK)
+
+    def has_task(self) -> bool:
+        """Starts reading if necessary, and raises the error that has ended it."""
+        if not self._active_queues:
+            return False
+        receiver = self._current = self._current or self._start_reading()
+        receiver.ledger.places = self._places()
+        if receiver.failure is not None:
+            raise OperationalError(str(receiver.failure)) from receiver.failure
+        return bool(self._arrived)
+
+    def _places(self) -> int:
+        return self.qos.prefetch_count or _UNLIMITED_PREFETCH
 
     def receive(self) -> bool:
         """Passes one task to Celery, and returns whether there was one."""
-        receiver = self._receiver()
-        receiver.ledger.places = self.qos.prefetch_count or _UNLIMITED_PREFETCH
-        if not self._arrived:
-            self._failures = receiver.attempt(lambda: receiver.fetch(_FULL_WAIT), self._failures)
-        if receiver.failure is not None:
-            raise OperationalError(str(receiver.failure)) from receiver.failure
-        if not self._arrived:
+        if not self.has_task():
             return False
         ledger, held = self._arrived.popleft()
-        if held.cancellation or held.queue not in self._active_queues:
-            ledger.end_run(held, None if held.cancellation else GIVE_BACK)
+        if held.cancellation:
+            ledger.end_run(held, None)
             return False
         try:
             message = json.loads(held.fields["data"])
@@ -149,19 +170,18 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         self.connection._deliver(message, held.queue)
         return True
 
-    def _receiver(self) -> Receiver:
+    def _start_reading(self) -> Receiver:
         def start(held: Held) -> Job:
             self._arrived.append((ledger, held))
+            self.connection.wake()
             return Job(held.queue, held.id, held.fields, lambda: 0)
 
-        names = tuple(self._active_queues)
-        if names not in self._receivers:
-            ledger = Ledger(1, start)
-            rotates = self.connection.client.transport_options.get("queue_order_strategy") != "priority"
-            receiver = Receiver([self.connection.declared(name) for name in names], ledger, rotates)
-            receiver.start()
-            self._receivers[names] = receiver
-        return self._receivers[names]
+        ledger = Ledger(self._places(), start)
+        rotates = self.connection.client.transport_options.get("queue_order_strategy") != "priority"
+        receiver = Receiver([self.connection.declared(name) for name in self._active_queues], ledger, rotates)
+        receiver.start()
+        self._receivers[receiver] = spawn("reader", lambda: receiver.repeat(receiver.fetch, lambda: ledger.is_closing))
+        return receiver
 
     def basic_ack(self, delivery_tag: str, multiple: bool = False) -> None:
         self._report(delivery_tag, DONE)
@@ -184,13 +204,11 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def close(self) -> None:
         # A forked child must leave its parent's tasks alone.
         if not self.closed and self._pid == os.getpid():
-            for receiver in self._receivers.values():
-                receiver.ledger.close()
+            self._stop_reading()
             self.basic_recover()
-            for ledger, held in self._arrived:
-                ledger.end_run(held, GIVE_BACK)
             deadline = time.monotonic() + 5
-            for receiver in self._receivers.values():
+            for receiver, reader in self._receivers.items():
+                reader.join(max(0, deadline - time.monotonic()))
                 receiver.finish(deadline)
         super().close()
 
@@ -199,6 +217,8 @@ class Transport(virtual.Transport):  # type: ignore[misc]
     Channel = Channel
     driver_type = driver_name = "quorumlog"
     connection_errors = (*virtual.Transport.connection_errors, ConnectionError)
+    # Without its event loop, Celery uses a prefork pool that hangs after an idle child is killed.
+    implements = virtual.Transport.implements.extend(asynchronous=True)
 
     def __init__(self, client: Any, **options: Any) -> None:
         super().__init__(client, **options)
@@ -206,19 +226,47 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         self.jobs = Jobs(**{name: given[name] for name in _CONNECTION_OPTIONS if name in given})
         self._options_by_queue = given.get("queues", {})
         self._declared: dict[str, Queue] = {}
+        self._waker: socket.socket | None = None
+        self._registrations = contextlib.ExitStack()
 
     def declared(self, name: str) -> Queue:
         if name not in self._declared:
             self._declared[name] = self.jobs.declare(name, **self._options_by_queue.get(name, {}))
         return self._declared[name]
 
+    def register_with_event_loop(self, connection: Any, loop: Any) -> None:
+        def on_tick() -> None:
+            if any(channel.has_task() for channel in self.channels):
+                self.wake()
+
+        def on_readable() -> None:
+            woken.recv(4096)
+            self._receive()
+
+        woken, waker = (self._registrations.enter_context(end) for end in socket.socketpair())
+        waker.setblocking(False)
+        self._waker = waker
+        loop.add_reader(woken, on_readable)
+        loop.on_tick.add(on_tick)
+        self._registrations.callback(loop.remove, woken)
+        self._registrations.callback(loop.on_tick.discard, on_tick)
+
+    def wake(self) -> None:
+        if self._waker:
+            with contextlib.suppress(OSError):  # It is full or closed.
+                self._waker.send(b"!")
+
+    def _receive(self) -> bool:
+        return any([channel.receive() for channel in self.channels])
+
     def drain_events(self, connection: Any, timeout: float | None = None) -> None:
-        """It may time out early, because Celery's worker has to send its acknowledgments."""
-        while not any([channel.receive() for channel in self.channels if channel._active_queues]):
-            time.sleep(_FULL_WAIT)
+        """For workers without an event loop. It may time out early, so that they can send their acknowledgments."""
+        while not self._receive():
+            time.sleep(_POLL)
             if timeout is not None:
                 raise TimeoutError
 
     def close_connection(self, connection: Any) -> None:
         super().close_connection(connection)
+        self._registrations.close()
         self.jobs._link._drop_idle()  # kombu may connect this transport again.
