@@ -161,6 +161,8 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         try:
             message = json.loads(held.fields["data"])
             tag = message["properties"]["delivery_tag"] = uuid.uuid4().hex
+            # Celery would raise its prefetch for each task with an ETA, and take all that are due.
+            message.get("headers", {}).pop("eta", None)
             self.Message(message, channel=self)
         except Exception as error:
             log.warning("%s is no Celery task, and becomes a dead letter: %r", held.run, error)
