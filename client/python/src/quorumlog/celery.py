@@ -18,6 +18,8 @@ from collections.abc import Iterator
 from datetime import datetime, timezone
 from typing import Any
 
+from celery import signals
+from celery.worker import state
 from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 from kombu.utils import json
@@ -48,6 +50,33 @@ def _celery_errors() -> Iterator[None]:
     except JobsError as error:
         cause = error.__cause__ if isinstance(error, SendError) and not error.uncertain else error
         raise (ConnectionError if cause and is_outage(cause) else OperationalError)(str(error)) from error
+
+
+class _Worker:
+    """This process's Celery worker, if the celery command has started one on this transport."""
+
+    concurrency: int | None = None
+    has_threads = False
+
+    @classmethod
+    def adapt(cls, instance: Any, **details: Any) -> None:
+        if not isinstance(instance.consumer.conninfo.transport, Transport):
+            return
+        cls.concurrency = instance.max_concurrency or instance.concurrency
+        cls.has_threads = not instance.pool_cls.uses_semaphore
+        # Celery defers acknowledgments to its loop, which a solo task or a shutdown stops. Ours are thread-safe.
+        instance.consumer.call_soon = lambda call, *arguments, **options: call(*arguments, **options)
+
+    @classmethod
+    def can_start_task(cls) -> bool:
+        """Prefetched tasks wait in the channel, because a pool would also run those that are lost or given back."""
+        if cls.concurrency is None:
+            return True
+        is_stopping = state.should_stop is not None or state.should_terminate is not None
+        return not is_stopping and len(state.reserved_requests) < cls.concurrency
+
+
+signals.celeryd_after_setup.connect(_Worker.adapt, weak=False)
 
 
 class Channel(virtual.Channel):  # type: ignore[misc]
@@ -145,7 +174,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         receiver.ledger.places = self._places()
         if receiver.failure is not None:
             raise OperationalError(str(receiver.failure)) from receiver.failure
-        return bool(self._arrived)
+        return bool(self._arrived) and _Worker.can_start_task()
 
     def _places(self) -> int:
         return self.qos.prefetch_count or _UNLIMITED_PREFETCH
@@ -252,6 +281,8 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         loop.on_tick.add(on_tick)
         self._registrations.callback(loop.remove, woken)
         self._registrations.callback(loop.on_tick.discard, on_tick)
+        if _Worker.has_threads:  # The end of a thread's task does not wake the loop.
+            self._registrations.callback(loop.call_repeatedly(_POLL, lambda: None).cancel)
 
     def wake(self) -> None:
         if self._waker:
