@@ -198,7 +198,11 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             ledger.end_run(held, ("FATAL", *reason(f"it is no Celery task: {error!r}")))
             return False
         self._unacknowledged[tag] = ledger, held
-        self.connection._deliver(message, held.queue)
+        try:
+            self.connection._deliver(message, held.queue)
+        except Exception as error:  # If it ended the worker, it would be given back and end the next one too.
+            log.exception("Celery cannot handle %s, so it becomes a dead letter", held.run)
+            self._report(tag, ("FATAL", *reason(f"Celery cannot handle it: {error!r}")))
         return True
 
     def _start_reading(self) -> Receiver:
