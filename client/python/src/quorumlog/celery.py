@@ -19,6 +19,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from celery import signals
+from celery.backends.rpc import RPCBackend
 from celery.worker import state
 from kombu.exceptions import OperationalError
 from kombu.transport import virtual
@@ -62,6 +63,9 @@ class _Worker:
     def adapt(cls, instance: Any, **details: Any) -> None:
         if not isinstance(instance.consumer.conninfo.transport, Transport):
             return
+        if isinstance(instance.app.backend, RPCBackend):
+            log.critical(_UNSUPPORTED)
+            raise SystemExit(1)  # Celery would only log an Exception.
         cls.concurrency = instance.max_concurrency or instance.concurrency
         cls.has_threads = not instance.pool_cls.uses_semaphore
         # Celery defers acknowledgments to its loop, which a solo task or a shutdown stops. Ours are thread-safe.
