@@ -2,12 +2,12 @@ package io.quorumlog.bench.jobs;
 
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.openjdk.jmh.annotations.Level;
 
 /** A queue with redelivery, dead letters and the removal of finished jobs. */
 final class QuorumLogBroker implements Broker {
