@@ -1,0 +1,104 @@
+package io.quorumlog.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.quorumlog.test.QuorumLogCluster;
+import java.io.BufferedReader;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uses the library as an application's own test would. */
+@Tag("slow")
+@Tag("core")
+@Timeout(120)
+class WorkerIT {
+    @RegisterExtension
+    static final QuorumLogCluster cluster = QuorumLogCluster.ofOne();
+
+    @Test
+    void aWorkerRetriesAJobAndRunsItsFollowUp() throws InterruptedException {
+        final BlockingQueue<String> results = new LinkedBlockingQueue<>();
+        try (Jobs jobs = Jobs.connect(cluster.redisUri().toString())) {
+            final JobQueue orders = jobs.declare("orders");
+            orders.send(Map.of("item", "tea"));
+            jobs.worker(orders, jobs.declare("mail"))
+                    .onResult(result -> results.add(result.job().queue() + " " + result.outcome()))
+                    .start(job -> {
+                        if (job.queue().equals("orders")) {
+                            job.followUp("mail", job.fields());
+                            if (job.attempt() == 1) {
+                                throw JobFailure.retryIn(Duration.ZERO, "busy");
+                            }
+                        }
+                    });
+            assertEquals(
+                    List.of("orders FAILED", "orders DONE", "mail DONE"),
+                    List.of(results.take(), results.take(), results.take()));
+        }
+        assertNull(results.poll());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Z", "UTC", "+02:00", "GMT-3", "Asia/Tokyo"})
+    void theClusterTakesEachKindOfZone(final ZoneId zone) {
+        try (Jobs jobs = Jobs.connect(cluster.servers())) {
+            final JobQueue reports = jobs.declare("reports");
+            reports.repeat("daily", Rule.cron("0 9 * * *", zone), Map.of());
+            assertEquals(
+                    9,
+                    reports.scheduled(1)
+                            .get(0)
+                            .nextRun()
+                            .orElseThrow()
+                            .atZone(zone)
+                            .getHour());
+        }
+    }
+
+    @Test
+    void sigtermAlsoWaitsForTheWorkersThatWereStartedBeforeRun() throws Exception {
+        final String classes = System.getProperty("java.class.path");
+        final Process process = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        classes,
+                        TwoWorkers.class.getName(),
+                        cluster.servers())
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            assertEquals(List.of("started", "started"), List.of(output.readLine(), output.readLine()));
+            process.toHandle().destroy();
+            assertEquals("finished", output.readLine());
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    static final class TwoWorkers {
+        public static void main(final String[] arguments) {
+            try (Jobs jobs = Jobs.connect(arguments[0])) {
+                jobs.declare("long").send(Map.of());
+                jobs.declare("short").send(Map.of());
+                jobs.worker(jobs.queue("long")).start(job -> {
+                    System.out.println("started");
+                    Thread.sleep(4000);
+                    System.out.println("finished");
+                });
+                jobs.worker(jobs.queue("short")).run(job -> System.out.println("started"));
+            }
+        }
+    }
+}
