@@ -311,11 +311,16 @@ public final class Worker implements AutoCloseable {
 
         /**
          * Runs a worker until the JVM shuts down, as at SIGTERM, until the client is closed, or until this thread is interrupted. It is
-         * meant for {@code main}, and throws a {@link JobsException} if the worker fails.
+         * meant for {@code main}, and throws a {@link JobsException} if the worker fails. A shutdown also closes the client's other workers.
          */
         public void run(final JobHandler handler) {
             final Worker worker = new Worker(this, handler);
-            final Thread hook = thread("shutdown", false, worker::close);
+            final Thread hook = thread("shutdown", false, () -> {
+                worker.stop();
+                jobs.workers.forEach(Worker::stop);
+                jobs.workers.forEach(Worker::close);
+                worker.close();
+            });
             Runtime.getRuntime().addShutdownHook(hook);
             try {
                 worker.start(timeLimit);
