@@ -28,7 +28,15 @@ public final class QuorumLogAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     Jobs quorumlogJobs(final QuorumLogProperties properties) {
-        return Jobs.connect(properties.connection(), properties.sendTimeout());
+        final Jobs jobs = Jobs.connect(properties.connection(), properties.sendTimeout());
+        try {
+            // Another bean's constructor may send to a queue, or declare it with the defaults.
+            properties.queues().forEach((name, queue) -> jobs.declare(name, queue.options()));
+        } catch (RuntimeException e) {
+            jobs.close();
+            throw e;
+        }
+        return jobs;
     }
 
     @Bean
