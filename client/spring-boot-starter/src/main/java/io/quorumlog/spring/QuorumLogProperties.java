@@ -1,5 +1,7 @@
 package io.quorumlog.spring;
 
+import static java.time.temporal.ChronoUnit.SECONDS;
+
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Rule;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
 
 /**
  * The properties under {@code quorumlog}. Those of the connection also come from the CLI's variables, such as {@code QUORUMLOG_SERVERS}.
@@ -36,8 +39,8 @@ public record QuorumLogProperties(
         @Nullable String tlsCa,
         @Nullable String tlsCert,
         @Nullable String tlsKey,
-        @DefaultValue("30s") Duration sendTimeout,
-        @DefaultValue("20s") Duration gracePeriod,
+        @DurationUnit(SECONDS) @DefaultValue("30s") Duration sendTimeout,
+        @DurationUnit(SECONDS) @DefaultValue("20s") Duration gracePeriod,
         @DefaultValue("true") boolean workersEnabled,
         @DefaultValue Map<String, Queue> queues,
         @DefaultValue Map<String, Recurring> recurring) {
@@ -45,13 +48,13 @@ public record QuorumLogProperties(
     /** The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. */
     public record Queue(
             @Nullable String group,
-            @Nullable Duration timeout,
-            @Nullable Duration backoff,
+            @DurationUnit(SECONDS) @Nullable Duration timeout,
+            @DurationUnit(SECONDS) @Nullable Duration backoff,
             @Nullable Integer attempts,
             @Nullable Integer maxInFlight,
             @Nullable String orderBy,
             @Nullable Integer rate,
-            @DefaultValue("1s") Duration rateSpan) {
+            @DurationUnit(SECONDS) @DefaultValue("1s") Duration rateSpan) {
         QueueOptions options() {
             QueueOptions options = QueueOptions.defaults();
             options = group == null ? options : options.group(group);
@@ -69,7 +72,7 @@ public record QuorumLogProperties(
             @DefaultValue("") String queue,
             @Nullable String cron,
             @Nullable ZoneId zone,
-            @Nullable Duration every,
+            @DurationUnit(SECONDS) @Nullable Duration every,
             @DefaultValue Map<String, String> fields) {
         Rule rule(final String key) {
             if (!queue.isEmpty() && cron != null && zone != null && every == null) {
