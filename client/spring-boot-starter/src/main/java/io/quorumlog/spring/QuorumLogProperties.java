@@ -31,7 +31,7 @@ import org.springframework.boot.convert.DurationUnit;
  * @param queues the queues to declare at startup, by their names
  * @param recurring the recurring jobs to register at startup, by their keys
  */
-@ConfigurationProperties("quorumlog")
+@ConfigurationProperties(prefix = "quorumlog", ignoreUnknownFields = false)
 public record QuorumLogProperties(
         @DefaultValue List<String> servers,
         @Nullable String user,
