@@ -4,6 +4,7 @@ import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
@@ -39,6 +40,9 @@ final class ListenerMethod implements JobHandler {
                                 .count()
                         <= 1,
                 "it can take a Job and one payload");
+        Assert.isTrue(
+                !AopUtils.isCglibProxy(bean) || !Modifier.isFinal(declared.getModifiers()),
+                "it must not be final, because its bean has a proxy");
         method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         ReflectionUtils.makeAccessible(method);
     }
