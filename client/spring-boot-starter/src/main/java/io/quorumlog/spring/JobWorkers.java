@@ -130,6 +130,11 @@ final class JobWorkers
     }
 
     @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }
