@@ -41,6 +41,10 @@ final class HeldJob {
     @Nullable
     Thread thread;
 
+    /** The thread of its last run, which also calls the listener. */
+    @Nullable
+    Thread runner;
+
     long startedNs;
 
     @Nullable

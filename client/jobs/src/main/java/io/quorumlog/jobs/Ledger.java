@@ -161,6 +161,7 @@ final class Ledger {
 
     synchronized void enterHandler(final HeldJob job) {
         job.thread = Thread.currentThread();
+        job.runner = job.thread;
         if (job.cancellation != null) {
             job.thread.interrupt();
         }

@@ -5,9 +5,12 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,6 +47,9 @@ public final class Worker implements AutoCloseable {
     private static final Duration CLOSING_END = Duration.ofMillis(4500);
 
     private static final ThreadLocal<Boolean> IS_HANDLER_THREAD = ThreadLocal.withInitial(() -> false);
+
+    /** These must not wait for each other. */
+    private static final Set<@Nullable Thread> CLOSING_HANDLERS = Collections.synchronizedSet(new HashSet<>());
 
     final Link link;
     final Ledger ledger;
@@ -217,13 +223,27 @@ public final class Worker implements AutoCloseable {
 
     /**
      * Takes no further jobs, and waits for the running ones. After the grace period, it cancels them, and gives back those that stop.
-     * It returns at most five seconds later, even in an outage. In a handler, it does not wait.
+     * It returns at most five seconds later, even in an outage. In a handler, it waits only for the other jobs.
      */
     @Override
     public void close() {
         stop();
         if (!isInHandler()) {
             awaitEnd();
+            return;
+        }
+        CLOSING_HANDLERS.add(Thread.currentThread());
+        try {
+            poll(
+                    () -> hasEnded()
+                            || !ledger.any(job -> job.report != null
+                                    || (job.run != null
+                                            && !CLOSING_HANDLERS.contains(job.runner)
+                                            && !isExiting(job.thread))),
+                    System.nanoTime(),
+                    REPORTS_END);
+        } finally {
+            CLOSING_HANDLERS.remove(Thread.currentThread());
         }
     }
 
