@@ -138,10 +138,15 @@ final class Ledger {
     }
 
     private void start(final HeldJob job) {
-        job.awaitsStart = false;
         job.cancellation = null;
         job.startedNs = System.nanoTime();
-        job.run = starter.apply(job);
+        try {
+            job.run = starter.apply(job);
+            job.awaitsStart = false;
+        } catch (OutOfMemoryError e) {
+            // No thread can be created now. The next renewal tries again.
+            job.awaitsStart = true;
+        }
     }
 
     /** Takes the next step for a job that may have neither a run nor a report left. */
