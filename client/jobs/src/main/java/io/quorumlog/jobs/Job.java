@@ -95,7 +95,10 @@ public final class Job {
         return attempt.getAsInt();
     }
 
-    /** Returns whether the handler should stop, because it has lost the job, or its time limit or the grace period is over. */
+    /**
+     * Returns whether the handler should stop, because it has lost the job, or its time limit or the grace period is over. Stop by
+     * throwing: a handler that returns has finished its job, which then never runs again.
+     */
     public boolean isCanceled() {
         return isCanceled;
     }
