@@ -254,7 +254,9 @@ public final class MetricsText {
         samples.accept(GroupLags.Group::lag);
         metric("group_pending_messages", GAUGE, "On the leader: unacknowledged messages.");
         samples.accept(GroupLags.Group::pending);
-        metric("group_deferred", GAUGE, "On the leader: 1 while the group is not meant to deliver.");
+        if (groups.stream().anyMatch(GroupLags.Group::isDeferred)) {
+            metric("group_deferred", GAUGE, "On the leader: 1 while the group is not meant to deliver.");
+        }
         for (int i = 0; i < labels.size(); i++) {
             if (groups.get(i).isDeferred()) {
                 sample(labels.get(i), 1);
@@ -296,7 +298,9 @@ public final class MetricsText {
         metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
         groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
         groups.removeIf(group -> !group.isHeldUp());
-        metric("group_held_up", GAUGE, "On the leader: 1 for such a group.");
+        if (!groups.isEmpty()) {
+            metric("group_held_up", GAUGE, "On the leader: 1 for such a group.");
+        }
         groups.forEach(group -> sample(labels(group.stream(), group.name()), 1));
         groups.removeIf(group -> group.keyMessages() == 0);
         metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
