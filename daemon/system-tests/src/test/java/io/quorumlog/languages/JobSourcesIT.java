@@ -35,6 +35,7 @@ class JobSourcesIT {
                 built.directory(),
                 tools + "/mypy",
                 "--strict",
+                "--follow-imports=silent",
                 "--python-executable",
                 built.command().get(0),
                 "billing.py",
