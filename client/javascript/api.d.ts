@@ -35,7 +35,7 @@ export interface QueueOptions {
     maxInFlight?: number;
     /** Jobs with the same value in this field run one at a time, and in order. */
     orderBy?: string;
-    /** Limits the jobs that all workers together start in any span of that length. */
+    /** Limits the jobs that all workers together receive in any span of that length. */
     rate?: {jobs: number; per: number};
 }
 

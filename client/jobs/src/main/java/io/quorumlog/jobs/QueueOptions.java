@@ -49,7 +49,7 @@ public final class QueueOptions {
         return with("orderby", field);
     }
 
-    /** Limits the jobs that all workers together start in any span of this length, which is from 100 ms to 31 days. */
+    /** Limits the jobs that all workers together receive in any span of this length, which is from 100 ms to 31 days. */
     public QueueOptions rate(final int jobs, final Duration span) {
         return positive("rate", "rate", jobs).positive("rate-ms", "the rate's span", span.toMillis());
     }
