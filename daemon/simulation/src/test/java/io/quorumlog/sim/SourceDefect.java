@@ -1205,8 +1205,8 @@ enum SourceDefect implements KnownMistake {
             Mix.of(QUEUES),
             Set.of("QueuesKeepTheirPromises"),
             "stream/queue/Claim.java",
-            "policy.isOrdered() || !gate",
-            "!policy.isOrdered() && !gate"),
+            "action = decideByPolicy(",
+            "action = state == PendingState.WAITING_FOR_KEY && tree.contains(id) ? Action.ASSIGN : decideByPolicy("),
     ACKNOWLEDGEMENT_THAT_WAKES_NOBODY(
             "68",
             "a blocked worker does not learn that a key is free",
