@@ -10,11 +10,15 @@ import {execFileSync} from 'node:child_process';
 import {fileURLToPath} from 'node:url';
 import {chromium} from 'playwright-core';
 
+/** @param {string} stream @param {number} count */
+const jobs = (stream, count) => Array.from({length: count}, (_, i) => `xadd ${stream} ${i + 1} order ${460_300 + i}`);
+
 const COMMANDS = [
-    'xgroup create orders billing 0 mkstream', 'xgroup create payments ledger 0 mkstream',
-    ...Array.from({length: 40}, (_, i) => `xadd ${i % 4 ? 'orders' : 'payments'} ${Date.now() - 420_000 + i * 9000} order ${460_300 + i}`),
-    'xreadgroup group ledger ledger-1 noack streams payments >', 'xreadgroup group billing worker-2 count 1 streams orders >',
-    ...Array(3).fill('xreadgroup group billing worker-2 streams orders 0'),
+    'queue create emails --scheduled', 'queue create images', 'queue create webhooks --rate 10/1m',
+    ...jobs('emails', 12), ...jobs('images', 31), ...jobs('webhooks', 140),
+    ...['emails', 'images', 'webhooks'].map(queue => `xreadgroup group workers worker-1 count 10 streams ${queue} >`),
+    'xnack images workers fatal ids 1 1 reason "unknown format"', 'xnack emails workers fail ids 2 9 10 delay 5m',
+    'xadd emails:scheduled * job-key digest job-at "cron 0 9 * * MON-FRI Europe/Berlin"',
 ];
 
 /** @param {string} name */
@@ -31,13 +35,14 @@ async function leader(answering) {
     return Number(/Node (\d) is the leader/.exec(await page.locator('#headline').textContent() ?? '')?.[1]);
 }
 
-const old = await leader('3 of 3 reachable');
+await leader('3 of 3 reachable');
 execFileSync(fileURLToPath(new URL('../../../../scripts/client', import.meta.url)), {input: COMMANDS.join('\n')});
-await page.locator('#first-add textarea').fill('hello');
-await page.keyboard.press('Enter');
-await page.getByRole('link', {name: 'demo'}).waitFor();
-await page.screenshot({path: file('console')});
+await page.getByRole('link', {name: 'Queues', exact: true}).click();
+await page.locator('#queue-list').getByRole('link', {name: 'images:dead'}).waitFor();
+await page.screenshot({path: file('console'), clip: {x: 0, y: 0, width: 1280, height: 480}});
+await page.goBack();
 
+const old = await leader('3 of 3 reachable');
 await page.getByRole('button', {name: `Kill node ${old}`, exact: true}).click();
 await leader('2 of 3 reachable');
 await page.getByRole('button', {name: 'Watch it in slow motion'}).click();
