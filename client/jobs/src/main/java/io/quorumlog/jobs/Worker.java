@@ -122,7 +122,10 @@ public final class Worker implements AutoCloseable {
                 Link.backOff(++failures);
             } catch (RuntimeException | Error e) {
                 if (e instanceof JobsException refusal && refusal.isOutage()) {
-                    outages.onFailure(refusal);
+                    // The first repeat usually finds the new leader, and logging would delay it.
+                    if (failures > 0) {
+                        outages.onFailure(refusal);
+                    }
                 } else if (!hasEnded() && failure.compareAndSet(null, e)) {
                     Link.LOG.log(ERROR, this + " has failed", e);
                     stop();
