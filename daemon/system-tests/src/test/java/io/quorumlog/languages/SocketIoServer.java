@@ -38,7 +38,7 @@ record SocketIoServer(String name, RunningProgram program) implements AutoClosea
 
     static SocketIoServer start(final String name, final ProcessCluster cluster, final int balancerPort)
             throws IOException {
-        final String server = LanguagesPage.programs("Socket.IO", cluster).get(0);
+        final String server = LanguagesPage.example("streams/socket-io.mjs", cluster);
         return new SocketIoServer(
                 name,
                 Library.NODE_REDIS.start(
