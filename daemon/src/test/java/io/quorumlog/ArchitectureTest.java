@@ -50,6 +50,7 @@ final class ArchitectureTest {
         "io.quorumlog.status..",
         "io.quorumlog.metrics..",
         "io.quorumlog.replica..",
+        "io.quorumlog.warmup..",
         "io.quorumlog.clock.."
     };
 
@@ -58,10 +59,11 @@ final class ArchitectureTest {
      * of their own.
      */
     private static final Map<String, List<String>> ALLOWED = parse("""
-            node: auth backup connection log membership net raft replica session state status metrics store stream table tls writer
+            node: auth backup connection log membership net raft replica session state status metrics store stream table tls warmup writer
             net: auth clock log membership metrics platform raft replica request session state status tls
             store: log metrics platform raft state
             clock: membership replica
+            warmup: auth connection log membership raft replica request session state status table
             replica: auth connection forward log membership metrics raft request session space state status stream table writer
             forward: auth connection log membership raft request session status stream table transaction
             session: auth command command.stream connection log raft request status stream table transaction

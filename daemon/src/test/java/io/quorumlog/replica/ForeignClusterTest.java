@@ -19,6 +19,7 @@ import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.warmup.FakeAddresses;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -20,6 +20,7 @@ import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -22,6 +22,7 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

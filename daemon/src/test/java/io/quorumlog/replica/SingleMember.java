@@ -21,6 +21,7 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -16,6 +16,7 @@ import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;

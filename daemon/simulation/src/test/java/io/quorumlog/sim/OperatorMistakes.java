@@ -2,8 +2,8 @@ package io.quorumlog.sim;
 
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.ProbeResult;
-import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.List;
 
 /** Scripted mistakes in a healthy cluster with two spares. The seed chooses the mistake, the timing and the sizes. */

@@ -1,7 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.membership.PeerDirectory;
-import io.quorumlog.replica.FakeAddresses;
+import io.quorumlog.warmup.FakeAddresses;
 
 /** What {@code PeerLink} and {@code PeerHandshake} decide from the directories of two running nodes. */
 final class SimAdmission {

@@ -2,9 +2,9 @@ package io.quorumlog.sim;
 
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.ObservedMembership;
+import io.quorumlog.warmup.FakeAddresses;
 import java.util.List;
 import java.util.stream.IntStream;
 

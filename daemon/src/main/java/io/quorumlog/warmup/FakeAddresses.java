@@ -1,4 +1,6 @@
-package io.quorumlog.replica;
+package io.quorumlog.warmup;
+
+import io.quorumlog.replica.MemberAddresses;
 
 /** Addresses for replicas that have no sockets. */
 public final class FakeAddresses implements MemberAddresses {
