@@ -10,6 +10,7 @@ use Symfony\Component\DependencyInjection\ServiceLocator;
 use Symfony\Component\EventDispatcher\EventDispatcher;
 use Symfony\Component\Messenger\Bridge\Redis\Transport\{Connection, RedisTransport};
 use Symfony\Component\Messenger\EventListener\SendFailedMessageForRetryListener;
+use Symfony\Component\Messenger\Exception\TransportException;
 use Symfony\Component\Messenger\Handler\HandlersLocator;
 use Symfony\Component\Messenger\Middleware\HandleMessageMiddleware;
 use Symfony\Component\Messenger\Retry\MultiplierRetryStrategy;
@@ -42,10 +43,24 @@ function handle(Job $job): void
 
 function send(RedisTransport $transport, int $first, int $last): void
 {
-    foreach (range($first, $last) as $number) {
+    for ($number = $first; $number <= $last; $number++) {
         $delayMs = $number % 5 * 500;
-        $transport->send(new Envelope(new Job($number, nowMs() + $delayMs), [new DelayStamp($delayMs)]));
-        usleep(10_000);
+        sendUntilConfirmed($transport, new Envelope(new Job($number, nowMs() + $delayMs), [new DelayStamp($delayMs)]));
+        echo "sent $number\n";
+        usleep(20_000);
+    }
+}
+
+function sendUntilConfirmed(RedisTransport $transport, Envelope $job): void
+{
+    while (true) {
+        try {
+            $transport->send($job);
+            return;
+        } catch (TransportException $error) {
+            echo "interrupted: {$error->getMessage()}\n";
+            usleep(500_000);
+        }
     }
 }
 
