@@ -94,6 +94,7 @@
     <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
     <playwright.version>1.64.0</playwright.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
 
     <!-- Plugins. From 3.7 on, exec and Surefire want Maven 3.9, and 3.8 is what Debian has. -->
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
@@ -313,6 +314,11 @@
         <groupId>org.springframework.data</groupId>
         <artifactId>spring-data-redis</artifactId>
         <version>${spring-data-redis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.integration</groupId>
+        <artifactId>spring-integration-redis</artifactId>
+        <version>${spring-integration.version}</version>
       </dependency>
       <dependency>
         <groupId>io.fabric8</groupId>
