@@ -78,16 +78,21 @@ public final class TableRoom {
             case MESSAGE -> !isFull() && (used < limit - limit / 16 || mayUseReserve());
             case GROUP -> bytes(RowKind.GROUP, 1) < share || (used < limit - limit / 16 && !groups.hasAny());
             // Only workers empty a group, and DeliveryGate bounds the consumers that the pruner must keep.
-            case CONSUMER ->
-                groups.row().policy().isLimited()
-                        || groups.row().pending() > 0
-                        || groups.consumerBytes() < Math.max(share, limit / CONSUMER_SHARE);
+            case CONSUMER -> groups.row().policy().isLimited() || groups.row().pending() > 0 || hasForConsumers();
             case IDEMPOTENT_ID -> bytesOfStream(RowKind.IDEMPOTENT_ID) < share;
             case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;
             case PENDING_MESSAGE -> hasForGroup(0);
             case GROUP_SETTING -> used < limit - limit / 16 || (!isFull() && bytes(RowKind.GROUP, 1) < limit / 8);
         };
+    }
+
+    /** Whether the selected group's consumers are within their share. */
+    public boolean hasForConsumers() {
+        final long used = rows.bytes();
+        final long limit = streams.maxTableBytes();
+        return TableShare.isUnlimited(used, limit)
+                || streams.groups().consumerBytes() < Math.max(TableShare.of(used, limit), limit / CONSUMER_SHARE);
     }
 
     /** Whether the selected group stays within its share if it grows by this much. */

@@ -48,10 +48,7 @@ public final class DeliveryGate {
         groups = streams.groups();
         group = groups.row();
         mayRowsGrow = hasRoomToGrow();
-        final long used = streams.tableBytes();
-        final long limit = streams.maxTableBytes();
-        isCrowded = !TableShare.isUnlimited(used, limit)
-                && groups.consumerBytes() >= Math.max(limit / 16, TableShare.of(used, limit));
+        isCrowded = !streams.room().hasForConsumers();
     }
 
     /** The time at which a refusal may end, although nothing wakes the group's blocked consumers. */
