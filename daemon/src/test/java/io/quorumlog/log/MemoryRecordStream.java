@@ -1,15 +1,13 @@
 package io.quorumlog.log;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.RecordStream;
-import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.StoredFiles;
+import io.quorumlog.warmup.MemoryRecords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,16 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *             stream.reopen(recovered);
  *             new ReplicaLog(stream, recovered, identity);
  * </pre>
- *
- * Records begin at multiples of 8, behind 8 bytes that stand for what a file format puts before a record, so that a
- * record's end is not where the next one begins.
  */
-public final class MemoryRecordStream implements RecordStream {
-    /** Offset of a file's first record. */
-    public static final int FIRST_OFFSET = 64;
-
-    private static final int GAP = 8;
-
+public final class MemoryRecordStream extends MemoryRecords {
     /** What becomes of an unflushed record in a crash. */
     @FunctionalInterface
     public interface CrashFate {
@@ -51,34 +41,15 @@ public final class MemoryRecordStream implements RecordStream {
         default void spoil(final UnsafeBuffer bytes, final int offset, final int length) {}
     }
 
-    /** For a node's own records behind a full file's last entry, while the next file is not ready. */
-    private static final int BEHIND_FULL_BYTES = 4096;
-
     private static final int PAGE_BYTES = 4096;
 
     private final LongHashSet cachedPages = new LongHashSet();
     private long coldBefore;
     private long diskReads;
 
-    private static final class File {
-        final int number;
-        final UnsafeBuffer bytes;
-        /** Behind the last record. */
-        int end = FIRST_OFFSET - GAP;
-
-        File(final int number, final int capacity) {
-            this.number = number;
-            bytes = new UnsafeBuffer(new byte[capacity]);
-        }
-    }
-
-    private final int fileBytes;
-    private final List<File> files = new ArrayList<>();
     /** Files that nobody reads any more, ascending; a crash may still bring them back. */
     private final List<File> deleted = new ArrayList<>();
 
-    private File current;
-    private long lastSeq;
     private long flushedSeq;
     private boolean nextFileReady = true;
     private boolean spaceReserved = true;
@@ -93,13 +64,7 @@ public final class MemoryRecordStream implements RecordStream {
 
     /** An empty stream whose first file has number 1. */
     public MemoryRecordStream(final int fileBytes) {
-        this.fileBytes = BitUtil.align(fileBytes, GAP);
-        begin(1);
-    }
-
-    private void begin(final int number) {
-        current = new File(number, fileBytes + BEHIND_FULL_BYTES);
-        files.add(current);
+        super(fileBytes, length -> new UnsafeBuffer(new byte[length]));
     }
 
     // The port.
@@ -112,18 +77,8 @@ public final class MemoryRecordStream implements RecordStream {
             final DirectBuffer payload,
             final int payloadOffset,
             final int payloadLength) {
-        final int length = headerLength + payloadLength;
-        final int offset = nextOffset(current.end);
-        if (offset + length > current.bytes.capacity()) {
-            throw new StorageException(
-                    fileName(current.number) + ": a record of " + length + " bytes does not fit at offset " + offset);
-        }
-        current.bytes.putBytes(offset, header, headerOffset, headerLength);
-        current.bytes.putBytes(offset + headerLength, payload, payloadOffset, payloadLength);
-        current.end = offset + length;
-        lastSeq++;
-        final long position = RecordStream.position(current.number, offset);
-        remember(position, length);
+        final long position = super.append(header, headerOffset, headerLength, payload, payloadOffset, payloadLength);
+        remember(position, headerLength + payloadLength);
         return position;
     }
 
@@ -144,21 +99,6 @@ public final class MemoryRecordStream implements RecordStream {
         unflushedLengths[unflushedTo++] = length;
     }
 
-    private static int nextOffset(final int end) {
-        return BitUtil.align(end, GAP) + GAP;
-    }
-
-    @Override
-    public long lastSeq() {
-        return lastSeq;
-    }
-
-    @Override
-    public boolean fits(final int recordLength, final int reserve) {
-        final int offset = nextOffset(current.end);
-        return recordLength <= fileBytes - offset && nextOffset(offset + recordLength) + (long) reserve <= fileBytes;
-    }
-
     @Override
     public boolean isSpaceReserved() {
         return spaceReserved;
@@ -169,16 +109,6 @@ public final class MemoryRecordStream implements RecordStream {
         return nextFileReady;
     }
 
-    @Override
-    public void roll() {
-        begin(current.number + 1);
-    }
-
-    @Override
-    public int currentFile() {
-        return current.number;
-    }
-
     /** Number of the oldest file. */
     public int firstFile() {
         return files.get(0).number;
@@ -186,18 +116,10 @@ public final class MemoryRecordStream implements RecordStream {
 
     @Override
     public void wrap(final long position, final UnsafeBuffer view) {
-        final File file = file(position);
-        final int offset = (int) position;
-        final int length = offset < FIRST_OFFSET || offset > file.end - LogRecord.HEADER_LENGTH
-                ? 0
-                : LogRecord.lengthAt(file.bytes, offset, file.end - offset);
-        if (length == 0) {
-            throw new DamagedLogException(fileName(file.number) + " at offset " + offset + ": no record stands there");
-        }
+        super.wrap(position, view);
         if (position < coldBefore && cachedPages.add(position / PAGE_BYTES)) {
             diskReads++;
         }
-        view.wrap(file.bytes, offset, length);
     }
 
     /** From now on, the first access to each page of the present records counts as a disk read. */
@@ -210,20 +132,6 @@ public final class MemoryRecordStream implements RecordStream {
     @Override
     public long diskReads() {
         return diskReads;
-    }
-
-    @Override
-    public void wrapHeader(final long position, final UnsafeBuffer view) {
-        wrap(position, view);
-        view.wrap(view, 0, LogRecord.HEADER_LENGTH);
-    }
-
-    @Override
-    public long next(final long position, final int recordLength) {
-        final File file = file(position);
-        final int next = nextOffset((int) position + recordLength);
-        final boolean there = next < file.end && LogRecord.lengthAt(file.bytes, next, file.end - next) > 0;
-        return there ? RecordStream.position(file.number, next) : NONE;
     }
 
     /** Noted at once, and so as far ahead as ever may be. */
@@ -254,37 +162,6 @@ public final class MemoryRecordStream implements RecordStream {
         deleted.removeIf(file -> !isBack.test(file.number));
         files.addAll(0, deleted);
         deleted.clear();
-    }
-
-    @Override
-    public long bytes() {
-        long bytes = 0;
-        for (int i = 0; i < files.size(); i++) {
-            bytes += files.get(i).end;
-        }
-        return bytes;
-    }
-
-    @Override
-    public String fileName(final int file) {
-        return "file-" + file;
-    }
-
-    private File file(final long position) {
-        return fileOf(RecordStream.file(position));
-    }
-
-    private File fileOf(final int number) {
-        final int i = number - files.get(0).number;
-        if (i < 0 || i >= files.size() || files.get(i).number != number) {
-            for (int j = 0; j < files.size(); j++) {
-                if (files.get(j).number == number) {
-                    return files.get(j);
-                }
-            }
-            throw new StorageException("there is no " + fileName(number));
-        }
-        return files.get(i);
     }
 
     // Flushes and crashes.

@@ -2,15 +2,12 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.AuditKind;
-import io.quorumlog.auth.UsersState;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DamagedLogException;
-import io.quorumlog.raft.Membership;
-import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.Compaction;
-import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.warmup.SilentEnvironment;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +31,7 @@ public record NoEnvironment(
         AtomicReference<AccessPolicy> policy,
         Compaction initialCompaction,
         boolean isReadOnly)
-        implements ReplicaHost, ReplicaListener {
+        implements SilentEnvironment {
     /** Stands for the rate limit of routine removals. */
     private static final int MOST_BEFORE_REMOVAL = 25;
 
@@ -86,16 +83,6 @@ public record NoEnvironment(
     }
 
     @Override
-    public long clientConnections() {
-        return 0;
-    }
-
-    @Override
-    public long flushesTotal() {
-        return 0;
-    }
-
-    @Override
     public void onDiskFull() {
         notices.add("STOP");
     }
@@ -135,33 +122,6 @@ public record NoEnvironment(
         notices.add("ERROR " + text);
     }
 
-    @Override
-    public long epochMicros() {
-        return 0;
-    }
-
-    @Override
-    public PendingText metrics() {
-        return () -> new byte[0];
-    }
-
-    @Override
-    public void onVoteWithheld(final int candidate, final long term, final String reason) {}
-
-    @Override
-    public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {}
-
-    @Override
-    public void onBlankStateEnded(final long term, final int leaderId) {}
-
-    @Override
-    public void onEntryTooLarge(final int member, final long index, final int payloadBytes) {}
-
-    @Override
-    public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
-        // Nobody looks.
-    }
-
     public ReplicaEnvironment parts() {
         return new ReplicaEnvironment(
                 new ReplicaSettings(tableLimits, initialCompaction, ForwardMode.OFF, isReadOnly, Integer.MAX_VALUE),
@@ -170,55 +130,9 @@ public record NoEnvironment(
     }
 
     @Override
-    public boolean isEncrypted(final int member) {
-        return false;
-    }
-
-    @Override
-    public boolean isOnPageCache(final int member) {
-        return false;
-    }
-
-    @Override
-    public int maxPeers() {
-        return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public boolean hasHeapForSessions(final int count) {
-        return true;
-    }
-
-    @Override
-    public void beforeTableGrowth(final long bytes) {}
-
-    @Override
-    public void beforeBlankStateEnds(final int leaderId) {}
-
-    @Override
-    public void onIteration(final long nowNs) {}
-
-    @Override
-    public void onMembership(final Membership members) {}
-
-    @Override
     public boolean mayAudit(final AuditKind kind, final String client) {
         return kind != AuditKind.REMOVAL || audits.size() < MOST_BEFORE_REMOVAL;
     }
-
-    @Override
-    public KnownPeers knownPeers() {
-        return KnownPeers.NONE;
-    }
-
-    @Override
-    public void save(final KnownPeers known) {}
-
-    @Override
-    public void onRemoved(final int reporter) {}
-
-    @Override
-    public void onClientWarning(final String text) {}
 
     @Override
     public void onRequestsEnded(final String report) {
@@ -228,11 +142,6 @@ public record NoEnvironment(
     @Override
     public void onDamage(final DamagedLogException damage) {
         notices.add("DAMAGE " + damage.getMessage());
-    }
-
-    @Override
-    public UsersState usersState() {
-        return UsersState.of(accessPolicy().users());
     }
 
     @Override
