@@ -74,6 +74,7 @@ abstract class BenchScript {
         builder.environment().put("JAVA_OPTS", NO_LOCK + " " + QUICK_COMPILER);
         builder.environment().put("BENCH_DIR", data().toString());
         builder.environment().put("QUORUMLOG_ELECTION_TIMEOUT_MS", "3000"); // An election would end a run.
+        builder.environment().put("QUORUMLOG_WARM_UP", "off");
         builder.environment().putAll(environment);
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         builder.environment().remove("JDK_JAVA_OPTIONS");

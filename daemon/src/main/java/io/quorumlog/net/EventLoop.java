@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -69,6 +70,7 @@ public final class EventLoop implements AutoCloseable {
 
     private final Consumer<SelectionKey> onSelected = this::onSelected;
     private final Histogram iterationTimes = new Histogram();
+    private final AtomicLong busyNs = new AtomicLong();
     private final StatsRequests statsRequests;
 
     private SelectionHandler[] ready = new SelectionHandler[64];
@@ -236,7 +238,11 @@ public final class EventLoop implements AutoCloseable {
         // A loop that spins or serves readers is awake anyway, and in quiescent mode it would poll every peer
         // connection in every iteration.
         links.setQuiescent(!isSpinning && served == 0 && replica.isQuiescent());
-        iterationTimes.record(nanoClock.nanoTime() - nowNs, 1);
+        final long tookNs = nanoClock.nanoTime() - nowNs;
+        iterationTimes.record(tookNs, 1);
+        if (work + served > 0) {
+            busyNs.setOpaque(busyNs.getPlain() + tookNs);
+        }
         if (statsRequests.hasRequest()) {
             statsRequests.answer(() -> new Figures(replica.figures(), iterationTimes.copy(), clients.heldBack()));
         }
@@ -390,6 +396,11 @@ public final class EventLoop implements AutoCloseable {
     /** Returns how long the loop has been stalled; 0 if no {@link #requestStats} call is unanswered. Thread-safe. */
     public long stalledNs() {
         return statsRequests.stalledNs();
+    }
+
+    /** Returns the total time of the iterations that had work, which leaves out idle spinning. Thread-safe. */
+    public long busyNs() {
+        return busyNs.getOpaque();
     }
 
     /** Returns the executor for blocking background tasks. It rejects tasks once the loop is closed. Thread-safe. */

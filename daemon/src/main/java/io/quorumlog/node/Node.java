@@ -256,8 +256,13 @@ final class Node {
             return;
         }
         metrics.begin(events, flushThread);
+        boolean awaitsWarmUp = config.warmsUp() && tableMemory.allowsWarmUp();
         while (!events.isStopRequested()) {
             events.doCycle();
+            if (awaitsWarmUp && replica.couldTakeOver()) {
+                awaitsWarmUp = false;
+                WarmUp.start(events::busyNs, events::isStopRequested);
+            }
         }
         new GracefulShutdown(config.nodeId(), replica, events).run(flushThread, log);
     }

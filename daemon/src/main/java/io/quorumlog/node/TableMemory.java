@@ -37,6 +37,9 @@ final class TableMemory {
 
     private static final long LARGE_HEAP_BYTES = 128 * MIB;
 
+    /** For its replicas, and for the compiler's work on their code. */
+    private static final long WARM_UP_BYTES = 48 * MIB;
+
     private final NetSettings settings;
     private final NetMemory buffers;
     private final long availableBytes;
@@ -88,6 +91,11 @@ final class TableMemory {
 
     boolean allowsLargeRequests() {
         return allowsLargeRequests;
+    }
+
+    /** Whether the warm-up fits beside a full table and the buffers. */
+    boolean allowsWarmUp() {
+        return allowsLargeRequests && unusedBytes - extraHeapBytes >= WARM_UP_BYTES;
     }
 
     /** The value of {@code table-bytes} that is in effect. */

@@ -532,6 +532,15 @@ public final class Replica implements ReplicaPort {
         return raft.isTransferring();
     }
 
+    /** Whether this member has caught up, and could replace another as the leader. */
+    public boolean couldTakeOver() {
+        final Membership members = raft.membership();
+        return members.size() > 1
+                && members.isVoter(config.memberId())
+                && catchUp.isCaughtUp(raft, nowNs)
+                && !table.isBusy();
+    }
+
     @Override
     public ReplicaFigures figures() {
         return measures.stats(admin.status(), catchUp.isCaughtUp(raft, nowNs), space.trimTotals(), sessions);

@@ -42,6 +42,15 @@ public final class NativeMemory {
         buffer.wrap(0, 0);
     }
 
+    /** Frees all allocations early. None of their buffers may be used afterwards. */
+    public void freeAll() {
+        for (int i = 0; i < addresses.size(); i++) {
+            UnsafeApi.freeMemory(addresses.setLong(i, 0));
+        }
+        temporary.wrap(0, 0);
+        bytes = 0;
+    }
+
     /** Resizes the one temporary buffer, and keeps its content. 0 frees it. */
     public UnsafeBuffer resizeTemporary(final int length) {
         grow(length - temporary.capacity());

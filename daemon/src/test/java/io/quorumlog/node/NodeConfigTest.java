@@ -69,7 +69,7 @@ final class NodeConfigTest {
         final NodeConfig config = parse(
                 "--node-id=1 --empty-data-dir refuse --bind [::] --durability page-cache --heartbeat-ms 20 --election-timeout-ms 40"
                         .concat(
-                                " --max-entry-bytes 16777216 --http [::1]:7500 --idle spin --trace t.json --data-dir @x%y --cluster="
+                                " --max-entry-bytes 16777216 --http [::1]:7500 --idle spin --warm-up off --trace t.json --data-dir @x%y --cluster="
                                         + MEMBERS)
                         .split(" "));
 
@@ -81,6 +81,7 @@ final class NodeConfigTest {
         assertEquals(40, config.electionTimeoutMs());
         assertEquals(16_777_216, config.maxEntryBytes());
         assertTrue(config.isSpinning());
+        assertFalse(config.warmsUp());
         assertEquals(new HostPort("::1", 7500), config.http());
         assertEquals(Path.of("t.json"), config.trace());
     }

@@ -98,6 +98,21 @@ class TableMemoryTest {
         assertEquals(expected, memory.allowsLargeRequests());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "256, 78, false",
+        "384, 116, false",
+        "448, 135, false",
+        "512, 154, true",
+        "8192, 78, false",
+        "8192, 185, true"
+    })
+    void warmUpNeedsSpareMemory(final long containerMib, final long heapMib, final boolean expected) throws Exception {
+        final TableMemory memory = start(containerMib, 0).withHeap(heapMib * MIB, (heapMib - 78) * MIB);
+
+        assertEquals(expected, memory.allowsWarmUp());
+    }
+
     private static long clientBytes(final NetMemory memory) {
         return memory.largeInputBytes() + memory.smallInputBytes() + memory.outputBytes() + memory.pipelineBytes();
     }

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  */
 public final class LocalCluster implements AutoCloseable {
     /** Other settings in the environment, such as addresses or TLS, would break a benchmark. */
-    private static final List<String> INHERITED = List.of("QUORUMLOG_WRITE_MODE", "QUORUMLOG_ELECTION_TIMEOUT_MS");
+    private static final List<String> INHERITED =
+            List.of("QUORUMLOG_WRITE_MODE", "QUORUMLOG_ELECTION_TIMEOUT_MS", "QUORUMLOG_WARM_UP");
 
     private final Path clone;
     private final ProcessGroup processes;

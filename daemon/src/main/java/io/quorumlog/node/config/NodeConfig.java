@@ -37,6 +37,7 @@ import java.util.List;
  * @param http the address for health checks and metrics, or null if disabled
  * @param tls the TLS settings of both ports
  * @param clients the authentication settings of the client port
+ * @param warmsUp whether a voter has the JVM compile a leader's code in advance
  * @param isSpinning whether the event loop busy-waits instead of blocking
  * @param trace the Raft trace file, or null if tracing is off
  */
@@ -66,6 +67,7 @@ public record NodeConfig(
         HostPort http,
         Tls tls,
         Clients clients,
+        boolean warmsUp,
         boolean isSpinning,
         Path trace) {
     /** The TLS settings. If either port uses TLS, the certificate and key are set. */

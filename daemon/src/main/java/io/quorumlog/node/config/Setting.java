@@ -114,6 +114,11 @@ public enum Setting {
             null,
             "clients that are served without a password: any, local (on this machine) or none"
                     + " (default: none if users or tls-ca is set, otherwise any)"),
+    WARM_UP(
+            "MODE",
+            "on",
+            "on (after its start, a voter runs jobs in memory for a few seconds, so that it is fast at once if it becomes"
+                    + " the leader) or off"),
     IDLE("MODE", "backoff", "backoff (blocks when there is nothing to do) or spin (busy-spins: lowest latency)"),
     TRACE(
             "FILE",

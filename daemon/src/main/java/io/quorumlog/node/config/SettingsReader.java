@@ -93,6 +93,7 @@ public final class SettingsReader {
                 http(self),
                 tls(),
                 clients(),
+                choice(Setting.WARM_UP, "on", "off") == 0,
                 choice(Setting.IDLE, "backoff", "spin") == 1,
                 values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
     }

@@ -76,6 +76,7 @@ final class DemoClone implements AutoCloseable {
         builder.environment().put("JAVA_OPTS", Version.QUICK_COMPILER);
         // The browser competes with the nodes for the processor, and an unplanned election would change the page.
         builder.environment().put("QUORUMLOG_ELECTION_TIMEOUT_MS", "3000");
+        builder.environment().put("QUORUMLOG_WARM_UP", "off");
         builder.environment().put("CLIENT_PORT", Integer.toString(clientPort));
         builder.environment().put("PEER_PORT", Integer.toString(peerPort));
         return builder.start();

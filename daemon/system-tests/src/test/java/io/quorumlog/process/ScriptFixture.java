@@ -118,6 +118,7 @@ abstract class ScriptFixture {
                     .redirectOutput(output.toFile())
                     .redirectInput(Path.of("/dev/null").toFile());
             Version.setJava(builder.environment());
+            builder.environment().put("QUORUMLOG_WARM_UP", "off");
             environment.forEach((name, value) -> {
                 builder.environment().remove(name);
                 if (value != null) {

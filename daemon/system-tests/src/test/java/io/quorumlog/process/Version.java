@@ -223,6 +223,9 @@ public final class Version {
      */
     ProcessBuilder node(final Path output, final List<String> arguments) {
         final ProcessBuilder builder = script("node", arguments);
+        if (this == TODAY) {
+            builder.environment().put("QUORUMLOG_WARM_UP", "off");
+        }
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
