@@ -175,6 +175,11 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
+    public @Nullable String notLeaderError() {
+        return ports.consensus().isLeader() ? null : node.notLeader();
+    }
+
+    @Override
     public long lastIndex() {
         return ports.log().lastIndex();
     }

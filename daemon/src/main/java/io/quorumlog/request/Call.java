@@ -63,6 +63,10 @@ public interface Call {
     @Nullable
     String levelError(String feature, int level);
 
+    /** The error that sends the client to the leader; null on the leader. */
+    @Nullable
+    String notLeaderError();
+
     /** The index of the log's last entry, which may not be committed. */
     long lastIndex();
 

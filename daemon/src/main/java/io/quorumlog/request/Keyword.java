@@ -7,6 +7,7 @@ import io.quorumlog.codec.server.Request;
 /** The option names of commands, which match in any case. */
 public enum Keyword {
     ACKED,
+    ACTIVITY,
     ADDR,
     ALL,
     ASYNC,
@@ -27,6 +28,7 @@ public enum Keyword {
     ENTRIESREAD,
     ERROR,
     FAIL,
+    FAILURES,
     FATAL,
     FORCE,
     FRESH,

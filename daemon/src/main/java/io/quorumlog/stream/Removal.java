@@ -305,6 +305,9 @@ public final class Removal {
                     groups.writer().dropRemoved(ids.get(i));
                 }
             }
+            if (group.equals(acknowledging)) {
+                streams.jobCounters().onFinished(groups.row().number, ids.size());
+            }
             groups.writer().store();
         });
         // Planning has just read the nodes.

@@ -274,7 +274,11 @@ public final class StreamOperations {
 
     /** Takes as many IDs as fit a batch and an iteration. Returns how many of them were pending for the owner, which may be any. */
     public int acknowledge(final IdCursor ids, final long owner) {
-        return removePending(ids, owner, false);
+        final int count = removePending(ids, owner, false);
+        if (count > 0) {
+            streams.jobCounters().onFinished(streams.groups().row().number, count);
+        }
+        return count;
     }
 
     /** Like {@link #acknowledge}, for messages that have left the stream. */

@@ -44,6 +44,8 @@ public final class Streams {
     private final ScheduleWarnings scheduleWarnings = new ScheduleWarnings(this);
     private final TrimmedPending trimmedPending;
     private final TableRoom room;
+    private final RecentFailures failures;
+    private final JobCounters jobCounters;
     private final DueClock dueClock = new DueClock();
     private final Row row = new Row();
 
@@ -96,6 +98,8 @@ public final class Streams {
         operations = new StreamOperations(this);
         trimmedPending = new TrimmedPending(this);
         room = new TableRoom(this, rows);
+        failures = new RecentFailures(staged);
+        jobCounters = new JobCounters(staged);
     }
 
     /**
@@ -105,6 +109,11 @@ public final class Streams {
      */
     public void time(final long wallClockMs, final boolean isExpiring) {
         work.onIteration();
+        if (!proposer.isLeader()) {
+            // If this member led again, they would lack what has happened meanwhile.
+            failures.clear();
+            jobCounters.clear();
+        }
         // As in Redis, time stands still during a transaction.
         if (!staged.isOpen()) {
             wallMs = wallClockMs;
@@ -311,6 +320,14 @@ public final class Streams {
 
     public ScheduleWarnings scheduleWarnings() {
         return scheduleWarnings;
+    }
+
+    public RecentFailures failures() {
+        return failures;
+    }
+
+    public JobCounters jobCounters() {
+        return jobCounters;
     }
 
     public IdmpRows idmp() {

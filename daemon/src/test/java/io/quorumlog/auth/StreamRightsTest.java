@@ -71,6 +71,8 @@ class StreamRightsTest {
         ARCM XINFO CONFIG S g
         RCM XINFO WAITING S g
         RCM XINFO PENDING S g - 1
+        RCM XINFO FAILURES S g
+        RCM XINFO ACTIVITY S g
         RCM XINFO SCHEDULED S 1
         RCM XINFO LAG S 0
         M   XCFGSET S IDMP-DURATION 5

@@ -153,6 +153,17 @@ class ErasureTest {
     }
 
     @Test
+    void reasonsOfFailuresAreErasedButNotByTheCheck() {
+        leader.ask("XGROUP CREATE q g 0 MKSTREAM", "XADD q 1 f v", "XREADGROUP GROUP g c STREAMS q >");
+        leader.ask("XNACK q g FAIL IDS 1 1 REASON hunter2", "XACKDEL q g IDS 1 1", "ERASE CHECK");
+        assertTrue(leader.ask("XINFO FAILURES q g").endsWith("hunter2"));
+
+        erase(() -> {});
+
+        assertEquals("*0", leader.ask("XINFO FAILURES q g"));
+    }
+
+    @Test
     void replacedAndCanceledJobsAreErasedAndKeysStay() {
         add(1000);
         leader.ask(

@@ -201,6 +201,8 @@ public enum Command {
             .subcommand("CONFIG", 1, 2)
             .subcommand("WAITING", 1, 3)
             .subcommand("PENDING", 4, ANY)
+            .subcommand("FAILURES", 2, 2)
+            .subcommand("ACTIVITY", 2, 2)
             .subcommand("SCHEDULED", 2, 4)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)

@@ -49,6 +49,10 @@ public final class InfoCommand implements Handler {
                 FULL also counts the group's messages by their state, and tells whether it is paused or has a rate limit.
             XINFO PENDING key group start count [state ...]
                 Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
+            XINFO FAILURES key group
+                Lists the latest reasons of XNACK. Only the leader has them, so a failover loses them.
+            XINFO ACTIVITY key group
+                Counts added, finished and failed messages. The leader counts the last two from the first such request on.
             XINFO SCHEDULED key count [CURSOR cursor] | KEY value
                 Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move, or finds one by its key.
             """;
@@ -127,6 +131,9 @@ public final class InfoCommand implements Handler {
         // Redis looks for the stream before it checks the options.
         if (!Lookups.select(request, 2, streams)) {
             return result.error(Errors.NO_SUCH_KEY);
+        }
+        if (ActivityInfo.isRequested(request)) {
+            return ActivityInfo.describe(request, call, result);
         }
         final ReplyPlan plan = call.newPlan();
         if (Keyword.CONSUMERS.isAt(request, 1)) {

@@ -9,6 +9,7 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
+import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -18,7 +19,9 @@ import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.DeliveryGate;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** XNACK. A request with many IDs runs in parts, and each dead letter is a part of its own. */
@@ -38,6 +41,7 @@ public final class NackCommand implements Handler {
     /** Under MAXPENDING, those that have left the stream. They get no retry, so they must not hold their key until then. */
     private final IdList deleted = new IdList();
 
+    private final List<RecentFailures.Failure> failures = new ArrayList<>();
     private final OwnerCheck owner = new OwnerCheck();
     private boolean isSilent;
     private boolean isFatal;
@@ -167,6 +171,9 @@ public final class NackCommand implements Handler {
                 }
             }
             ids.add(id);
+            if (isPending && reason != null) {
+                failures.add(new RecentFailures.Failure(streams.nowMs(), id.copy(), writer.deliveries(), reason));
+            }
             if (streams.groups().row().policy().isLimited() && !streams.tree().contains(id)) {
                 deleted.add(id);
             }
@@ -196,6 +203,7 @@ public final class NackCommand implements Handler {
             return result.error(refusal);
         }
         boolean isDone = ids.size() == 0;
+        final long group = isDone ? 0 : streams.groups().row().number;
         if (deadLetterIndex > 0) {
             isDone = new DeadLetter(streams, reason)
                             .move(
@@ -210,6 +218,8 @@ public final class NackCommand implements Handler {
         if (!isDone) {
             call.wakeReaders(request.argumentBytes(1));
         }
+        streams.jobCounters().onFailed(group, isSilent ? 0 : ids.size());
+        failures.forEach(failure -> streams.failures().add(group, failure));
         return call.parts()
                 .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);
     }
