@@ -152,8 +152,21 @@ interface QueuePage {
     queues: Group[];
 }
 
+/** Counters at a time. Two readings can be subtracted if they have the same `since`. */
+interface Activity {
+    at: number;
+    since: number;
+    added: number;
+    finished: number;
+    failed: number;
+}
+
 interface GroupDetails extends Group {
     rights: Right[];
+    /** A node before version 0.7 has neither this nor the failures. */
+    activity?: Activity;
+    /** Newest first. */
+    failures?: {id: string; atMs: number; attempt: number; reason: Bytes}[];
     history: {at: number; lag: number; pending: number}[];
     members: {name: Bytes; pending: number; idleMs: number}[];
     deliveries: Delivery[];

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a person does on the console's page. All tests share a cluster of three, which each of them leaves whole. */
@@ -546,6 +547,54 @@ final class ConsolePageIT {
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#message-list")).containsText("There are no messages.");
         assertEquals(new Reply.Number(6), client.command("XLEN", "emails"));
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void failingJobShowsItsReasonAndItsNextAttempt() {
+        run("XGROUP CREATE emails mailer 0 MKSTREAM");
+        run("XGROUP POLICY emails mailer REDELIVER 600000 MAXDELIVER 5 DEADLETTER emails:dead");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        link("Queues").click();
+        link("mailer").click();
+        assertThat(page.locator("#failure-list")).hasText("The leader has no reasons.");
+        assertThat(page.locator("#throughput-chart")).containsText("Added 0Finished 0Failed 0");
+
+        for (int id = 1; id <= 9; id++) {
+            run("XADD emails " + id + " to ada@example.com");
+        }
+        run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
+        run("XACK emails mailer 1 2 3 4 5 6 7");
+        client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "8", "DELAY", "3600000", "REASON", "<b>full");
+
+        assertThat(page.locator("#failure-list li")).hasText(Pattern.compile("^<b>full.*, attempt 1 of 5, job 8-0$"));
+        assertThat(page.locator("#pending-list")).containsText("awaits attempt 2 of 5, due at ");
+        assertThat(page.locator("#group-view")).containsText("lost at a failover");
+        for (final String line : List.of("added", "finished", "failed")) {
+            // The path of a line that has stayed at 0 has no other height than 110.
+            assertThat(page.locator("#throughput-chart ." + line + ".line"))
+                    .hasAttribute("d", Pattern.compile(" (?!110[Lh])"));
+        }
+        inspect("failures");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "view=cluster, #trouble, Looking for groups in trouble",
+        "view=queues, #queue-list, Loading",
+        "view=streams, #stream-list, Loading",
+        "stream=q, #group-list, Loading",
+        "stream=q&group=g, #group-state, Loading",
+        "stream=q&group=g, #failure-list, Loading"
+    })
+    void noViewLooksHealthyBeforeItHasLoaded(final String query, final String part, final String text) {
+        page.route(Pattern.compile("/(streams|queues|groups?|messages)(\\?|$)"), unanswered -> {});
+
+        page.navigate(clone.address().replaceFirst("/?(#|$)", "/?" + query + "$1"));
+
+        assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
+        assertThat(page.locator(part)).containsText(text);
+        assertThat(page.locator(part)).isVisible();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of one stream's consumer groups. Any node may answer. */
@@ -142,6 +143,22 @@ public final class GroupReader {
     public GroupCounts counts(final Group group) {
         final Reply reply = client.command(StreamReplies.words("XINFO", "WAITING", stream, group.name(), "FULL"));
         return GroupCounts.isRefused(reply) ? GroupCounts.of(group) : GroupCounts.of(reply);
+    }
+
+    /** Newest first. Empty if the node's version keeps none. */
+    public Optional<List<FailedAttempt>> failures(final byte[] group) {
+        return newerInfo("FAILURES", group)
+                .map(reply -> array(reply, 0).stream().map(FailedAttempt::of).toList());
+    }
+
+    /** Empty if the node's version does not count jobs. */
+    public Optional<GroupActivity> activity(final byte[] group) {
+        return newerInfo("ACTIVITY", group).map(GroupActivity::of);
+    }
+
+    private Optional<Reply> newerInfo(final String subcommand, final byte[] group) {
+        return Optional.of(client.command(StreamReplies.words("XINFO", subcommand, stream, group)))
+                .filter(reply -> !GroupCounts.isRefused(reply));
     }
 
     /** In the order of their IDs. */

@@ -2,6 +2,8 @@ package io.quorumlog.client.web;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.streams.DeadLetter;
+import io.quorumlog.client.streams.FailedAttempt;
+import io.quorumlog.client.streams.GroupActivity;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.PendingJob;
@@ -47,6 +49,29 @@ final class StreamJson {
         json.writeNumberField("deliveries", pending.deliveries());
         json.writeStringField("state", job.state());
         json.writeNumberField("nextAttemptMs", job.nextAttemptMs());
+    }
+
+    /** What only a leader from version 0.7 on knows about a group. */
+    static void outcomes(JsonGenerator json, GroupReader reader, byte[] group) throws IOException {
+        final GroupActivity activity = reader.activity(group).orElse(null);
+        if (activity != null) {
+            json.writeObjectFieldStart("activity");
+            json.writeNumberField("at", System.currentTimeMillis());
+            json.writeNumberField("since", activity.sinceMs());
+            json.writeNumberField("added", activity.added());
+            json.writeNumberField("finished", activity.finished());
+            json.writeNumberField("failed", activity.failed());
+            json.writeEndObject();
+        }
+        final List<FailedAttempt> failures = reader.failures(group).orElse(null);
+        if (failures != null) {
+            objects(json, "failures", failures, failure -> {
+                json.writeStringField("id", failure.id().toString());
+                json.writeNumberField("atMs", failure.timeMs());
+                json.writeNumberField("attempt", failure.attempt());
+                name(json, "reason", failure.reason());
+            });
+        }
     }
 
     static void message(JsonGenerator json, Message message, StreamRights rights) throws IOException {

@@ -206,6 +206,7 @@ final class StreamPages {
                         json.writeNumberField("pending", consumer.pending());
                         json.writeNumberField("idleMs", consumer.idleMs());
                     });
+            StreamJson.outcomes(json, reader, name);
             List<PendingJob> deliveries = reader.pendingAfter(name, after, LENGTH + 1);
             json.writeBooleanField("hasMore", deliveries.size() > LENGTH);
             StreamJson.objects(

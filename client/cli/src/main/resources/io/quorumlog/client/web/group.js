@@ -2,20 +2,26 @@
 
 import {actionButton} from './actions.js';
 import {$, make} from './dom.js';
-import {duration, whole} from './format.js';
+import {dateAndTime, duration, whole} from './format.js';
 import {groupActions, jobActions} from './group-actions.js';
-import {lagChart} from './lag-chart.js';
-import {counted, diagnosis, holder, keyInWords, link, named, note, pager, render, streamLink, table} from './lists.js';
+import {lagChart, throughputChart} from './group-charts.js';
+import {attemptOf, counted, diagnosis, holder, keyInWords, link, loading, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
+import {shown} from './payload.js';
 import {Poll} from './poll.js';
 import {jobCounts, STATES} from './queues.js';
 import {nameOf} from './route.js';
+import {Throughput} from './throughput.js';
 import {go, here} from './views.js';
+
+const PARTS = ['group-state', 'throughput-chart', 'group-chart', 'failure-list', 'consumer-list', 'pending-list'];
+const TOO_OLD = 'This needs version 0.7 on all members.';
 
 export class GroupView {
     #source;
     #poll;
     #target = {stream: '', group: ''};
+    #throughput = new Throughput();
 
     /** @param {import('./source.js').Source} source */
     constructor(source) {
@@ -26,7 +32,9 @@ export class GroupView {
     open() {
         const {stream = '', group = ''} = here();
         if (this.#target.stream !== stream || this.#target.group !== group) {
-            ['group-actions', 'group-state', 'group-chart', 'consumer-list', 'pending-list'].forEach(id => render(id));
+            this.#throughput = new Throughput();
+            render('group-actions');
+            PARTS.forEach(id => render(id, loading()));
         }
         this.#target = {stream, group};
         render('group-title', link({view: 'streams'}, 'Streams'), new Text(' / '), streamLink(nameOf(stream)), new Text(' / '), named(nameOf(group)));
@@ -41,6 +49,7 @@ export class GroupView {
     /** @param {GroupDetails | Problem} page */
     #show(page) {
         if ('problem' in page) {
+            PARTS.forEach(id => render(id, note('Unknown.')));
             render('group-state', make('p', {class: 'diagnosis'}, `The group cannot be read: ${page.problem}`));
             return;
         }
@@ -51,6 +60,11 @@ export class GroupView {
         page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
         page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
             ...page.keys.map(key => note(...keyInWords(key)))));
+        if (page.activity) {
+            this.#throughput.add(page.activity);
+        }
+        render('throughput-chart', ...page.activity ? throughputChart(this.#throughput, $('throughput-chart').clientWidth) : [note(TOO_OLD)]);
+        render('failure-list', failureList(page, this.#target.stream));
         render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
         render('consumer-list', members.length ? table(['Pending', 'Idle'], members.map(({name, pending, idleMs}) =>
             ({key: name, name: named(name), figures: [pending, duration(idleMs)]}))) : note('There are none.'), pager(page.consumers, 'consumers'));
@@ -71,8 +85,18 @@ export class GroupView {
     /** @param {Delivery} delivery @param {GroupDetails} page */
     #row(delivery, {rights, policy}) {
         const actions = rights.includes('consume') ? jobActions(this.#source, this.#target, delivery, policy) : [];
-        return messageRow(delivery.id, delivery.message, [make('span', {}, ...holder(delivery)), ...actions.map(action => this.#button(action))]);
+        return messageRow(delivery.id, delivery.message, [make('span', {}, ...holder(delivery, policy)), ...actions.map(action => this.#button(action))]);
     }
+}
+
+/** @param {GroupDetails} page @param {string} stream */
+function failureList({failures, policy}, stream) {
+    if (!failures?.length) {
+        return note(failures ? 'The leader has no reasons.' : TOO_OLD);
+    }
+    return make('ol', {class: 'rows'}, ...failures.map(({id, atMs, attempt, reason}) => make('li', {class: 'failure'},
+        make('bdi', {class: 'reason'}, shown(reason, 'text')),
+        make('span', {class: 'more'}, `${dateAndTime(atMs)}, ${attemptOf(attempt, policy)}, job `, link({stream, from: id}, id)))));
 }
 
 /** @param {number} ms */

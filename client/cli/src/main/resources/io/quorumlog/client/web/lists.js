@@ -15,6 +15,9 @@ export const render = (id, ...parts) => keepFocus($(id), () => update($(id), par
 /** @param {...(Node | string)} words */
 export const note = (...words) => make('p', {class: 'note'}, ...words);
 
+/** Stands for what has not arrived yet, because an empty place would look healthy. */
+export const loading = () => note('Loading…');
+
 /** @type {(route: import('./route.js').Route, label: Node | string) => HTMLElement} */
 export const link = (route, label) => make('a', {href: urlOf(route)}, label);
 
@@ -62,8 +65,11 @@ export function pager(total, what) {
 export const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_MS && note(`These figures are up to ${duration(staleMs)} old.`)
     : note('Not all streams have been examined yet.');
 
-/** Who has a pending message. @param {Delivery} delivery */
-export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}) {
+/** @type {(attempt: number, policy: Group['policy']) => string} */
+export const attemptOf = (attempt, {maxDeliveries}) => `attempt ${whole.format(attempt)}${attempt <= maxDeliveries ? ` of ${whole.format(maxDeliveries)}` : ''}`;
+
+/** Who has a pending message. @param {Delivery} delivery @param {Group['policy']} policy */
+export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, policy) {
     const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
     if (idleMs >= 0) {
         return ['with ', named(consumer), ` for ${duration(idleMs)}${times}${state === 'in-flight' ? '' : ', timed out'}`];
@@ -72,7 +78,7 @@ export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}) {
         return [state === 'exhausted' ? `gets no further attempt${times}` : `waits for its key${times}`];
     }
     const next = nextAttemptMs > Date.now() ? `, due at ${dateAndTime(nextAttemptMs)}` : '';
-    return [`${deliveries ? `awaits its retry${times}` : 'awaits its first attempt'}${next}`];
+    return [`awaits ${deliveries ? attemptOf(deliveries + 1, policy) : 'its first attempt'}${next}`];
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
@@ -80,7 +86,7 @@ export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, dea
     const reasons = [
         pausedSinceMs ? [`Paused since ${dateAndTime(pausedSinceMs)}.`] : [],
         deadLetters === null && policy.deadLetters ? ['Its dead letters are unknown, because you may not read ', named(policy.deadLetters), '.'] : [],
-        troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest), '.'] : [],
+        troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest, policy), '.'] : [],
         troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
         deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
         !deadLetters && mayHaveMoreDeadLetters ? ['It may have older dead letters, which queue list counts in the CLI.'] : [],

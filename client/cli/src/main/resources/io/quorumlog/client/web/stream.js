@@ -4,7 +4,7 @@ import {actionButton} from './actions.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
 import {dateAndTime, duration, whole} from './format.js';
-import {age, counted, diagnosis, groupLink, link, named, note, pager, render, streamLink, table} from './lists.js';
+import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, render, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {shown} from './payload.js';
 import {idOf} from './place.js';
@@ -47,7 +47,8 @@ export class StreamView {
         if (this.#stream !== stream) {
             this.#settings = null;
             $('stream-add').hidden = true;
-            ['stream-actions', 'stream-state', 'group-create', 'group-list', 'message-list'].forEach(id => render(id));
+            ['stream-actions', 'stream-state', 'group-create'].forEach(id => render(id));
+            ['group-list', 'message-list'].forEach(id => render(id, loading()));
         }
         this.#stream = stream;
         this.#typed.value = textOf(text);

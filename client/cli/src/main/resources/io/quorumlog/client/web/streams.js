@@ -48,6 +48,7 @@ function showList(page) {
 /** @param {StreamPage | Problem} page */
 function showSummary(page) {
     if ('problem' in page) {
+        render('trouble', note('It is unknown whether any group is in trouble.'));
         render('stream-summary', note(`Streams cannot be listed: ${page.problem}`));
         return;
     }

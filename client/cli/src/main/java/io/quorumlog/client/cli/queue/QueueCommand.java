@@ -51,6 +51,13 @@ public final class QueueCommand {
                 scheduled(Set.of(ScheduledCommand.KEY), session, words, printer).list();
             case "cancel" -> scheduled(ONE_JOB, session, words, printer).cancel();
             case "run" -> scheduled(ONE_JOB, session, words, printer).run();
+            case "failures" -> {
+                final NamedOptions options = new NamedOptions(words, Set.of(), Set.of(GROUP));
+                final byte[] stream = stream(session, words, options);
+                final GroupReader reader = new GroupReader(session.client(), stream);
+                FailureList.print(
+                        session, reader, group(session, stream, reader, options).name(), printer);
+            }
             case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
             default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
         }
@@ -83,13 +90,8 @@ public final class QueueCommand {
                 words, subcommand.equals("purge") ? Set.of(Confirmation.YES) : Set.of(), Set.of(GROUP));
         final byte[] stream = stream(session, words, options);
         final GroupReader reader = new GroupReader(session.client(), stream);
-        final List<GroupReader.Group> groups = Objects.requireNonNullElse(reader.groups(), List.of());
-        final byte[] name = groupName(session, stream, groups, options);
-        final GroupReader.Group group = groups.stream()
-                .filter(each -> Arrays.equals(each.name(), name))
-                .findFirst()
-                .orElseThrow(() -> new CommandFailure("there is no queue '" + escaped(stream) + "'"
-                        + (options.has(GROUP) ? " with that group" : "") + "; try queue list"));
+        final GroupReader.Group group = group(session, stream, reader, options);
+        final byte[] name = group.name();
         final String subject = "group '" + escaped(name) + "' of '" + escaped(stream) + "'";
         final QueueActions actions = new QueueActions(session.client(), stream, name);
         if (!subcommand.equals("purge")) {
@@ -111,6 +113,17 @@ public final class QueueCommand {
             printer.flush();
             session.errors().line("the group is still paused; to let its workers get new jobs, run queue resume");
         }
+    }
+
+    private static GroupReader.Group group(
+            final Session session, final byte[] stream, final GroupReader reader, final NamedOptions options) {
+        final List<GroupReader.Group> groups = Objects.requireNonNullElse(reader.groups(), List.of());
+        final byte[] name = groupName(session, stream, groups, options);
+        return groups.stream()
+                .filter(each -> Arrays.equals(each.name(), name))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("there is no queue '" + escaped(stream) + "'"
+                        + (options.has(GROUP) ? " with that group" : "") + "; try queue list"));
     }
 
     /** The named group, or else the stream's only one, or the default for a stream without any. */
