@@ -15,12 +15,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The compatibility tests build the released commits.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -42,21 +42,21 @@ jobs:
           apt-get update -qq
           apt-get install -y -qq bzip2 ca-certificates curl git maven openjdk-17-jdk-headless unzip
           git config --system --add safe.directory '*'
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.26'
           cache: false
@@ -70,15 +70,15 @@ jobs:
     if: github.event_name == 'push' && github.ref_type == 'tag'
     needs: [verify, all]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     permissions:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -95,10 +95,18 @@ jobs:
           python3 -m pip wheel --no-deps ../../client/python
           npm pack --ignore-scripts ../../client/javascript
           sha256sum quorumlog-*.whl quorumlog-*.tgz >>SHA256SUMS
-      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-qemu-action@v4
         with:
           platforms: arm64
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-buildx-action@v4
+      # The builder keeps their layers, so the next step publishes what this one has started.
+      - name: Start the images for both platforms
+        run: |
+          for platform in linux/amd64 linux/arm64; do
+            docker buildx build --platform "$platform" --load --tag quorumlog-candidate .
+            docker buildx build --platform "$platform" --load --tag quorumlog-candidate-client --target console .
+            DOCKER_DEFAULT_PLATFORM=$platform .ci/start-images quorumlog-candidate quorumlog-candidate-client
+          done
       - name: Publish the images of the node and the CLI
         env:
           GH_TOKEN: ${{ github.token }}
