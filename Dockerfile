@@ -23,7 +23,10 @@ RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl daemon -am
 COPY codec/src/main codec/src/main
 COPY codec/tls/src/main codec/tls/src/main
 COPY daemon/src/main daemon/src/main
-RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl daemon -am
+# The build runs a node for a moment, to list the classes that it loads. Without that list, an image only starts more slowly.
+COPY daemon/src/build daemon/src/build
+COPY scripts/common.sh scripts/class-archive.sh scripts/run-java scripts/node scripts/client scripts/
+RUN chmod 755 scripts/* && mvn -B -q package -Dmaven.test.skip=true -pl daemon -am && touch daemon/target/loaded-classes.txt
 # What containers run as it is. A source archive may have been unpacked without file modes.
 COPY scripts/run-java daemon/src/main/docker/healthcheck programs/
 RUN chmod 755 programs/*
@@ -33,14 +36,18 @@ FROM build AS build-console
 COPY client/src/main client/src/main
 COPY client/processes/src/main client/processes/src/main
 COPY client/cli/src/main client/cli/src/main
-RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl client/cli -am
+RUN mvn -B -q package -Dmaven.test.skip=true -pl client/cli -am && touch client/cli/target/loaded-classes.txt
 
 FROM eclipse-temurin:25-jre AS console
-COPY --from=build-console /build/programs/run-java /build/client/cli/target/quorumlog-client.jar /opt/quorumlog/
+COPY --from=build-console /build/programs/run-java /build/client/cli/target/quorumlog-client.jar \
+    /build/client/cli/target/loaded-classes.txt /opt/quorumlog/
+RUN java -XX:+UseSerialGC -Xshare:dump -XX:SharedClassListFile=/opt/quorumlog/loaded-classes.txt \
+    -XX:SharedArchiveFile=/opt/quorumlog/classes.jsa -cp /opt/quorumlog/quorumlog-client.jar >/dev/null
 USER 10001
 # Options of the client come first, then `web` and its own: docker-compose.yml has an example.
 ENTRYPOINT ["/opt/quorumlog/run-java", "java", \
     "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash", "-Xshare:auto", \
+    "-XX:SharedArchiveFile=/opt/quorumlog/classes.jsa", "-Xlog:cds=off", \
     "--sun-misc-unsafe-memory-access=allow", "-XX:TieredStopAtLevel=1", "-Xms16m", "-Xmx256m", \
     "-Dfile.encoding=UTF-8", "-jar", "/opt/quorumlog/quorumlog-client.jar"]
 CMD ["web", "--host", "0.0.0.0"]
@@ -51,7 +58,10 @@ RUN useradd --system --uid 10001 --user-group --no-create-home --home-dir /nonex
         quorumlog \
     && mkdir -m 750 /data \
     && chown quorumlog:quorumlog /data
-COPY --from=build /build/programs /build/daemon/target/quorumlog-daemon.jar /opt/quorumlog/
+COPY --from=build /build/programs /build/daemon/target/quorumlog-daemon.jar /build/daemon/target/loaded-classes.txt /opt/quorumlog/
+# A class archive shortens the start, and fits only the Java that has written it.
+RUN java -XX:+UseSerialGC -Xshare:dump -XX:SharedClassListFile=/opt/quorumlog/loaded-classes.txt \
+    -XX:SharedArchiveFile=/opt/quorumlog/classes.jsa -cp /opt/quorumlog/quorumlog-daemon.jar >/dev/null
 USER quorumlog
 WORKDIR /data
 VOLUME /data
@@ -61,6 +71,7 @@ HEALTHCHECK --interval=5s --timeout=2s --start-period=120s --retries=3 CMD ["/op
 # run-java becomes Java, which so is process 1: it gets the signal of `docker stop`. Further options: JDK_JAVA_OPTIONS.
 ENTRYPOINT ["/opt/quorumlog/run-java", "java", \
     "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash", "-Xshare:auto", \
+    "-XX:SharedArchiveFile=/opt/quorumlog/classes.jsa", "-Xlog:cds=off", \
     "--sun-misc-unsafe-memory-access=allow", "-Xms16m", "-XX:MinRAMPercentage=31.25", "-XX:MaxRAMPercentage=31.25", \
     "-XX:ErgoHeapSizeLimit=192m", "-XX:MaxDirectMemorySize=288m", \
     "-XX:ReservedCodeCacheSize=24m", "-Xss512k", "-XX:TrimNativeHeapInterval=10000", \

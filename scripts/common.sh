@@ -86,6 +86,26 @@ find_java() {
     [ "${java_major:-0}" -ge 17 ] || die 1 "$java is too old or is not Java; install a JDK 17 or newer, or set JAVA_HOME"
 }
 
+# Sets $memory_limit to the bytes that this process may use, and $is_memory_limited if a cgroup allows less than the machine has.
+# Without /proc, it assumes 1 GiB.
+find_memory_limit() {
+    memory_limit=1073741824
+    is_memory_limited=
+    [ -r /proc/self/cgroup ] && read -r _ memory_kib _ </proc/meminfo || return 0
+    memory_limit=$((memory_kib * 1024))
+    cgroup=
+    while IFS= read -r line; do
+        case $line in 0::/*) cgroup=${line#0::} ;; esac
+    done </proc/self/cgroup
+    while :; do
+        { read -r limit <"/sys/fs/cgroup$cgroup/memory.max"; } 2>/dev/null || limit=max
+        # shellcheck disable=SC2034 # Used by scripts/node.
+        if [ "$limit" != max ] && [ "$limit" -lt "$memory_limit" ]; then memory_limit=$limit is_memory_limited=yes; fi
+        [ -n "$cgroup" ] || break
+        cgroup=${cgroup%/*}
+    done
+}
+
 # Prints the flags that every JVM of ours gets. They hold no blanks. No files in the temporary directory, no core dumps.
 java_flags() {
     printf '%s' '-XX:+UseSerialGC -XX:-UsePerfData -XX:-CreateCoredumpOnCrash -Xshare:auto'

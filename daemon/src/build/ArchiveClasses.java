@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,8 @@ final class ArchiveClasses {
                 listNode(script, classes, directory);
             }
             addOwn(jar, classes);
+            // The images write their archives from this list, with their own Java.
+            Files.copy(classes, archive.resolveSibling("loaded-classes.txt"), StandardCopyOption.REPLACE_EXISTING);
             write(jar, classes, archive, directory);
         } catch (IOException e) {
             System.out.println("no class archive, so starts are slower: " + e.getMessage() + "; " + lastLine(directory));

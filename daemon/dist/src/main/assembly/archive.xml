@@ -37,6 +37,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../../scripts/class-archive.sh</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/../../scripts/settings-file.sh</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0644</fileMode>

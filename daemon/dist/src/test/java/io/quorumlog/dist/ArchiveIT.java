@@ -14,6 +14,7 @@ import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ final class ArchiveIT {
                     run(List.of("chown", "-R", "nobody", directory.toString()), Map.of())
                             .status());
         }
+        // As in /opt. It also keeps the programs from creating class archives while a test deletes the directory.
+        assertTrue(home.resolve("lib").toFile().setWritable(false, false));
     }
 
     @AfterEach
@@ -115,6 +118,64 @@ final class ArchiveIT {
         node.destroy();
         assertTrue(node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertEquals(0, node.exitValue(), "stopped by SIGTERM");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(400)
+    void firstRunCreatesAClassArchiveForTheNextOne() throws Exception {
+        final int port = FreePorts.nextRun(2);
+        final Path lib = home.resolve("lib");
+        final Path cache = directory.resolve("data");
+        assertEquals(
+                "quorumlog", setting(Files.readString(home.resolve("systemd/quorumlog.service")), "CacheDirectory"));
+        Files.writeString(
+                home.resolve("conf/quorumlog.env"),
+                "QUORUMLOG_NODE_ID=1\nQUORUMLOG_CLUSTER=1=127.0.0.1:" + port + ":" + (port + 1) + "\n");
+        final Map<String, String> asUnit = Map.of("CACHE_DIRECTORY", cache.toString());
+        assertFalse(usesClassArchive("node", asUnit));
+        await("a run that did no work to leave nothing").atMost(PATIENCE).until(() -> names(cache), List::isEmpty);
+
+        node = start(List.of(home + "/bin/quorumlog-node"), asUnit);
+        final String server = "127.0.0.1:" + (port + 1);
+        await().atMost(PATIENCE).until(() -> client(server, "append", "hello").status() == 0);
+        assertEquals("quorumlog-client.jar quorumlog-daemon.jar", String.join(" ", names(lib)));
+        assertTrue(lib.toFile().setWritable(true));
+        assertEquals(0, client(server, "status").status());
+        node.destroy();
+        awaitNames(cache, "quorumlog-daemon-java\\d+-\\d+\\.jsa");
+        awaitNames(lib, "quorumlog-client-java\\d+-\\d+\\.jsa quorumlog-client.jar quorumlog-daemon.jar");
+
+        assertTrue(usesClassArchive("node", asUnit));
+        assertTrue(usesClassArchive("client", Map.of()));
+
+        // Java would use no archive at all, not even its own, beside one for another jar.
+        assertTrue(lib.toFile().setWritable(false, false));
+        Files.setLastModifiedTime(lib.resolve("quorumlog-client.jar"), FileTime.fromMillis(1_000_000_000_000L));
+        assertFalse(usesClassArchive("client", Map.of()));
+    }
+
+    private static void awaitNames(final Path place, final String regex) {
+        // The archive is written at a low priority.
+        await(regex)
+                .atMost(PATIENCE.multipliedBy(2))
+                .until(() -> String.join(" ", names(place)), names -> names.matches(regex));
+    }
+
+    private static List<String> names(final Path place) throws IOException {
+        try (Stream<Path> files = Files.list(place)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    private boolean usesClassArchive(final String program, final Map<String, String> variables) throws Exception {
+        final Map<String, String> environment = new HashMap<>(variables);
+        environment.put("JAVA_OPTS", "-Xshare:on -Xlog:class+load");
+        final Outcome outcome = run(List.of(home + "/bin/quorumlog-" + program, "--version"), environment);
+        assertEquals(0, outcome.status(), outcome.output());
+        return outcome.output()
+                .lines()
+                .anyMatch(line -> line.matches(".* io\\.quorumlog\\..* source: shared objects file"));
     }
 
     @Test

@@ -196,8 +196,9 @@ final class ScriptEnvironmentIT extends ScriptFixture {
         final List<String> entryPoint = Image.read().entryPoint();
         final Set<String> ofImage =
                 new TreeSet<>(entryPoint.subList(entryPoint.indexOf("java") + 1, entryPoint.indexOf("-jar")));
+        assertTrue(ofImage.remove("-XX:SharedArchiveFile=/opt/quorumlog/classes.jsa"), ofImage::toString);
 
-        copyDaemonJar(); // The image has no class archive.
+        copyDaemonJar(); // The script's class archive has another name.
         environment.put("JAVA_HOME", fakeJava(base.group(1)).toString());
         environment.put("JAVA_OPTS", null);
         environment.put("QUORUMLOG_DATA_DIR", "/data");
@@ -207,7 +208,7 @@ final class ScriptEnvironmentIT extends ScriptFixture {
                 .lines()
                 .takeWhile(option -> !option.equals("-jar"))
                 // Depends on the machine, and silences what the image has no cause to say.
-                .filter(option -> !option.equals("-XX:+UseTransparentHugePages") && !option.startsWith("-Xlog:"))
+                .filter(option -> !option.equals("-XX:+UseTransparentHugePages") && !option.startsWith("-Xlog:trim"))
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertEquals(ofScript, ofImage);
