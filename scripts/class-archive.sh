@@ -3,7 +3,7 @@
 #
 # A class archive fits only one build of Java and one copy of a jar. A clone gets it from its build. An unpacked release creates it in
 # the background, from the classes that its first run loads. Java does without an archive that does not fit.
-# shellcheck disable=SC2154 # common.sh and the calling script set these.
+# shellcheck disable=SC2034,SC2154 # It shares variables with common.sh and the calling script.
 
 # JAR CLASS: sets $archive_option to an option for Java, or to nothing. A run that does not load CLASS has done too little to
 # learn from. The second Java needs memory, so a small machine or container gets no archive.
@@ -22,8 +22,11 @@ find_class_archive() {
         archive_option=-XX:SharedArchiveFile=$archive
     elif [ -d "$root/lib" ] && [ -w "${archive%/*}" ] && [ "$memory_limit" -ge 1073741824 ] && claim_class_list; then
         archive_option=-XX:DumpLoadedClassList=$prefix.list
-        # The second subshell keeps Java from getting a child that it never waits for.
-        (create_class_archive "$@" &) </dev/null >/dev/null 2>&1
+        # It must be no child of Java, which would never wait for it, and must keep none of the caller's pipes or locks open.
+        (
+            exec </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+            create_class_archive "$@" &
+        )
     fi
 }
 
