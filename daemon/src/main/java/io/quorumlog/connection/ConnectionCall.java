@@ -175,7 +175,10 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
-    public @Nullable String notLeaderError() {
+    public @Nullable String leaderOnlyError() {
+        if (context.remote() != null) {
+            return "ERR only the leader's own clients may send this request";
+        }
         return ports.consensus().isLeader() ? null : node.notLeader();
     }
 

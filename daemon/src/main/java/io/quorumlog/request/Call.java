@@ -63,9 +63,9 @@ public interface Call {
     @Nullable
     String levelError(String feature, int level);
 
-    /** The error that sends the client to the leader; null on the leader. */
+    /** The error unless the client is connected to the leader; otherwise null. */
     @Nullable
-    String notLeaderError();
+    String leaderOnlyError();
 
     /** The index of the log's last entry, which may not be committed. */
     long lastIndex();

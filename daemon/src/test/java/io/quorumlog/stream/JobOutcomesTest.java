@@ -45,7 +45,7 @@ class JobOutcomesTest extends QueueFixture {
         assertEquals(List.of(1), read());
         member.ask("XNACK s g FAIL IDS 1 1 REASON last", "XNACK s g FATAL IDS 1 4 REASON fatal");
 
-        assertEquals(List.of("4 1 fatal", "1 2 last", "2 1 later", "1 1 first"), failures(FAILURES));
+        assertEquals(List.of("4 1 fatal", "1 2 last", "1 1 first"), failures(FAILURES));
         assertEquals(2, member.number("XLEN dead"));
         final long timeMs = Long.parseLong(member.ask(FAILURES).split(" :", -1)[1]);
         assertTrue(timeMs <= member.wallMs() && timeMs > member.wallMs() - 1000, timeMs + " ms");
@@ -66,6 +66,18 @@ class JobOutcomesTest extends QueueFixture {
         assertEquals(1, pending());
         assertEquals(List.of(), failures(FAILURES));
         assertEquals(List.of(3L, 0L, 0L), counts());
+    }
+
+    @Test
+    void repeatedReportIsOneFailure() {
+        start("ab", POLICY);
+        read();
+        counts();
+
+        member.ask("XNACK s g FAIL IDS 3 1 1 2 DELAY 9000 REASON once", "XNACK s g FAIL IDS 1 1 REASON again");
+
+        assertEquals(List.of("2 1 once", "1 1 once"), failures(FAILURES));
+        assertEquals(List.of(2L, 0L, 2L), counts());
     }
 
     @Test
@@ -148,6 +160,8 @@ class JobOutcomesTest extends QueueFixture {
             assertEquals("-NOTLEADER " + leader.id + " client:" + leader.id, follower.ask(request));
         }
         assertEquals(lastIndex, leader.log.lastIndex());
+        final String transaction = follower.ask("MULTI", "XADD s 2 f v", FAILURES, "EXEC");
+        assertTrue(transaction.endsWith("2-0 -ERR only the leader's own clients may send this request"), transaction);
 
         assertFalse(leader.ask("TRANSFER " + follower.id).startsWith("-"));
         assertEquals("*0", cluster.awaitAllFollow().ask(FAILURES));

@@ -12,8 +12,8 @@ import io.quorumlog.stream.Streams;
 import java.util.List;
 
 /**
- * XINFO FAILURES and XINFO ACTIVITY, which only the leader can answer. A follower does not forward them, because that would write
- * each reply to the log.
+ * XINFO FAILURES and XINFO ACTIVITY, which only the leader can answer. They are not forwarded, even in a transaction, because
+ * that would write each reply to the log.
  */
 final class ActivityInfo {
     private static final int GROUP = 3;
@@ -30,9 +30,9 @@ final class ActivityInfo {
         if (!Lookups.selectGroup(request, GROUP, streams)) {
             return result.error(Lookups.noGroup(request));
         }
-        final String redirect = call.notLeaderError();
-        if (redirect != null) {
-            return result.error(redirect);
+        final String refusal = call.leaderOnlyError();
+        if (refusal != null) {
+            return result.error(refusal);
         }
         final long group = streams.groups().row().number;
         final ReplyPlan plan = call.newPlan();

@@ -13,6 +13,7 @@ import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
@@ -53,6 +54,7 @@ public final class NackCommand implements Handler {
     private int end;
     private int next;
     private long deadLetterIndex;
+    private int failed;
 
     private @Nullable String error;
 
@@ -170,10 +172,11 @@ public final class NackCommand implements Handler {
                     break;
                 }
             }
-            ids.add(id);
-            if (isPending && reason != null) {
-                failures.add(new RecentFailures.Failure(streams.nowMs(), id.copy(), writer.deliveries(), reason));
+            // Postponing a job is no failure, and neither is a repeated report.
+            if (isPending && !isSilent && writer.consumerOfPending() != PendingCursor.RELEASED && !ids.contains(id)) {
+                onFailure(id, writer.deliveries(), streams.nowMs());
             }
+            ids.add(id);
             if (streams.groups().row().policy().isLimited() && !streams.tree().contains(id)) {
                 deleted.add(id);
             }
@@ -185,6 +188,13 @@ public final class NackCommand implements Handler {
                 && call.diskError(DiskUse.MOVES) == null
                 && streams.reader().prefetchMessage(index)) {
             deadLetterIndex = index;
+        }
+    }
+
+    private void onFailure(final StreamId id, final long attempt, final long nowMs) {
+        failed++;
+        if (reason != null) {
+            failures.add(new RecentFailures.Failure(nowMs, id.copy(), attempt, reason));
         }
     }
 
@@ -218,7 +228,7 @@ public final class NackCommand implements Handler {
         if (!isDone) {
             call.wakeReaders(request.argumentBytes(1));
         }
-        streams.jobCounters().onFailed(group, isSilent ? 0 : ids.size());
+        streams.jobCounters().onFailed(group, failed);
         failures.forEach(failure -> streams.failures().add(group, failure));
         return call.parts()
                 .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);

@@ -9,10 +9,13 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.FailedAttempt;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** {@code queue failures}: prints why a group's jobs have failed lately, and when each is tried again. */
@@ -29,8 +32,10 @@ final class FailureList {
         if (isTable && !failures.isEmpty()) {
             printer.line(COLUMNS.formatted("failed at", "ID", "attempt", "next attempt", "reason"));
         }
+        final Set<MessageId> printed = new HashSet<>();
         for (final FailedAttempt failure : failures) {
-            print(failure, nextAttemptMs(failure, reader, group), printer);
+            final boolean isNewestOfJob = printed.add(failure.id());
+            print(failure, isNewestOfJob ? nextAttemptMs(failure, reader, group) : 0, printer);
         }
         if (failures.isEmpty()) {
             printer.none("failures");
