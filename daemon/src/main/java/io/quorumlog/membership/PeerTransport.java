@@ -1,6 +1,7 @@
 package io.quorumlog.membership;
 
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections through which the replica sends to the other members. Each is a bounded queue of bytes. What can't be
@@ -13,6 +14,7 @@ public interface PeerTransport {
      * @return the buffer to write to, from {@link #claimedOffset()}; null if there is no connection or too much is
      *     queued
      */
+    @Nullable
     MutableDirectBuffer claim(int member, int maxLength);
 
     /** Where the room claimed last begins. */

@@ -3,6 +3,7 @@ package io.quorumlog.stream;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.StagedBatch;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,9 @@ public final class RecentFailures {
         if (failures.size() > MAX_PER_GROUP) {
             bytes -= bytesOf(failures.removeLast());
         }
-        while (bytes > MAX_BYTES) {
-            groups.remove(groups.keySet().iterator().next()).forEach(dropped -> bytes -= bytesOf(dropped));
+        for (final Iterator<ArrayDeque<Failure>> oldest = groups.values().iterator(); bytes > MAX_BYTES; ) {
+            oldest.next().forEach(dropped -> bytes -= bytesOf(dropped));
+            oldest.remove();
         }
     }
 
