@@ -75,9 +75,12 @@ enum JobApplication {
         return buildIn(directory, false);
     }
 
-    /** Builds lines of the manual instead. In Java, they are the body of the main method. */
+    /** Builds lines of the manual instead. In Java, those after the imports are the body of the main method. */
     Built buildLines(final Path parent, final String lines) throws IOException {
+        final String body = lines.replaceFirst("^(import .*\n)*", "");
+        final String imports = lines.substring(0, lines.length() - body.length());
         return build(parent, source -> this != JAVA ? lines : """
+                %s
                 import static org.junit.jupiter.api.Assertions.assertEquals;
                 import io.quorumlog.jobs.*;
                 import java.time.*;
@@ -88,7 +91,7 @@ enum JobApplication {
                     static int post(String url) { return Integer.parseInt(url); }
                     public static void main(String[] args) throws Exception { %s }
                 }
-                """.formatted(lines));
+                """.formatted(imports, body));
     }
 
     private Built withPackage(final Path directory, final String tool, final String program) {
