@@ -12,6 +12,8 @@ const LONGEST_SILENCE_MS = 60_000;
 export const backOff = earlierFailures => sleep(Math.min(500, 25 * earlierFailures) * (0.5 + Math.random() / 2));
 
 export class Link {
+    /** The number of requests that the cluster has answered. */
+    answers = 0;
     /** @type {Connection | undefined} */
     #leader;
     /** @type {Promise<Connection> | undefined} */
@@ -36,6 +38,7 @@ export class Link {
         if (replies.some(reply => has(reply, 'UNCERTAIN', 'NOTLEADER', 'NOLEADER', 'NOAUTH'))) {
             this.#suspect(connection);
         } else {
+            this.answers++;
             connection.patienceMs = Math.max(SILENCE_MS, connection.patienceMs * 0.9);
         }
         return replies;

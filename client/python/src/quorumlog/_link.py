@@ -68,6 +68,7 @@ class Link:
         self._idle: list[Connection] = []
         self._pid = os.getpid()
         self._is_closed = False
+        self.answers = 0  # Changes whenever the cluster has answered a request.
 
     def pipeline(self, commands: Sequence[Command], not_after: float = float("inf")) -> list[Any]:
         """Returns a reply for each command, which may be a JobsError. It sends nothing after a monotonic time."""
@@ -91,6 +92,7 @@ class Link:
             self._suspect((connection.host, connection.port))
             self._drop_idle()
         else:
+            self.answers += 1
             self._idle.append(connection)
         return replies
 

@@ -25,6 +25,7 @@ def spawn(name: str, task: Callable[[], object]) -> threading.Thread:
 class Receiver:
     def __init__(self, queues: Sequence[Queue], ledger: Ledger, rotates: bool, time_limit: float | None = None) -> None:
         self.link = queues[0]._link
+        self._answers_at_failure = -1
         self.ledger = ledger
         self.group = ""
         self.failure: BaseException | None = None
@@ -60,10 +61,13 @@ class Receiver:
         """Returns the number of failures in a row. Anything but an outage closes the ledger."""
         try:
             step()
-            self.set_outage(None)
+            # A step that had nothing to send does not end an outage.
+            if self.link.answers != self._answers_at_failure:
+                self.set_outage(None)
             return 0
         except Exception as error:
             if is_outage(error) or isinstance(error, MemoryError):
+                self._answers_at_failure = self.link.answers
                 self.set_outage(error)
             elif self.failure is None and not self.ended.is_set():
                 self.failure = error

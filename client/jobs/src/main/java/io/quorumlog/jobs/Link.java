@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ final class Link {
 
     private final QuorumLogClient client;
     private final Duration timeout;
+    private final AtomicLong answers = new AtomicLong();
     private volatile boolean isClosed;
 
     Link(final QuorumLogClient.Builder connection, final Duration timeout) {
@@ -79,12 +81,19 @@ final class Link {
             throw new JobsException(isClosed ? "the client is closed" : "the thread is interrupted");
         }
         try {
-            return request.get();
+            final T answer = request.get();
+            answers.incrementAndGet();
+            return answer;
         } catch (QuorumLogException e) {
             throw (JobsException)
                     new JobsException((e instanceof UnavailableException ? "NOLEADER " : "") + e.getMessage())
                             .initCause(e);
         }
+    }
+
+    /** The number of requests that the cluster has answered. */
+    long answers() {
+        return answers.get();
     }
 
     /** Repeats an attempt through an outage, until the timeout. */

@@ -112,16 +112,21 @@ public final class Worker implements AutoCloseable {
     }
 
     private void repeat(final Runnable step, final BooleanSupplier isOver) {
+        long answersAtFailure = -1;
         for (int failures = 0; !isOver.getAsBoolean(); ) {
             try {
                 step.run();
-                outages.onSuccess();
+                // A step that had nothing to send does not end an outage.
+                if (link.answers() != answersAtFailure) {
+                    outages.onSuccess();
+                }
                 failures = 0;
             } catch (OutOfMemoryError e) {
                 // A handler has probably filled the heap, and is about to fail.
                 Link.backOff(++failures);
             } catch (RuntimeException | Error e) {
                 if (e instanceof JobsException refusal && refusal.isOutage()) {
+                    answersAtFailure = link.answers();
                     // The first repeat usually finds the new leader, and logging would delay it.
                     if (failures > 0) {
                         outages.onFailure(refusal);

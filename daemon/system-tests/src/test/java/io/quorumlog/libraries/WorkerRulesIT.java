@@ -151,6 +151,24 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
+    void anOutageDoesNotEndWhenThereIsNothingLeftToSend() {
+        work("timeout=1000", "limit=3000");
+        running("a", "deaf");
+        wire.always("", node -> null);
+        awaitEquals(1L, () -> app.logged("waits for the cluster"));
+        // The renewals were its only requests, and they end here.
+        app.awaitState("UNHEALTHY");
+        final long idleMs = (Long) ((List<?>) ((List<?>) redis("XPENDING", queue, "workers - + 1")).get(0)).get(2);
+        awaitEquals(1, () -> ((List<?>) redis("XPENDING", queue, "workers IDLE " + (idleMs + 1500) + " - + 1")).size());
+
+        app.tell("a", "return");
+        app.awaitState("WAITING");
+        wire.heal();
+        app.awaitState("RUNNING");
+        assertEquals(1, app.logged("waits for the cluster"));
+    }
+
+    @Test
     void refusalsAreOutagesButADeletedQueueIsNot() {
         work("", "");
         int outages = 0;
