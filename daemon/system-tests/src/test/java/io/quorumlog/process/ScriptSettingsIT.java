@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code scripts/cluster} keeps the settings of its nodes, and logs in to them. */
 final class ScriptSettingsIT extends ScriptFixture {
+    @BeforeEach
+    void startWithoutSettings() {
+        environment.put("QUORUMLOG_WARM_UP", null);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"dash", "busybox sh", "bash --posix"})
     @Tag("slow")
