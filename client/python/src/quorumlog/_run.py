@@ -9,13 +9,10 @@ from ._fields import millis
 from ._job import Job, JobResult, Outcome
 from ._ledger import DONE, GIVE_BACK, Cancellation, Held, Report
 from ._link import back_off, log
+from ._reasons import describe, reason
 from ._receiver import Receiver
 
 _LONGEST_DELAY = 366 * 86_400
-
-
-def reason(text: object) -> Report:
-    return "REASON", str(text)[:1024].encode(errors="replace")
 
 
 def run(
@@ -58,13 +55,13 @@ def _failure(error: BaseException, cancellation: Cancellation | None) -> tuple[O
     if isinstance(error, Postpone):
         return "postponed", ("SILENT", "DELAY", millis(min(error.delay, _LONGEST_DELAY)))
     if isinstance(error, Retry):
-        return "failed", ("FAIL", "DELAY", millis(min(error.delay, _LONGEST_DELAY)), *reason(error))
+        return "failed", ("FAIL", "DELAY", millis(min(error.delay, _LONGEST_DELAY)), *reason(describe(error)))
     if isinstance(error, Reject):
-        return "rejected", ("FATAL", *reason(error))
+        return "rejected", ("FATAL", *reason(describe(error)))
     if cancellation == "closing":
         return "postponed", GIVE_BACK
     prefix = "the time limit is over: " if cancellation else ""
-    return "failed", ("FAIL", *reason(f"{prefix}{type(error).__name__}: {error}"))
+    return "failed", ("FAIL", *reason(prefix + describe(error)))
 
 
 def _finish_with_follow_ups(held: Held, job: Job, receiver: Receiver) -> Outcome:

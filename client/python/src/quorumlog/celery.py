@@ -32,8 +32,8 @@ from ._jobs import Jobs
 from ._ledger import DONE, GIVE_BACK, Held, Ledger, Report
 from ._link import log
 from ._queue import Queue
+from ._reasons import reason
 from ._receiver import Receiver, spawn
-from ._run import reason
 
 __all__ = ["Transport"]
 

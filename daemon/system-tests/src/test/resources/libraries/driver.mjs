@@ -79,6 +79,7 @@ async function perform(job, name, steps) {
             },
             throw: () => raise(new Error('boom')),
             huge: () => raise(new Error('€'.repeat(2_000_000))),
+            wrapped: () => raise(new Error('outer', {cause: new Error('inner')})),
             overflow,
             odd: () => raise(undefined),
             retry: () => raise(new Retry(+argument, 'later')),

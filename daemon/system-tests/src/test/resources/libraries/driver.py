@@ -120,6 +120,8 @@ def perform(job, name, steps):
                 raise AssertionError("boom")
             case ["huge"]:
                 raise AssertionError("€" * 2_000_000)
+            case ["wrapped"]:
+                raise AssertionError("outer") from AssertionError("inner")
             case ["overflow"]:
                 perform(job, name, step)
             case ["odd"]:

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** Calls the handler for one job, and decides what the worker reports. Nothing that a handler throws gets past it. */
 final class JobRun implements Runnable {
     private static final Duration LONGEST_DELAY = Duration.ofDays(366);
-    private static final int REASON_CHARS = 1024;
 
     final Job job;
 
@@ -78,23 +77,20 @@ final class JobRun implements Runnable {
                     Fields.millis(chosen.delay().compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : chosen.delay());
             report = switch (outcome) {
                 case POSTPONED -> List.of("SILENT", "DELAY", delayMs);
-                case REJECTED -> List.of("FATAL", "REASON", cut(chosen.getMessage()));
-                default -> List.of("FAIL", "DELAY", delayMs, "REASON", cut(chosen.getMessage()));
+                case REJECTED -> List.of("FATAL", "REASON", Reasons.of(chosen));
+                default -> List.of("FAIL", "DELAY", delayMs, "REASON", Reasons.of(chosen));
             };
         } else if (cancellation == HeldJob.Cancellation.CLOSING) {
             outcome = Outcome.POSTPONED;
             report = Ledger.GIVE_BACK;
         } else {
             outcome = Outcome.FAILED;
-            report = List.of("FAIL", "REASON", cut((cancellation == null ? "" : "the time limit is over: ") + cause));
+            report = List.of(
+                    "FAIL", "REASON", (cancellation == null ? "" : "the time limit is over: ") + Reasons.of(cause));
         }
         if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
             Link.LOG.log(WARNING, job + " has failed", cause);
         }
-    }
-
-    private static String cut(final @Nullable String reason) {
-        return reason == null ? "" : reason.substring(0, Math.min(reason.length(), REASON_CHARS));
     }
 
     /** With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT. */

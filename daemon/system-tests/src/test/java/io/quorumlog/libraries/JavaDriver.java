@@ -172,6 +172,7 @@ final class JavaDriver {
                 }
                 case "throw" -> throw new AssertionError("boom");
                 case "huge" -> throw new AssertionError("€".repeat(2_000_000));
+                case "wrapped" -> throw new AssertionError("outer", new AssertionError("inner"));
                 case "overflow" -> perform(job, name, step);
                 case "odd" -> {
                     Thread.currentThread().interrupt();

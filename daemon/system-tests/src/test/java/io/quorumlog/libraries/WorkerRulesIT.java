@@ -67,7 +67,7 @@ final class WorkerRulesIT extends WiredScenarios {
     @Test
     void noJobEndsTheWorker() {
         work("attempts=1", "");
-        final List<String> poison = List.of("throw", "huge", "overflow", "odd", "json");
+        final List<String> poison = List.of("throw", "wrapped", "huge", "overflow", "odd", "json");
         poison.forEach(step -> add(step, step));
         add("hook", "return");
         redis("XDEL", queue, running("deleted", "wait"));
@@ -81,6 +81,9 @@ final class WorkerRulesIT extends WiredScenarios {
         assertEquals(poison, values(dead, "n"));
         poison.forEach(name -> app.await("result " + name + " FAILED"));
         assertFinds("Error: boom", values(dead, "dead-letter-reason").get(0));
+        assertFinds(
+                "Error: outer; caused by .*Error: inner$",
+                values(dead, "dead-letter-reason").get(1));
         wire.requests("XNACK").forEach(request -> assertTrue(request.length() < 5000));
         assertEquals("RUNNING", app.call("state"));
     }

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {Reject, Retry} from '../src/index.js';
+import {failure} from '../src/outcome.js';
+
+/** @param {unknown} error */
+const reasonOf = error => String(failure(error).report?.at(-1));
+
+/** @param {Error} error */
+const unprintable = error => Object.defineProperty(error, 'message', {get: () => assert.fail()});
+
+test('a reason names the root cause once', () => {
+    const cause = new RangeError('refused');
+    assert.equal(reasonOf(cause), 'RangeError: refused');
+    assert.equal(reasonOf(new TypeError('fetch failed', {cause: new AggregateError([cause])})), 'TypeError: fetch failed; caused by RangeError: refused');
+    assert.equal(reasonOf(new Error(`got ${cause}`, {cause})), 'Error: got RangeError: refused');
+});
+
+test('a long message leaves room for the cause', () => {
+    const cause = new Error('refused');
+    assert.match(Buffer.from(reasonOf(new Error('€'.repeat(9000) + cause, {cause}))).toString('utf8', 0, 1024), /€\.\.\.; caused by Error: refused$/);
+});
+
+test('a cycle of causes ends', () => {
+    const error = new Error('loop');
+    error.cause = error;
+    assert.equal(reasonOf(error), 'Error: loop');
+});
+
+test('a message that is missing or not text does not change the outcome', () => {
+    assert.deepEqual(failure(unprintable(new Reject())).report, ['FATAL', 'REASON', 'Reject']);
+    assert.deepEqual(failure(unprintable(new Retry(5))).report, ['FAIL', 'DELAY', 5, 'REASON', 'Retry']);
+    assert.deepEqual(failure(Object.assign(new Reject(), {message: {code: 42}})).report, ['FATAL', 'REASON', '{ code: 42 }']);
+    assert.equal(reasonOf(unprintable(new TypeError())), 'TypeError');
+    assert.equal(reasonOf(new Reject('', {cause: new Error('gone')})), 'Reject; caused by Error: gone');
+});

@@ -1,0 +1,44 @@
+package io.quorumlog.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Turns what a handler has thrown into the reason that an operator sees. */
+final class Reasons {
+    /** The server keeps no more. */
+    private static final int MAX_BYTES = 1024;
+
+    private static final int WRAPPER_CHARS = 200;
+    private static final int MAX_CAUSES = 20;
+    private static final String CAUSED_BY = "; caused by ";
+
+    private Reasons() {}
+
+    static String of(final Throwable error) {
+        final String chosen = error instanceof JobFailure ? error.getMessage() : null;
+        final String text = chosen == null || chosen.isEmpty() ? withRootCause(error) : chosen;
+        return text.substring(0, Math.min(text.length(), MAX_BYTES));
+    }
+
+    private static String withRootCause(final Throwable error) {
+        Throwable root = error;
+        // The causes can form a cycle.
+        for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
+            root = root.getCause();
+        }
+        final String text = summary(error);
+        final String cause = summary(root);
+        final boolean isTooLong =
+                text.length() > WRAPPER_CHARS && (text + CAUSED_BY + cause).getBytes(UTF_8).length > MAX_BYTES;
+        final String wrapper = isTooLong ? text.substring(0, WRAPPER_CHARS) + "..." : text;
+        return text.equals(cause) || wrapper.contains(cause) ? text : wrapper + CAUSED_BY + cause;
+    }
+
+    private static String summary(final Throwable error) {
+        try {
+            final String text = error.toString();
+            return text.substring(0, Math.min(text.length(), MAX_BYTES));
+        } catch (RuntimeException | StackOverflowError e) {
+            return error.getClass().getName();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+import unittest
+
+from quorumlog import Reject
+from quorumlog._run import _failure
+
+
+class Unprintable(Reject):
+    def __str__(self) -> str:
+        raise AttributeError("response")
+
+
+class GroupError(Exception):
+    """Stands in for ExceptionGroup, which Python 3.10 lacks."""
+
+    exceptions = (OSError("refused"),)
+
+
+def caused(error: Exception, cause: Exception) -> Exception:
+    error.__cause__ = cause
+    return error
+
+
+def reason_of(error: Exception) -> bytes:
+    report = _failure(error, None)[1]
+    assert report
+    assert isinstance(report[-1], bytes)
+    return report[-1]
+
+
+class ReasonTest(unittest.TestCase):
+    def test_root_cause_is_named_once(self) -> None:
+        self.assertEqual(b"OSError: refused", reason_of(OSError("refused")))
+        self.assertEqual(b"ValueError: a; caused by OSError: refused", reason_of(caused(ValueError("a"), GroupError())))
+        self.assertEqual(b"ValueError: OSError: b", reason_of(caused(ValueError("OSError: b"), OSError("b"))))
+
+    def test_long_message_leaves_room_for_the_cause(self) -> None:
+        error = caused(ValueError("€" * 9000 + "OSError: b"), OSError("b"))
+        self.assertIn(b"...; caused by OSError: b", reason_of(error)[:1024])
+
+    def test_cycle_of_causes_ends(self) -> None:
+        error = ValueError("loop")
+        self.assertEqual(b"ValueError: loop", reason_of(caused(error, error)))
+
+    def test_missing_message_does_not_change_the_outcome(self) -> None:
+        self.assertEqual(("rejected", ("FATAL", "REASON", b"Unprintable")), _failure(Unprintable(), None))
+        self.assertEqual(b"Reject; caused by TimeoutError", reason_of(caused(Reject(), TimeoutError())))
