@@ -24,6 +24,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -595,6 +596,29 @@ final class ConsolePageIT {
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
         assertThat(page.locator(part)).containsText(text);
         assertThat(page.locator(part)).isVisible();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldFiguresAreMarkedUntilNewOnesArrive(final boolean leavesTheView) {
+        final Locator warning = page.locator("#queues-view").getByText("may be out of date");
+        link("Queues").click();
+        assertThat(page.locator("#queue-list")).containsText("There are no queues yet");
+        assertThat(warning).isHidden();
+
+        final List<Route> held = new ArrayList<>();
+        page.route(Pattern.compile("/queues(\\?|$)"), held::add, new Page.RouteOptions().setTimes(1));
+        if (leavesTheView) {
+            link("Log").click();
+            assertThat(warning).hasJSProperty("hidden", false);
+            assertThat(warning).isHidden();
+            link("Queues").click();
+        }
+        assertThat(warning).isVisible();
+
+        page.waitForCondition(() -> !held.isEmpty());
+        held.get(0).resume();
+        assertThat(warning).isHidden();
     }
 
     @Test

@@ -1,6 +1,10 @@
 // Keeps a part of the page up to date while it can be seen.
 
+import {make} from './dom.js';
+
 const PAUSE_MS = 2000;
+/** A result gets this old only if its view was hidden, or the next request is slow. */
+const OUTDATED_MS = 5000;
 
 /** @template T */
 export class Poll {
@@ -13,6 +17,9 @@ export class Poll {
     #isStale = false;
     /** @type {number | undefined} */
     #timer;
+    #warning = make('p', {class: 'outdated', role: 'status', hidden: ''}, 'Still loading. The streams and queues shown here may be out of date.');
+    /** @type {number | undefined} */
+    #warningTimer;
 
     /**
      * @param {Element} part
@@ -24,6 +31,7 @@ export class Poll {
         this.#pauseMs = pauseMs;
         this.#load = load;
         this.#show = show;
+        part.append(this.#warning);
         new IntersectionObserver(changes => {
             this.#isInView = changes.at(-1)?.isIntersecting ?? false;
             this.#tick();
@@ -53,5 +61,8 @@ export class Poll {
         this.#isLoading = false;
         this.#timer = setTimeout(() => this.#tick(), this.#pauseMs);
         this.#show(result);
+        this.#warning.hidden = true;
+        clearTimeout(this.#warningTimer);
+        this.#warningTimer = setTimeout(() => this.#warning.removeAttribute('hidden'), OUTDATED_MS);
     }
 }
