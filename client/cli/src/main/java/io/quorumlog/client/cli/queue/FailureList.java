@@ -42,7 +42,9 @@ final class FailureList {
         }
         if (isTable) {
             printer.flush();
-            session.errors().line("the leader keeps only the latest reasons, and loses them at a failover");
+            session.errors()
+                    .line(
+                            "the leader keeps only the latest reasons, and loses them at a failover; jobs that time out are not listed");
         }
     }
 
