@@ -40,6 +40,11 @@ export class Receiver {
         this.#setup = setup;
     }
 
+    /** The number of this worker's requests that the cluster has answered. */
+    get answers() {
+        return this.link.answers + this.#reads.answers;
+    }
+
     async refresh() {
         if (performance.now() - this.#refreshedAt < REFRESH_MS) {
             return;

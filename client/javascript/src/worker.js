@@ -155,19 +155,18 @@ export class Worker {
 
     /** @param {() => Promise<unknown>} step */
     async #repeat(step, isOver = () => this.#hasEnded) {
-        const {link} = this.#receiver;
         let answersAtFailure = -1;
         for (let failures = 0; !isOver();) {
             try {
                 await step();
                 // A step that had nothing to send does not end an outage.
-                if (link.answers !== answersAtFailure) {
+                if (this.#receiver.answers !== answersAtFailure) {
                     this.#setOutage(step);
                 }
                 failures = 0;
             } catch (error) {
                 if (isOutage(error)) {
-                    answersAtFailure = link.answers;
+                    answersAtFailure = this.#receiver.answers;
                     this.#setOutage(step, error);
                 } else if (!this.#failure && !this.#hasEnded) {
                     this.#failure = error;

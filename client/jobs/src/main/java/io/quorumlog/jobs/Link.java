@@ -59,7 +59,8 @@ final class Link {
             throw new JobsException(
                     "a transaction can have at most " + QuorumLogClient.MAX_BATCH_ENTRIES + " commands");
         }
-        return Replies.list(translate(() -> client.transaction(encode(commands))));
+        return Replies.list(
+                translate(() -> List.of(client.transaction(encode(commands)))).get(0));
     }
 
     private static List<byte[][]> encode(final List<List<Object>> commands) {
@@ -76,14 +77,18 @@ final class Link {
         return encoded;
     }
 
-    private <T> T translate(final Supplier<T> request) {
+    private List<Reply> translate(final Supplier<List<Reply>> request) {
         if (isClosed || Thread.currentThread().isInterrupted()) {
             throw new JobsException(isClosed ? "the client is closed" : "the thread is interrupted");
         }
         try {
-            final T answer = request.get();
-            answers.incrementAndGet();
-            return answer;
+            final List<Reply> replies = request.get();
+            // The client returns UNCERTAIN in place of each reply that is missing at the end.
+            if (!(replies.get(replies.size() - 1) instanceof Reply.Failure last
+                    && last.code().equals("UNCERTAIN"))) {
+                answers.incrementAndGet();
+            }
+            return replies;
         } catch (QuorumLogException e) {
             throw (JobsException)
                     new JobsException((e instanceof UnavailableException ? "NOLEADER " : "") + e.getMessage())

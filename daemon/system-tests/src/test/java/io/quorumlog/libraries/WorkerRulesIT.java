@@ -172,6 +172,17 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
+    void anIdleWorkerNoticesTheEndOfAnOutage() {
+        work("", "");
+        for (final String refusal : new String[] {null, "-TRYAGAIN not now\r\n"}) {
+            wire.always("XREADGROUP", node -> refusal);
+            app.awaitState("WAITING");
+            wire.heal();
+            app.awaitState("RUNNING");
+        }
+    }
+
+    @Test
     void refusalsAreOutagesButADeletedQueueIsNot() {
         work("", "");
         int outages = 0;
