@@ -579,6 +579,18 @@ final class ConsolePageIT {
         inspect("failures");
     }
 
+    @Test
+    void reasonWithManyLinesDoesNotFillThePage() {
+        run("XGROUP CREATE emails mailer 0 MKSTREAM");
+        run("XADD emails 1 to ada");
+        run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
+        client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "1", "REASON", "line\n".repeat(200));
+        link("Queues").click();
+        link("mailer").click();
+
+        assertTrue(page.locator("#failure-list li").boundingBox().height < 450);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "view=cluster, #trouble, Looking for groups in trouble",
@@ -607,7 +619,7 @@ final class ConsolePageIT {
         assertThat(warning).isHidden();
 
         final List<Route> held = new ArrayList<>();
-        page.route(Pattern.compile("/queues(\\?|$)"), held::add, new Page.RouteOptions().setTimes(1));
+        page.route(Pattern.compile("/queues(\\?|$)"), held::add);
         if (leavesTheView) {
             link("Log").click();
             assertThat(warning).hasJSProperty("hidden", false);
@@ -617,6 +629,7 @@ final class ConsolePageIT {
         assertThat(warning).isVisible();
 
         page.waitForCondition(() -> !held.isEmpty());
+        page.route(Pattern.compile("/queues"), Route::resume); // The newest route takes precedence.
         held.get(0).resume();
         assertThat(warning).isHidden();
     }
