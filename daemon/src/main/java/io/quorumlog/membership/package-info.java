@@ -1,4 +1,7 @@
-/** Membership changes outside the Raft core: what a leader proposes, and which nodes a member connects to. Free of I/O. */
+/**
+ * Membership changes outside the Raft core: what a leader proposes, and which nodes a member connects to. Free of I/O.
+ * Start with {@code MembershipChanges}.
+ */
 @NullMarked
 package io.quorumlog.membership;
 

@@ -1,4 +1,7 @@
-/** The replicated table: a sorted in-memory map whose changes and checkpoints are log entries. */
+/**
+ * The replicated table: a sorted in-memory map whose changes and checkpoints are log entries.
+ * Start with {@code ReplicatedTable}, and then read {@code Checkpointer}.
+ */
 @NullMarked
 package io.quorumlog.table;
 

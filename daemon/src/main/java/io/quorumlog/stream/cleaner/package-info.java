@@ -1,4 +1,7 @@
-/** A leader's background work on streams: it deletes expired ones, and moves live messages out of trimmed files. */
+/**
+ * A leader's background work on streams: it deletes expired ones, and moves live messages out of trimmed files.
+ * Start with {@code Cleaner}.
+ */
 @NullMarked
 package io.quorumlog.stream.cleaner;
 
