@@ -44,7 +44,7 @@ final class FailureList {
             printer.flush();
             session.errors()
                     .line(
-                            "the leader keeps only the latest reasons, and loses them at a failover; jobs that time out are not listed");
+                            "the leader keeps only the latest reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed");
         }
     }
 
