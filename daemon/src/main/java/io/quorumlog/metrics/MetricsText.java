@@ -107,7 +107,7 @@ public final class MetricsText {
                 "Members that have other users.",
                 status.users().differingMembers().size());
         members(status);
-        metric("commit_duration_seconds", "histogram", "On the leader: time until an entry is committed.");
+        metric("commit_duration_seconds", "histogram", "Leader: time until an entry is committed.");
         histogram("", replica.commits());
         acknowledgements(replica);
         metric("turn_duration_seconds", "histogram", "Duration of event-loop iterations.");
@@ -216,28 +216,28 @@ public final class MetricsText {
     }
 
     private void groups(final GroupLags all) {
-        single("groups", GAUGE, "On the leader: consumer groups that exist.", all.groups());
-        single("groups_lag_messages", GAUGE, "On the leader: the lag of all groups together.", all.lag());
-        single("groups_pending_messages", GAUGE, "On the leader: pending messages of all groups.", all.pending());
+        single("groups", GAUGE, "Leader: consumer groups that exist.", all.groups());
+        single("groups_lag_messages", GAUGE, "Leader: the lag of all groups together.", all.lag());
+        single("groups_pending_messages", GAUGE, "Leader: pending messages of all groups.", all.pending());
         single(
                 "groups_oldest_pending_age_seconds",
                 GAUGE,
-                "On the leader: of all groups.",
+                "Leader: of all groups.",
                 all.trouble().oldestPendingMs() / 1000);
         single(
                 "groups_dead_letters",
                 GAUGE,
-                "On the leader: of all existing groups.",
+                "Leader: of all existing groups.",
                 all.trouble().deadLetters());
         single(
                 "groups_trimmed_unread",
                 GAUGE,
-                "On the leader: of all existing groups.",
+                "Leader: of all existing groups.",
                 all.trouble().removedUnread());
         single(
                 "groups_trimmed_pending",
                 GAUGE,
-                "On the leader: of all existing groups.",
+                "Leader: of all existing groups.",
                 all.trouble().removedPending());
         waiting(all.waiting());
         final List<GroupLags.Group> groups = all.largest();
@@ -250,13 +250,11 @@ public final class MetricsText {
                 sample(labels.get(i), value.applyAsLong(groups.get(i)));
             }
         };
-        metric("group_lag_messages", GAUGE, "On the leader: messages yet to be received.");
+        metric("group_lag_messages", GAUGE, "Leader: messages yet to be received.");
         samples.accept(GroupLags.Group::lag);
-        metric("group_pending_messages", GAUGE, "On the leader: unacknowledged messages.");
+        metric("group_pending_messages", GAUGE, "Leader: unacknowledged messages.");
         samples.accept(GroupLags.Group::pending);
-        if (groups.stream().anyMatch(GroupLags.Group::isDeferred)) {
-            metric("group_deferred", GAUGE, "On the leader: 1 while the group is not meant to deliver.");
-        }
+        metric("group_deferred", GAUGE, "Leader: 1 while the group is not meant to deliver.");
         for (int i = 0; i < labels.size(); i++) {
             if (groups.get(i).isDeferred()) {
                 sample(labels.get(i), 1);
@@ -264,29 +262,21 @@ public final class MetricsText {
         }
         labels.subList(Math.max(1, labelsThatFit(groups, DETAIL_LABEL_BYTES).size()), labels.size())
                 .clear();
-        metric("group_oldest_pending_age_seconds", GAUGE, "On the leader: age of the oldest pending message.");
+        metric("group_oldest_pending_age_seconds", GAUGE, "Leader: age of the oldest pending message.");
         samples.accept(group -> group.oldestPendingMs() / 1000);
-        metric("group_deliveries_total", COUNTER, "On the leader: messages delivered to the group.");
+        metric("group_deliveries_total", COUNTER, "Leader: messages delivered to the group.");
         samples.accept(GroupLags.Group::deliveries);
-        metric("group_dead_letters_total", COUNTER, "On the leader: dead letters.");
+        metric("group_dead_letters_total", COUNTER, "Leader: dead letters.");
         samples.accept(GroupLags.Group::deadLetters);
-        metric("group_trimmed_unread_total", COUNTER, "On the leader: messages removed unread.");
+        metric("group_trimmed_unread_total", COUNTER, "Leader: messages removed unread.");
         samples.accept(GroupLags.Group::removedUnread);
-        metric("group_trimmed_pending_total", COUNTER, "On the leader: messages removed while pending.");
+        metric("group_trimmed_pending_total", COUNTER, "Leader: messages removed while pending.");
         samples.accept(GroupLags.Group::removedPending);
     }
 
     private void waiting(final GroupLags.Waiting all) {
-        single(
-                "groups_waiting_messages",
-                GAUGE,
-                "On the leader: messages that wait for their ORDERBY key.",
-                all.messages());
-        single(
-                "groups_held_up",
-                GAUGE,
-                "On the leader: groups that one key or their retries hold up.",
-                all.heldUpGroups());
+        single("groups_waiting_messages", GAUGE, "Leader: messages that wait for their ORDERBY key.", all.messages());
+        single("groups_held_up", GAUGE, "Leader: groups that one key or their retries hold up.", all.heldUpGroups());
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.WaitingGroup group : all.groups()) {
@@ -295,23 +285,21 @@ public final class MetricsText {
                 groups.add(group);
             }
         }
-        metric("group_waiting_messages", GAUGE, "On the leader: of this group.");
+        metric("group_waiting_messages", GAUGE, "Leader: of this group.");
         groups.forEach(group -> sample(labels(group.stream(), group.name()), group.messages()));
         groups.removeIf(group -> !group.isHeldUp());
-        if (!groups.isEmpty()) {
-            metric("group_held_up", GAUGE, "On the leader: 1 for such a group.");
-        }
+        metric("group_held_up", GAUGE, "Leader: 1 for such a group.");
         groups.forEach(group -> sample(labels(group.stream(), group.name()), 1));
         groups.removeIf(group -> group.keyMessages() == 0);
-        metric("group_key_waiting_messages", GAUGE, "On the leader: of the key that holds up this group.");
+        metric("group_key_waiting_messages", GAUGE, "Leader: of the key that holds up this group.");
         groups.forEach(group -> sample(
                 labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"", group.keyMessages()));
         pauses(all.pauses());
     }
 
     private void pauses(final GroupLags.Pauses all) {
-        single("groups_paused", GAUGE, "On the leader: paused groups.", all.count());
-        metric("group_paused_timestamp_seconds", GAUGE, "On the leader: when the pause began.");
+        single("groups_paused", GAUGE, "Leader: paused groups.", all.count());
+        metric("group_paused_timestamp_seconds", GAUGE, "Leader: when the pause began.");
         int bytes = 0;
         for (final GroupLags.PausedGroup group : all.longest()) {
             final String both = labels(group.stream(), group.name());
@@ -323,12 +311,12 @@ public final class MetricsText {
     }
 
     private void schedules(final ScheduleFigures all) {
-        single("scheduled_messages", GAUGE, "On the leader: messages that wait for their time.", all.messages());
-        single("scheduled_limit_messages", GAUGE, "On the leader: the most that table-bytes allows.", all.limit());
-        single("scheduled_errors", GAUGE, "On the leader: messages that can't move.", all.errors());
-        metric("scheduled_overdue_seconds", GAUGE, "On the leader: how late the most overdue message is.");
+        single("scheduled_messages", GAUGE, "Leader: messages that wait for their time.", all.messages());
+        single("scheduled_limit_messages", GAUGE, "Leader: the most that table-bytes allows.", all.limit());
+        single("scheduled_errors", GAUGE, "Leader: messages that can't move.", all.errors());
+        metric("scheduled_overdue_seconds", GAUGE, "Leader: how late the most overdue message is.");
         sample(all.overdueMs() / MS_PER_SECOND);
-        metric("stream_overdue_seconds", GAUGE, "On the leader: the same, with that message's stream.");
+        metric("stream_overdue_seconds", GAUGE, "Leader: the same, with that message's stream.");
         if (all.overdueMs() >= MS_PER_SECOND) {
             sample("stream=\"" + escaped(all.overdueStream()) + "\"", all.overdueMs() / 1000);
         }
@@ -381,11 +369,11 @@ public final class MetricsText {
         if (!RoleKind.LEADER.toString().equals(status.role())) {
             return;
         }
-        metric("peer_match_index", GAUGE, "On the leader: the peer's durable index.");
+        metric("peer_match_index", GAUGE, "Leader: the peer's durable index.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.matchIndex());
         }
-        metric("peer_last_contact_seconds", GAUGE, "On the leader: time since the peer was heard.");
+        metric("peer_last_contact_seconds", GAUGE, "Leader: time since the peer was heard.");
         for (final NodeStatus.Member peer : peers) {
             if (peer.lastContactMs() != NodeStatus.NEVER) {
                 labelled("peer", peer.id(), peer.lastContactMs() / MS_PER_SECOND);
@@ -398,10 +386,7 @@ public final class MetricsText {
         if (members.size() == 1) {
             return;
         }
-        metric(
-                "peer_acknowledge_duration_seconds",
-                "histogram",
-                "On the leader: time until an entry is durable on the peer.");
+        metric("peer_acknowledge_duration_seconds", "histogram", "Leader: time until an entry is durable on the peer.");
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() != replica.status().nodeId()) {
                 histogram("peer=\"" + members.get(i).id() + "\"", replica.acknowledgements()[i]);
