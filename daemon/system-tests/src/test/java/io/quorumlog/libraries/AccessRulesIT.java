@@ -3,6 +3,7 @@ package io.quorumlog.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.auth.Users;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.process.ProcessCluster;
@@ -63,7 +64,7 @@ final class AccessRulesIT extends Scenarios {
                 .setting("users", users)
                 .setting("table-bytes", 1 << 20)
                 .startAll();
-        CLUSTER.awaitLevel(9);
+        CLUSTER.awaitLevel(Level.NEWEST);
     }
 
     @AfterAll

@@ -3,6 +3,7 @@ package io.quorumlog.libraries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import java.time.Instant;
@@ -22,7 +23,7 @@ final class CeleryIT extends Scenarios {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
         cluster.setting("election-timeout-ms", 1500).startAll();
-        cluster.awaitLevel(9);
+        cluster.awaitLevel(Level.NEWEST);
     });
 
     private int timeout = HOUR;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class MixedLanguagesIT extends Scenarios {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
         cluster.setting("election-timeout-ms", 1500).startAll();
-        cluster.awaitLevel(9);
+        cluster.awaitLevel(Level.NEWEST);
     });
 
     private final List<String> sent = new ArrayList<>();

@@ -77,7 +77,7 @@ final class ProducerRulesIT extends WiredScenarios {
 
     @Test
     void errorsNameTheRemedyAndCreateNothing() {
-        wire.once("LEVEL", node -> node.call().replace(":9", ":8"));
+        wire.once("LEVEL", node -> node.call().replaceAll(":\\d+", ":8"));
         app.fails("run: level 9", "declare", queue);
         app.fails("uncertain=0.*queue create", "send", queue, "n=a");
         app.fails("queue create", "start", queue);

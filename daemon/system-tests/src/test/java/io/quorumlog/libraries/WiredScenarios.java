@@ -1,5 +1,6 @@
 package io.quorumlog.libraries;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +27,7 @@ abstract class WiredScenarios extends Scenarios {
     static void startNode() throws IOException {
         CLUSTER.open();
         CLUSTER.startAll();
-        CLUSTER.awaitLevel(9);
+        CLUSTER.awaitLevel(Level.NEWEST);
     }
 
     @AfterAll
