@@ -3,9 +3,9 @@ package io.quorumlog.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.auth.Users;
 import io.quorumlog.certificates.TestCertificates;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import io.quorumlog.tls.TlsFiles;
