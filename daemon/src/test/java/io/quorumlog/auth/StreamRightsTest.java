@@ -223,6 +223,20 @@ class StreamRightsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readAndTrimDoNotAllowAcknowledgingWithXackdel(final boolean isAtLeader) {
+        leader.ask("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
+        final String before = leader.ask("XLEN s", "XPENDING s g");
+        final ReplicaClient client = logIn(isAtLeader ? leader : follower, "read=s trim=s consume=other");
+        final String request = "XACKDEL s g IDS 1 1";
+
+        final String reply = client.ask(request);
+        assertTrue(reply.startsWith("-NOPERM"), reply);
+        assertTrue(client.ask("MULTI", request, "EXEC").contains("-EXECABORT"));
+        assertEquals(before, leader.ask("XLEN s", "XPENDING s g"));
+    }
+
+    @ParameterizedTest
     @CsvSource({"add=s,true", "consume=s,true", "consume=s,false", "read=s,false"})
     void policyAndSettingsMayBeRepeatedButNotChanged(final String rights, final boolean isAtLeader) {
         final String[] setup = {

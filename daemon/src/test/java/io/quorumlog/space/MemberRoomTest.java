@@ -86,6 +86,31 @@ final class MemberRoomTest {
     }
 
     @Test
+    void entriesThatAFollowerHasYetToStoreLowerItsRoom() {
+        final long startIndex = leader.log.lastIndex();
+        final long startOffset = leader.log.offsets().end();
+        for (int i = 0; i < 200; i++) {
+            leader.ask("XADD s * f " + "v".repeat(1000));
+        }
+        final long lackedEntries = leader.log.lastIndex() - startIndex;
+        final long lackedBytes = leader.log.offsets().end() - startOffset;
+        // The leader only estimates where an entry starts.
+        final double tolerance = 0.05 * lackedBytes;
+        setFree(AMPLE, GIB, GIB);
+        final long room = capacity.room(DiskUse.MESSAGES);
+
+        report(first, GIB, lackedEntries);
+        assertEquals((double) lackedBytes, (double) (room - capacity.leastCurrentRoom()), tolerance);
+        assertEquals(room, capacity.room(DiskUse.MESSAGES), "a majority does not lag");
+
+        report(second, GIB, lackedEntries);
+        assertEquals((double) lackedBytes, (double) (room - capacity.room(DiskUse.MESSAGES)), tolerance);
+
+        setFree(AMPLE, GIB, GIB);
+        assertEquals(room, capacity.leastCurrentRoom());
+    }
+
+    @Test
     void voterIsUnknownUntilItReportsAndWhileItIsAway() {
         report(first, AMPLE, 0);
         assertEquals(second, capacity.unknownVoter());

@@ -94,6 +94,23 @@ class PauseTest extends QueueFixture {
         assertEquals(2, member.number("XLEN dead"));
     }
 
+    /** The leader caches when the messages of a large group are due, which during a pause is never. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 129, 300})
+    void lastAttemptsThatTimeOutDuringAPauseBecomeDeadLettersAfterIt(final int messages) {
+        start("a".repeat(messages), "REDELIVER 2000 MAXDELIVER 1 DEADLETTER dead");
+        askEach(messages, READ_ONE);
+        assertEquals(messages, pending());
+        member.ask(PAUSE);
+        member.idle(3);
+        assertEquals(0, member.number("XLEN dead"));
+
+        member.ask(RESUME);
+        member.idle(3);
+        assertEquals(messages, member.number("XLEN dead"));
+        assertEquals(0, pending());
+    }
+
     @Test
     void pauseIsMeasuredAndEndsWithItsGroup() {
         start("a", "OFF");
