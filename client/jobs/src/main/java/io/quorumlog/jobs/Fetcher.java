@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Fills a worker's free places, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
+/** Fills a worker's free slots, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
 final class Fetcher {
     private static final Duration BLOCK = Duration.ofSeconds(1);
 
@@ -22,29 +22,29 @@ final class Fetcher {
     private final Ledger ledger;
     private final Policies policies;
     private final List<String> order;
-    private final int places;
+    private final int slots;
     private final boolean rotates;
     private long nextRecoveryNs = System.nanoTime();
 
-    Fetcher(final Link link, final Ledger ledger, final Policies policies, final int places, final boolean rotates) {
+    Fetcher(final Link link, final Ledger ledger, final Policies policies, final int slots, final boolean rotates) {
         this.link = link;
         this.ledger = ledger;
         this.policies = policies;
-        this.places = places;
+        this.slots = slots;
         this.rotates = rotates;
         order = new ArrayList<>(policies.queues());
     }
 
     void step() {
         policies.refresh();
-        ledger.await(() -> ledger.freePlaces() > 0 || ledger.isClosing(), BLOCK);
+        ledger.await(() -> ledger.freeSlots() > 0 || ledger.isClosing(), BLOCK);
         if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {
             recover();
             nextRecoveryNs = System.nanoTime() + BLOCK.toNanos();
         }
-        ledger.await(() -> ledger.freePlaces() == places, GATHER);
+        ledger.await(() -> ledger.freeSlots() == slots, GATHER);
         final String consumer = ledger.beginRead();
-        final int free = ledger.freePlaces();
+        final int free = ledger.freeSlots();
         try {
             if (free > 0) {
                 ledger.onDelivered(read(consumer, free));
@@ -92,13 +92,13 @@ final class Fetcher {
         return jobs;
     }
 
-    /** Gives back the jobs of retired names that the worker does not know, and deletes the consumers that have none left. */
+    /** Releases the jobs of retired names that the worker does not know, and deletes the consumers that have none left. */
     void recover() {
         ledger.retired().forEach((name, sinceNs) -> {
             final boolean isDone = (ledger.isClosing() || Link.since(sinceNs).compareTo(LATE_READ) > 0)
                     && !ledger.any(job -> job.consumer.equals(name));
             for (final String queue : order) {
-                giveBackUnknown(queue, name);
+                releaseUnknown(queue, name);
                 if (isDone) {
                     link.call("XGROUP", "DELCONSUMER", queue, policies.group(), name);
                 }
@@ -110,7 +110,7 @@ final class Fetcher {
     }
 
     /** Reading the consumer's history instead would use up attempts. */
-    private void giveBackUnknown(final String queue, final String name) {
+    private void releaseUnknown(final String queue, final String name) {
         List<String> page = List.of("0");
         do {
             page = Replies.list(link.call(
@@ -122,7 +122,8 @@ final class Fetcher {
                     .filter(id -> !ledger.holds(new HeldJob.Id(queue, id), name))
                     .toList();
             if (!unknown.isEmpty()) {
-                link.call(Reporter.release(queue, policies.group(), name, Ledger.GIVE_BACK, unknown)
+                link.call(Report.RELEASE
+                        .command(policies.of(queue), name, unknown)
                         .toArray());
             }
         } while (page.size() == PAGE);

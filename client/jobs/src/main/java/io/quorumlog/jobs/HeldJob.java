@@ -1,19 +1,32 @@
 package io.quorumlog.jobs;
 
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A job that a worker has received and not finished with. {@link Ledger} guards its fields. */
 final class HeldJob {
-    /** What identifies a job. */
-    record Id(String queue, String id) {}
+    /** docs/internals/job-libraries.md lists the transitions. */
+    enum State {
+        /** It starts once a renewal has proved that the worker owns it. */
+        WAITING,
+        RUNNING,
+        /** Its handler was told to stop. */
+        CANCELED,
+        /** Its handler ignores the time limit, so the job is no longer renewed. */
+        HUNG,
+        /** Its handler has ended, and the worker stores its follow-ups and calls the listener. */
+        FINISHING,
+        /** The cluster has yet to confirm its report. */
+        REPORTING,
+        REMOVED
+    }
 
-    /** What the worker tells the cluster. The options of XNACK start with the mode, and are empty for XACK. */
-    record Report(Id job, String consumer, List<Object> options) {}
-
-    /** The state of a job when its renewal was sent. */
-    record Renewal(HeldJob held, String consumer, int deliveries, boolean startsRun) {}
+    enum Ownership {
+        OWNED,
+        /** It was delivered again, and needs a new run after the current run and report. */
+        REDELIVERED,
+        LOST
+    }
 
     enum Cancellation {
         LOST,
@@ -21,40 +34,38 @@ final class HeldJob {
         CLOSING
     }
 
+    record Id(String queue, String id) {}
+
+    /** A report, with the consumer name under which its run has ended. */
+    record PendingReport(HeldJob job, String consumer, Report report) {}
+
+    /** A job as it was when its renewal was sent. */
+    record Renewal(HeldJob job, String consumer, int deliveries, State state) {}
+
     final Id id;
     final Map<String, byte[]> fields;
     volatile String consumer;
+    State state = State.WAITING;
+    Ownership ownership = Ownership.OWNED;
 
-    /** How often this worker has received it, which tells an outdated renewal. */
-    int deliveries;
+    /** How often this worker has received it, which identifies an outdated renewal. */
+    int deliveries = 1;
 
-    boolean isOwned = true;
+    // These describe its latest run.
 
-    /** Whether it starts once no run or report is left, and a renewal has succeeded. */
-    boolean awaitsStart;
-
-    /** Null unless it occupies a thread. */
     @Nullable
     Job run;
 
-    /** Null unless its handler is running. */
     @Nullable
     Thread thread;
-
-    /** The thread of its last run, which also calls the listener. */
-    @Nullable
-    Thread runner;
 
     long startedNs;
 
     @Nullable
     Cancellation cancellation;
 
-    /** Whether its handler ignores the time limit. */
-    boolean isStuck;
-
     @Nullable
-    Report report;
+    PendingReport pendingReport;
 
     HeldJob(final Id id, final Map<String, byte[]> fields, final String consumer) {
         this.id = id;
@@ -62,20 +73,21 @@ final class HeldJob {
         this.consumer = consumer;
     }
 
-    boolean isReadyToStart() {
-        return awaitsStart && run == null && report == null;
+    boolean isInHandler() {
+        return state == State.RUNNING || state == State.CANCELED || state == State.HUNG;
     }
 
-    /** Returns false if there is no handler to cancel. */
-    boolean cancel(final Cancellation cause) {
-        if (run == null || run.hasEnded || (cancellation != null && cause != Cancellation.LOST)) {
-            return false;
-        }
-        cancellation = cause;
-        run.isCanceled = true;
-        if (thread != null) {
-            thread.interrupt();
-        }
-        return true;
+    /** Returns whether its run has started and not ended. */
+    boolean isActive() {
+        return isInHandler() || state == State.FINISHING;
+    }
+
+    boolean needsSlot() {
+        return isActive() || state == State.WAITING || ownership == Ownership.REDELIVERED;
+    }
+
+    @Override
+    public String toString() {
+        return "job " + id.id() + " of '" + id.queue() + "'";
     }
 }

@@ -21,7 +21,7 @@ final class JobRun implements Runnable {
     private @Nullable Throwable error;
 
     /** Until the outcome is known, it is a failure, in case the JVM runs out of memory. */
-    private @Nullable List<Object> report = List.of("FAIL");
+    private @Nullable Report report = Report.FAIL;
 
     JobRun(final Worker worker, final HeldJob held) {
         this.worker = worker;
@@ -48,13 +48,13 @@ final class JobRun implements Runnable {
         } catch (Throwable thrown) {
             error = thrown;
         }
-        final HeldJob.Cancellation cancellation = worker.ledger.leaveHandler(held, job);
+        final HeldJob.Cancellation cancellation = worker.ledger.leaveHandler(held);
         try {
             final Duration duration = Link.since(startNs);
             if (error != null) {
                 fail(error, cancellation);
             } else if (job.followUps.isEmpty()) {
-                report = List.of();
+                report = Report.COMPLETE;
             } else {
                 finishWithFollowUps();
             }
@@ -76,17 +76,17 @@ final class JobRun implements Runnable {
             final long delayMs =
                     Fields.millis(chosen.delay().compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : chosen.delay());
             report = switch (outcome) {
-                case POSTPONED -> List.of("SILENT", "DELAY", delayMs);
-                case REJECTED -> List.of("FATAL", "REASON", Reasons.of(chosen));
-                default -> List.of("FAIL", "DELAY", delayMs, "REASON", Reasons.of(chosen));
+                case POSTPONED -> new Report(Report.Kind.RELEASE, delayMs, null);
+                case REJECTED -> new Report(Report.Kind.REJECT, null, Reasons.of(chosen));
+                default -> new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen));
             };
         } else if (cancellation == HeldJob.Cancellation.CLOSING) {
             outcome = Outcome.POSTPONED;
-            report = Ledger.GIVE_BACK;
+            report = Report.RELEASE;
         } else {
             outcome = Outcome.FAILED;
-            report = List.of(
-                    "FAIL", "REASON", (cancellation == null ? "" : "the time limit is over: ") + Reasons.of(cause));
+            final String prefix = cancellation == null ? "" : "the time limit is over: ";
+            report = new Report(Report.Kind.FAIL, null, prefix + Reasons.of(cause));
         }
         if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
             Link.LOG.log(WARNING, job + " has failed", cause);
@@ -107,11 +107,11 @@ final class JobRun implements Runnable {
                 outcome = Outcome.DONE;
                 break;
             } catch (JobsException e) {
-                if (e.has("CONFLICT")) {
+                if (e.hasCode("CONFLICT")) {
                     outcome = mayHaveRun ? Outcome.DONE : Outcome.LOST;
                     break;
                 }
-                if (!e.isOutage()) {
+                if (!e.isRetriable()) {
                     fail(e, null);
                     break;
                 }

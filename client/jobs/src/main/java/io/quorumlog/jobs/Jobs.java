@@ -26,7 +26,7 @@ public final class Jobs implements AutoCloseable {
     final Producer producer;
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
-    private Jobs(final Link link) {
+    Jobs(final Link link) {
         this.link = link;
         setup = new QueueSetup(link);
         producer = new Producer(link, setup);

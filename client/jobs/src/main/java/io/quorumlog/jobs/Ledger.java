@@ -2,8 +2,11 @@ package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.quorumlog.jobs.HeldJob.Cancellation;
+import io.quorumlog.jobs.HeldJob.Ownership;
+import io.quorumlog.jobs.HeldJob.PendingReport;
+import io.quorumlog.jobs.HeldJob.Renewal;
+import io.quorumlog.jobs.HeldJob.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,36 +16,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a worker's threads share: its jobs and its consumer names. It decides what may run, and does no I/O. */
 final class Ledger {
-    static final List<Object> GIVE_BACK = List.of("SILENT");
-
     /** How long a handler may take to stop after its time limit. */
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-    /** For each place, so many jobs may be held, which bounds the reports that an outage piles up. */
-    private static final int HELD_PER_PLACE = 4;
+    /** This bounds the reports that an outage piles up. */
+    private static final int HELD_PER_SLOT = 4;
 
     private static final int MAX_REPORTS = 500;
-    private static final String PROCESS =
-            hostName() + "-" + ProcessHandle.current().pid() + "-";
 
-    private final int places;
+    private final int slots;
     private final Function<HeldJob, Job> starter;
+    private final LongSupplier clockNs;
     private final Map<HeldJob.Id, HeldJob> held = new LinkedHashMap<>();
-    private final Set<HeldJob.Id> endedDuringRead = new HashSet<>();
+    private final Set<HeldJob.Id> removedDuringRead = new HashSet<>();
 
     /** The names under which it no longer reads, and since when. */
     private final Map<String, Long> retiredNs = new HashMap<>();
 
-    private String consumer = newName();
+    private String consumer = ConsumerNames.next();
 
     /** The name of the outstanding read. */
     private @Nullable String readsAs;
@@ -51,21 +51,10 @@ final class Ledger {
     private boolean hasUnconfirmedReports;
 
     /** The starter makes another thread run a job. */
-    Ledger(final int places, final Function<HeldJob, Job> starter) {
-        this.places = places;
+    Ledger(final int slots, final Function<HeldJob, Job> starter, final LongSupplier clockNs) {
+        this.slots = slots;
         this.starter = starter;
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName().split("\\.", 2)[0];
-        } catch (UnknownHostException e) {
-            return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
-        }
-    }
-
-    private static String newName() {
-        return PROCESS + Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+        this.clockNs = clockNs;
     }
 
     /** Returns whether the condition holds before the time is up. Only the worker's own threads wait here, and nobody interrupts them. */
@@ -85,29 +74,38 @@ final class Ledger {
         return true;
     }
 
+    synchronized List<HeldJob> select(final Predicate<HeldJob> condition) {
+        return held.values().stream().filter(condition).toList();
+    }
+
     synchronized boolean any(final Predicate<HeldJob> condition) {
-        for (final HeldJob job : held.values()) {
-            if (condition.test(job)) {
-                return true;
-            }
-        }
-        return false;
+        return held.values().stream().anyMatch(condition);
+    }
+
+    boolean has(final State state) {
+        return any(job -> job.state == state);
     }
 
     // Reads.
 
-    /** A finished job must not be delivered again, so its report comes first. */
-    synchronized int freePlaces() {
-        int free = places;
-        for (final HeldJob job : held.values()) {
-            free -= job.run != null || job.awaitsStart ? 1 : 0;
+    synchronized int freeSlots() {
+        // A finished job must not be delivered again, so its report comes first.
+        if (isClosing || hasUnconfirmedReports) {
+            return 0;
         }
-        return isClosing || hasUnconfirmedReports ? 0 : Math.min(free, HELD_PER_PLACE * places - held.size());
+        int free = slots;
+        for (final HeldJob job : held.values()) {
+            if (job.needsSlot()) {
+                free--;
+            }
+        }
+        final int room = HELD_PER_SLOT * slots - held.size();
+        return Math.max(0, Math.min(free, room));
     }
 
     /** Returns the consumer's name. */
     synchronized String beginRead() {
-        endedDuringRead.clear();
+        removedDuringRead.clear();
         readsAs = consumer;
         return consumer;
     }
@@ -121,113 +119,162 @@ final class Ledger {
 
     synchronized void onDelivered(final List<HeldJob> jobs) {
         for (final HeldJob delivered : jobs) {
-            final HeldJob job = held.computeIfAbsent(delivered.id, unused -> delivered);
-            job.consumer = delivered.consumer;
-            job.isOwned = true;
-            // A report that crossed the read may have ended this delivery already.
-            if (job.deliveries++ == 0
-                    && !isClosing
-                    && job.consumer.equals(consumer)
-                    && !endedDuringRead.contains(job.id)) {
-                start(job);
-            } else if (job.run == null || job.run.isCanceled || job.run.hasEnded) {
-                job.awaitsStart = true;
-                settle(job);
+            final HeldJob known = held.putIfAbsent(delivered.id, delivered);
+            if (known != null) {
+                onRedelivered(known, delivered.consumer);
+            } else if (mayStart(delivered) && !removedDuringRead.contains(delivered.id)) {
+                start(delivered);
+            } else {
+                // A report that crossed the read may have ended this delivery already.
+                waitOrRelease(delivered);
             }
         }
     }
 
-    private void start(final HeldJob job) {
-        job.cancellation = null;
-        job.startedNs = System.nanoTime();
-        try {
-            job.run = starter.apply(job);
-            job.awaitsStart = false;
-        } catch (OutOfMemoryError e) {
-            // No thread can be created now. The next renewal tries again.
-            job.awaitsStart = true;
+    private void onRedelivered(final HeldJob job, final String name) {
+        job.consumer = name;
+        job.deliveries++;
+        if (job.state == State.WAITING) {
+            waitOrRelease(job);
+        } else if (job.state != State.RUNNING) {
+            job.ownership = Ownership.REDELIVERED;
         }
     }
 
-    /** Takes the next step for a job that may have neither a run nor a report left. */
-    private void settle(final HeldJob job) {
-        // Under a retired name, a report that runs late would release the job during its run.
-        if ((isClosing || !job.consumer.equals(consumer)) && job.isReadyToStart()) {
-            job.awaitsStart = false;
-            job.report = new HeldJob.Report(job.id, job.consumer, GIVE_BACK);
+    /** Under a retired name, a report that runs late would release the job during its run. */
+    private boolean mayStart(final HeldJob job) {
+        return !isClosing && job.consumer.equals(consumer);
+    }
+
+    private void waitOrRelease(final HeldJob job) {
+        job.ownership = Ownership.OWNED;
+        if (mayStart(job)) {
+            job.state = State.WAITING;
+        } else {
+            beginReport(job, Report.RELEASE);
         }
-        if (job.run == null && job.report == null && !job.awaitsStart && held.remove(job.id, job)) {
-            endedDuringRead.add(job.id);
-        }
-        notifyAll();
     }
 
     // Runs.
 
+    private void start(final HeldJob job) {
+        job.cancellation = null;
+        job.thread = null;
+        job.startedNs = clockNs.getAsLong();
+        try {
+            job.run = starter.apply(job);
+            job.state = State.RUNNING;
+        } catch (OutOfMemoryError e) {
+            // No thread can be created now. The next renewal tries again.
+            job.state = State.WAITING;
+        }
+    }
+
     synchronized void enterHandler(final HeldJob job) {
         job.thread = Thread.currentThread();
-        job.runner = job.thread;
         if (job.cancellation != null) {
             job.thread.interrupt();
         }
     }
 
     /** Returns why the run was canceled. Afterwards the thread is no longer interrupted. */
-    synchronized HeldJob.@Nullable Cancellation leaveHandler(final HeldJob job, final Job run) {
-        job.thread = null;
-        job.isStuck = false;
-        run.hasEnded = true;
+    synchronized @Nullable Cancellation leaveHandler(final HeldJob job) {
+        job.state = State.FINISHING;
+        Objects.requireNonNull(job.run).hasEnded = true;
         Thread.interrupted();
         return job.cancellation;
     }
 
-    /** Frees the job's place. The options are those of {@link HeldJob.Report}, or null to report nothing. */
-    synchronized void endRun(final HeldJob job, final @Nullable List<Object> options) {
-        job.run = null;
-        job.report = options == null ? null : new HeldJob.Report(job.id, job.consumer, options);
-        settle(job);
+    /** Frees the job's slot. The report is null if the cluster needs none. */
+    synchronized void endRun(final HeldJob job, final @Nullable Report report) {
+        if (report == null) {
+            complete(job);
+        } else {
+            beginReport(job, report);
+        }
+    }
+
+    /** The first cause stays, unless the job is lost, because its failure must then not be reported. */
+    private void cancel(final HeldJob job, final Cancellation cause) {
+        if (job.state == State.RUNNING) {
+            job.state = State.CANCELED;
+        } else if (!job.isInHandler() || cause != Cancellation.LOST) {
+            return;
+        }
+        job.cancellation = cause;
+        Objects.requireNonNull(job.run).isCanceled = true;
+        if (job.thread != null) {
+            job.thread.interrupt();
+        }
+        if (cause == Cancellation.LOST) {
+            Link.LOG.log(WARNING, "this worker has lost " + job + ", and cancels its handler");
+        }
     }
 
     synchronized void enforce(final Duration timeLimit) {
         for (final HeldJob job : held.values()) {
-            final Duration excess = Link.since(job.startedNs).minus(timeLimit);
-            if (job.thread != null && !excess.isNegative()) {
-                job.cancel(HeldJob.Cancellation.TIME_LIMIT);
-                if (!job.isStuck && excess.compareTo(STOP_TIME) > 0) {
-                    job.isStuck = true;
-                    Link.LOG.log(
-                            WARNING,
-                            "the handler of " + job.run + " ignores its time limit, so the job is no longer renewed");
-                }
+            final Duration excess = since(job.startedNs).minus(timeLimit);
+            if (!job.isInHandler() || excess.isNegative()) {
+                continue;
+            }
+            cancel(job, Cancellation.TIME_LIMIT);
+            if (job.state == State.CANCELED && excess.compareTo(STOP_TIME) > 0) {
+                job.state = State.HUNG;
+                Link.LOG.log(
+                        WARNING, "the handler of " + job + " ignores its time limit, so the job is no longer renewed");
             }
         }
     }
 
+    private Duration since(final long startNs) {
+        return Duration.ofNanos(clockNs.getAsLong() - startNs);
+    }
+
     // Reports.
 
-    synchronized List<HeldJob.Report> reports() {
-        final List<HeldJob.Report> reports = new ArrayList<>();
+    private void beginReport(final HeldJob job, final Report report) {
+        job.pendingReport = new PendingReport(job, job.consumer, report);
+        job.state = State.REPORTING;
+        notifyAll();
+    }
+
+    /** Returns the reports that may be sent now. */
+    synchronized List<PendingReport> reports() {
+        final List<PendingReport> reports = new ArrayList<>();
         for (final HeldJob job : held.values()) {
-            final HeldJob.Report report = job.report;
-            if (report == null || reports.size() == MAX_REPORTS) {
+            if (job.state != State.REPORTING || reports.size() == MAX_REPORTS) {
                 continue;
             }
-            if (report.consumer().equals(consumer) || report.options().indexOf("FAIL") != 0) {
-                reports.add(report);
-            } else if (!report.consumer().equals(readsAs)) {
-                // If the last read under this name has brought the job again, a repeat would fail that attempt too.
-                reports.add(job.awaitsStart ? new HeldJob.Report(job.id, report.consumer(), GIVE_BACK) : report);
+            final PendingReport pending = Objects.requireNonNull(job.pendingReport);
+            // If the last read under a retired name brings the job again, a repeat would fail that attempt too.
+            final boolean mayFailTwice = pending.report().kind() == Report.Kind.FAIL
+                    && !pending.consumer().equals(consumer);
+            if (mayFailTwice && pending.consumer().equals(readsAs)) {
+                continue;
+            }
+            if (mayFailTwice && job.ownership == Ownership.REDELIVERED) {
+                reports.add(new PendingReport(job, pending.consumer(), Report.RELEASE));
+            } else {
+                reports.add(pending);
             }
         }
         return reports;
     }
 
-    synchronized void onConfirmed(final List<HeldJob.Report> reports) {
-        for (final HeldJob.Report report : reports) {
-            final HeldJob job = Objects.requireNonNull(held.get(report.job()));
-            job.report = null;
-            settle(job);
+    synchronized void onConfirmed(final List<HeldJob> jobs) {
+        jobs.forEach(this::complete);
+    }
+
+    /** Ends a delivery that has neither a run nor a report left. */
+    private void complete(final HeldJob job) {
+        if (job.ownership == Ownership.REDELIVERED) {
+            waitOrRelease(job);
+        } else {
+            job.state = State.REMOVED;
+            held.remove(job.id);
+            removedDuringRead.add(job.id);
         }
+        notifyAll();
     }
 
     synchronized void setUnconfirmedReports(final boolean exist) {
@@ -239,27 +286,32 @@ final class Ledger {
 
     // Renewals.
 
-    synchronized List<HeldJob.Renewal> renewals() {
+    synchronized List<Renewal> renewals() {
         return held.values().stream()
-                .filter(job -> job.isOwned && !job.isStuck)
-                .map(job -> new HeldJob.Renewal(job, job.consumer, job.deliveries, job.isReadyToStart()))
+                .filter(job -> job.ownership != Ownership.LOST && job.state != State.HUNG)
+                .map(job -> new Renewal(job, job.consumer, job.deliveries, job.state))
                 .toList();
     }
 
-    synchronized void onRenewal(final HeldJob.Renewal renewal, final boolean isOwned) {
-        final HeldJob job = renewal.held();
+    synchronized void onRenewal(final Renewal renewal, final boolean isOwned) {
+        final HeldJob job = renewal.job();
         if (job.deliveries != renewal.deliveries()) {
             return;
         }
         if (!isOwned) {
-            job.isOwned = false;
-            job.awaitsStart = false;
-            if (job.cancel(HeldJob.Cancellation.LOST)) {
-                Link.LOG.log(WARNING, "this worker has lost " + job.run + ", and cancels its handler");
-            }
-            settle(job);
-        } else if (renewal.startsRun() && job.isReadyToStart()) {
+            onLost(job);
+        } else if (renewal.state() == State.WAITING && job.state == State.WAITING) {
             start(job);
+        }
+    }
+
+    private void onLost(final HeldJob job) {
+        job.ownership = Ownership.LOST;
+        if (job.state == State.WAITING) {
+            complete(job);
+        } else {
+            cancel(job, Cancellation.LOST);
+            notifyAll();
         }
     }
 
@@ -267,8 +319,10 @@ final class Ledger {
 
     /** A request under this name got no reply. If it is repeated or runs late, it must not affect later deliveries. */
     synchronized void retire(final String name) {
-        retiredNs.put(name, System.nanoTime());
-        consumer = name.equals(consumer) ? newName() : consumer;
+        retiredNs.put(name, clockNs.getAsLong());
+        if (name.equals(consumer)) {
+            consumer = ConsumerNames.next();
+        }
     }
 
     synchronized Map<String, Long> retired() {
@@ -281,7 +335,7 @@ final class Ledger {
 
     synchronized boolean holds(final HeldJob.Id id, final String name) {
         final HeldJob job = held.get(id);
-        return job != null && job.isOwned && job.consumer.equals(name);
+        return job != null && job.ownership != Ownership.LOST && job.consumer.equals(name);
     }
 
     // Closing.
@@ -293,11 +347,13 @@ final class Ledger {
     synchronized void close() {
         isClosing = true;
         retire(consumer);
-        List.copyOf(held.values()).forEach(this::settle);
+        for (final HeldJob waiting : select(job -> job.state == State.WAITING)) {
+            beginReport(waiting, Report.RELEASE);
+        }
         notifyAll();
     }
 
     synchronized void cancelAll() {
-        held.values().forEach(job -> job.cancel(HeldJob.Cancellation.CLOSING));
+        held.values().forEach(job -> cancel(job, Cancellation.CLOSING));
     }
 }

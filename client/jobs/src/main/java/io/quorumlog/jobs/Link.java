@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.client.AccessException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UnavailableException;
@@ -19,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Sends commands to the leader. Only {@link #retry} repeats one that may have run, so callers see every lost reply. Thread-safe. */
-final class Link {
+class Link {
     static final System.Logger LOG = System.getLogger("io.quorumlog.jobs");
 
     /** The longest pause, the search for the leader, and the wait for its reply. */
@@ -78,8 +79,11 @@ final class Link {
     }
 
     private List<Reply> translate(final Supplier<List<Reply>> request) {
-        if (isClosed || Thread.currentThread().isInterrupted()) {
-            throw new JobsException(isClosed ? "the client is closed" : "the thread is interrupted");
+        if (isClosed) {
+            throw new JobsException(JobsException.Kind.CLOSED, "the client is closed");
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new JobsException("the thread is interrupted");
         }
         try {
             final List<Reply> replies = request.get();
@@ -89,10 +93,12 @@ final class Link {
                 answers.incrementAndGet();
             }
             return replies;
+        } catch (UnavailableException e) {
+            throw new JobsException("NOLEADER " + e.getMessage()).causedBy(e);
+        } catch (AccessException e) {
+            throw new JobsException(JobsException.Kind.UNAUTHENTICATED, String.valueOf(e.getMessage())).causedBy(e);
         } catch (QuorumLogException e) {
-            throw (JobsException)
-                    new JobsException((e instanceof UnavailableException ? "NOLEADER " : "") + e.getMessage())
-                            .initCause(e);
+            throw new JobsException(String.valueOf(e.getMessage())).causedBy(e);
         }
     }
 
@@ -113,7 +119,7 @@ final class Link {
             try {
                 return attempt.get();
             } catch (JobsException e) {
-                if (!mayRepeat.test(e) || !e.isOutage() || since(startNs).compareTo(timeout) >= 0) {
+                if (!mayRepeat.test(e) || !e.isRetriable() || since(startNs).compareTo(timeout) >= 0) {
                     throw e;
                 }
                 backOff(failures);

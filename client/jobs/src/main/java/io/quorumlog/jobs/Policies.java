@@ -48,8 +48,8 @@ final class Policies {
         return byQueue.values().iterator().next().group();
     }
 
-    boolean isLimited(final String queue) {
-        return Objects.requireNonNull(byQueue.get(queue)).isLimited();
+    QueueSetup.Policy of(final String queue) {
+        return Objects.requireNonNull(byQueue.get(queue));
     }
 
     Duration renewalInterval() {

@@ -84,12 +84,17 @@ final class Producer {
                 if (!commands.isEmpty() && (bytes > BATCH_BYTES || commands.size() >= settings.idmpMaxSize())) {
                     return;
                 }
-                // As a producer of its own, a deduplication ID is not displaced by other jobs.
-                commands.add(
-                        deduplicationId == null
-                                ? job.command("IDMP", name.text, ++name.lastId)
-                                : job.command("IDMP", "once:" + deduplicationId, 1));
+                commands.add(command(job));
             }
+        }
+
+        private List<Object> command(final NewJob job) {
+            if (deduplicationId != null) {
+                // As a producer of its own, a deduplication ID is not displaced by other jobs.
+                return job.command("IDMP", "once:" + deduplicationId, 1);
+            }
+            name.lastId++;
+            return job.command("IDMP", name.text, name.lastId);
         }
 
         boolean mayRepeat(final JobsException failure) {

@@ -25,7 +25,7 @@ final class QueueSetup {
     record Settings(Duration idmpDuration, long idmpMaxSize, long readNs) {}
 
     /** What a worker must know of a group. {@code isLimited} stands for ORDERBY or MAXPENDING. */
-    record Policy(String group, long timeoutMs, boolean isLimited) {}
+    record Policy(String queue, String group, long timeoutMs, boolean isLimited) {}
 
     private final Link link;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
@@ -35,8 +35,10 @@ final class QueueSetup {
     }
 
     static JobsException missing(final String stream, final String queue) {
-        return new JobsException("the stream '" + stream + "' does not exist; declare the queue, or run: queue create "
-                + queue + " --scheduled");
+        return new JobsException(
+                JobsException.Kind.MISSING,
+                "the stream '" + stream + "' does not exist; declare the queue, or run: queue create " + queue
+                        + " --scheduled");
     }
 
     /** Throws unless the queue, or its stream for scheduled jobs, is usable. */
@@ -75,15 +77,15 @@ final class QueueSetup {
 
     /** Empty if the stream does not exist. */
     private Map<String, Reply> config(final String stream) {
-        return unless("ERR no such key", () -> Replies.map(link.call("XINFO", "CONFIG", stream)))
+        return unless(JobsException.Kind.MISSING, () -> Replies.map(link.call("XINFO", "CONFIG", stream)))
                 .orElse(Map.of());
     }
 
-    private static <T> Optional<T> unless(final String error, final Supplier<T> request) {
+    private static <T> Optional<T> unless(final JobsException.Kind kind, final Supplier<T> request) {
         try {
             return Optional.of(request.get());
         } catch (JobsException e) {
-            if (e.has(error)) {
+            if (e.kind() == kind) {
                 return Optional.empty();
             }
             throw e;
@@ -110,9 +112,13 @@ final class QueueSetup {
     Policy policy(final String queue, final @Nullable String namedGroup) {
         checked(queue, false);
         final List<String> groups = namedGroup == null ? groups(queue) : List.of(namedGroup);
-        if (groups.size() != 1) {
-            throw new JobsException("the queue '" + queue + "' has " + groups.size() + " consumer groups; "
-                    + (groups.isEmpty() ? "declare it" : "name one of them"));
+        if (groups.isEmpty()) {
+            throw new JobsException(
+                    JobsException.Kind.MISSING, "the queue '" + queue + "' has 0 consumer groups; declare it");
+        }
+        if (groups.size() > 1) {
+            throw new JobsException(
+                    "the queue '" + queue + "' has " + groups.size() + " consumer groups; name one of them");
         }
         final String group = groups.get(0);
         final Map<String, Reply> policy = Replies.map(link.call("XINFO", "CONFIG", queue, group));
@@ -120,7 +126,7 @@ final class QueueSetup {
             throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
                     + " --group " + group + " --timeout 30s --attempts 5");
         }
-        return new Policy(group, Replies.number(policy.get("redeliver")), policy.containsKey("maxpending"));
+        return new Policy(queue, group, Replies.number(policy.get("redeliver")), policy.containsKey("maxpending"));
     }
 
     /** Creates what is missing, as far as the user may see that. */
@@ -129,18 +135,19 @@ final class QueueSetup {
         final String later = NewJob.scheduledStream(queue);
         final boolean isNew = config(queue).isEmpty();
         final List<List<Object>> commands = new ArrayList<>();
-        unless("NOPERM", () -> isNew ? List.<String>of() : groups(queue)).ifPresent(groups -> {
-            final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
-            if (!groups.contains(group)) {
-                commands.addAll(newGroup(queue, group, options));
-            } else if (groups.size() == 1 || options.containsKey("group")) {
-                logDifferences(queue, group, options);
-            }
-        });
+        unless(JobsException.Kind.FORBIDDEN, () -> isNew ? List.<String>of() : groups(queue))
+                .ifPresent(groups -> {
+                    final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
+                    if (!groups.contains(group)) {
+                        commands.addAll(newGroup(queue, group, options));
+                    } else if (groups.size() == 1 || options.containsKey("group")) {
+                        logDifferences(queue, group, options);
+                    }
+                });
         if (isNew) {
             commands.add(List.of("XCFGSET", queue, "TRIMACKED", 0));
         }
-        unless("NOPERM", () -> config(later)).ifPresent(config -> {
+        unless(JobsException.Kind.FORBIDDEN, () -> config(later)).ifPresent(config -> {
             if (config.isEmpty()) {
                 commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
             } else {
@@ -152,7 +159,12 @@ final class QueueSetup {
         }
         // With XREQUIRE, nothing runs if another process has created the group first.
         commands.add(List.of("XREQUIRE", queue));
-        if (unless("BUSYGROUP", () -> link.transaction(commands)).isEmpty()) {
+        try {
+            link.transaction(commands);
+        } catch (JobsException e) {
+            if (!e.hasCode("BUSYGROUP")) {
+                throw e;
+            }
             declare(queue, options);
         }
     }

@@ -34,13 +34,13 @@ final class Renewer {
             ledger.enforce(timeLimit);
         }
         if (Link.since(renewedNs - TICK_NS).compareTo(policies.renewalInterval()) < 0
-                && !ledger.any(HeldJob::isReadyToStart)) {
+                && !ledger.has(HeldJob.State.WAITING)) {
             return;
         }
         final long startNs = System.nanoTime();
         final List<List<HeldJob.Renewal>> batches = List.copyOf(ledger.renewals().stream()
                 .collect(Collectors.groupingBy(
-                        renewal -> List.of(renewal.held().id.queue(), renewal.consumer())))
+                        renewal -> List.of(renewal.job().id.queue(), renewal.consumer())))
                 .values());
         final List<Reply> replies = batches.isEmpty()
                 ? List.of()
@@ -50,7 +50,7 @@ final class Renewer {
                     Replies.list(replies.get(i)).stream().map(Replies::text).collect(Collectors.toSet());
             batches.get(i)
                     .forEach(renewal -> ledger.onRenewal(
-                            renewal, owned.contains(renewal.held().id.id())));
+                            renewal, owned.contains(renewal.job().id.id())));
         }
         renewedNs = startNs;
     }
@@ -58,8 +58,8 @@ final class Renewer {
     private List<Object> command(final List<HeldJob.Renewal> batch) {
         final HeldJob.Renewal first = batch.get(0);
         final List<Object> words =
-                new ArrayList<>(List.of("XCLAIM", first.held().id.queue(), policies.group(), first.consumer(), 0));
-        batch.forEach(renewal -> words.add(renewal.held().id.id()));
+                new ArrayList<>(List.of("XCLAIM", first.job().id.queue(), policies.group(), first.consumer(), 0));
+        batch.forEach(renewal -> words.add(renewal.job().id.id()));
         words.addAll(List.of("JUSTID", "IFOWNER", first.consumer()));
         return words;
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 /** Sends a worker's acknowledgments and failures in batches, and repeats them until they are confirmed. */
 final class Reporter {
     /** The reports that share a command. */
-    private record Kind(String queue, String consumer, List<Object> options) {}
+    private record Batch(String queue, String consumer, Report report) {}
 
     private final Link link;
     private final Ledger ledger;
@@ -27,12 +27,10 @@ final class Reporter {
         if (!ledger.await(() -> !ledger.reports().isEmpty(), Duration.ofSeconds(1))) {
             return;
         }
-        final Map<Kind, List<HeldJob.Report>> batches = new LinkedHashMap<>();
-        for (final HeldJob.Report report : ledger.reports()) {
-            batches.computeIfAbsent(
-                            new Kind(report.job().queue(), report.consumer(), report.options()),
-                            unused -> new ArrayList<>())
-                    .add(report);
+        final Map<Batch, List<HeldJob>> batches = new LinkedHashMap<>();
+        for (final HeldJob.PendingReport pending : ledger.reports()) {
+            final Batch batch = new Batch(pending.job().id.queue(), pending.consumer(), pending.report());
+            batches.computeIfAbsent(batch, unused -> new ArrayList<>()).add(pending.job());
         }
         if (batches.isEmpty()) {
             return;
@@ -42,57 +40,31 @@ final class Reporter {
             ledger.setUnconfirmedReports(false);
         } catch (JobsException e) {
             // If the table is full, only reading on can empty it.
-            ledger.setUnconfirmedReports(!e.has("OOM"));
+            ledger.setUnconfirmedReports(e.kind() != JobsException.Kind.FULL);
             throw e;
         }
     }
 
-    private void send(final Map<Kind, List<HeldJob.Report>> batches) {
+    private void send(final Map<Batch, List<HeldJob>> batches) {
         final List<List<Object>> commands = new ArrayList<>();
-        batches.forEach((kind, reports) -> commands.add(
-                command(kind, reports.stream().map(report -> report.job().id()).toList())));
-        final Iterator<Reply> replies = link.pipeline(commands).iterator();
-        final List<JobsException> errors = new ArrayList<>();
-        batches.forEach((kind, reports) -> {
-            final JobsException error =
-                    replies.next() instanceof Reply.Failure failure ? new JobsException(failure.text()) : null;
-            if (error == null || !error.isOutage()) {
-                ledger.onConfirmed(reports);
-            } else if (error.isUncertain()) {
-                ledger.retire(kind.consumer());
-            }
-            if (error != null) {
-                errors.add(error);
-            }
-        });
-        if (!errors.isEmpty()) {
-            throw errors.get(0);
-        }
+        batches.forEach((batch, jobs) -> commands.add(command(batch, jobs)));
+        final List<Reply> replies = link.pipeline(commands);
+        final Iterator<Reply> remaining = replies.iterator();
+        batches.forEach((batch, jobs) -> onReply(batch, jobs, remaining.next()));
+        replies.forEach(Replies::checked);
     }
 
-    private List<Object> command(final Kind kind, final List<String> ids) {
-        if (!kind.options().isEmpty()) {
-            return release(kind.queue(), policies.group(), kind.consumer(), kind.options(), ids);
-        }
-        final List<Object> words = new ArrayList<>(List.of("XACK", kind.queue(), policies.group()));
-        // Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
-        if (policies.isLimited(kind.queue())) {
-            words.addAll(List.of("IFOWNER", kind.consumer()));
-        }
-        words.addAll(ids);
-        return words;
+    private List<Object> command(final Batch batch, final List<HeldJob> jobs) {
+        final List<String> ids = jobs.stream().map(job -> job.id.id()).toList();
+        return batch.report().command(policies.of(batch.queue()), batch.consumer(), ids);
     }
 
-    static List<Object> release(
-            final String queue,
-            final String group,
-            final String consumer,
-            final List<Object> options,
-            final List<String> ids) {
-        final List<Object> words = new ArrayList<>(List.of("XNACK", queue, group));
-        words.addAll(options);
-        words.addAll(List.of("IFOWNER", consumer, "IDS", ids.size()));
-        words.addAll(ids);
-        return words;
+    private void onReply(final Batch batch, final List<HeldJob> jobs, final Reply reply) {
+        final JobsException error = reply instanceof Reply.Failure failure ? new JobsException(failure.text()) : null;
+        if (error == null || !error.isRetriable()) {
+            ledger.onConfirmed(jobs);
+        } else if (error.isUncertain()) {
+            ledger.retire(batch.consumer());
+        }
     }
 }

@@ -13,14 +13,19 @@ public final class SendException extends JobsException {
     private final int uncertain;
 
     SendException(final JobsException cause, final List<String> added, final int uncertain) {
-        super((added.isEmpty() ? "" : "after the first " + added.size() + " jobs, ")
-                + (uncertain == 0
-                        ? "nothing was added"
-                        : (uncertain == 1 ? "a job" : uncertain + " jobs") + " may or may not have been added")
-                + ": " + cause.getMessage());
+        super(cause.kind(), describe(added.size(), uncertain) + ": " + cause.getMessage());
         initCause(cause);
         this.added = added.toArray(String[]::new);
         this.uncertain = uncertain;
+    }
+
+    private static String describe(final int added, final int uncertain) {
+        final String before = added == 0 ? "" : "after the first " + added + " jobs, ";
+        if (uncertain == 0) {
+            return before + "nothing was added";
+        }
+        final String subject = uncertain == 1 ? "a job" : uncertain + " jobs";
+        return before + subject + " may or may not have been added";
     }
 
     /** Returns the IDs of the first jobs of {@link JobQueue#sendAll}, which were added before the failure. */

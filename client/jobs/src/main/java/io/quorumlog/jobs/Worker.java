@@ -76,7 +76,7 @@ public final class Worker implements AutoCloseable {
         link = jobs.link;
         listener = options.listener;
         gracePeriod = options.gracePeriod;
-        ledger = new Ledger(options.concurrency, this::startRun);
+        ledger = new Ledger(options.concurrency, this::startRun, System::nanoTime);
         policies = new Policies(jobs.setup, options.queues);
         outages = new Outages("the worker of " + policies.queues());
         fetcher = new Fetcher(link, ledger, policies, options.concurrency, options.rotates);
@@ -87,7 +87,7 @@ public final class Worker implements AutoCloseable {
         try {
             policies.refresh();
         } catch (JobsException e) {
-            if (!e.isOutage()) {
+            if (!e.isRetriable()) {
                 throw e;
             }
         }
@@ -123,9 +123,10 @@ public final class Worker implements AutoCloseable {
                 failures = 0;
             } catch (OutOfMemoryError e) {
                 // A handler has probably filled the heap, and is about to fail.
-                Link.backOff(++failures);
+                failures++;
+                Link.backOff(failures);
             } catch (RuntimeException | Error e) {
-                if (e instanceof JobsException refusal && refusal.isOutage()) {
+                if (e instanceof JobsException refusal && refusal.isRetriable()) {
                     answersAtFailure = link.answers();
                     // The first repeat usually finds the new leader, and logging would delay it.
                     if (failures > 0) {
@@ -135,7 +136,8 @@ public final class Worker implements AutoCloseable {
                     Link.LOG.log(ERROR, this + " has failed", e);
                     stop();
                 }
-                Link.backOff(failures++);
+                Link.backOff(failures);
+                failures++;
             }
         }
     }
@@ -156,7 +158,7 @@ public final class Worker implements AutoCloseable {
         if (isStopping.get()) {
             return State.STOPPED;
         }
-        if (ledger.any(job -> job.isStuck)) {
+        if (ledger.has(HeldJob.State.HUNG)) {
             return State.UNHEALTHY;
         }
         return outages.cause().isPresent() ? State.WAITING : State.RUNNING;
@@ -186,11 +188,11 @@ public final class Worker implements AutoCloseable {
 
     private void drain() {
         final long startNs = System.nanoTime();
-        final BooleanSupplier isIdle = () -> !ledger.any(job -> job.run != null && !isExiting(job.thread));
+        final BooleanSupplier isIdle = () -> !ledger.any(job -> job.isActive() && !isExiting(job.thread));
         poll(isIdle, startNs, Duration.ZERO);
         ledger.cancelAll();
         poll(isIdle, startNs, HANDLERS_END);
-        if (!poll(() -> !reader.isAlive() && !ledger.any(job -> job.report != null), startNs, REPORTS_END)) {
+        if (!poll(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), startNs, REPORTS_END)) {
             Link.LOG.log(WARNING, this + " closes without an answer from the cluster, so its last jobs may run again");
         } else if (policies.areKnown()) {
             final Thread last = thread("closer", true, this::deleteConsumers);
@@ -242,17 +244,17 @@ public final class Worker implements AutoCloseable {
         }
         CLOSING_HANDLERS.add(Thread.currentThread());
         try {
-            poll(
-                    () -> hasEnded()
-                            || !ledger.any(job -> job.report != null
-                                    || (job.run != null
-                                            && !CLOSING_HANDLERS.contains(job.runner)
-                                            && !isExiting(job.thread))),
-                    System.nanoTime(),
-                    REPORTS_END);
+            poll(() -> hasEnded() || !ledger.any(Worker::holdsUpClosingHandler), System.nanoTime(), REPORTS_END);
         } finally {
             CLOSING_HANDLERS.remove(Thread.currentThread());
         }
+    }
+
+    private static boolean holdsUpClosingHandler(final HeldJob job) {
+        if (job.isActive()) {
+            return !CLOSING_HANDLERS.contains(job.thread) && !isExiting(job.thread);
+        }
+        return job.state == HeldJob.State.REPORTING;
     }
 
     private void awaitEnd() {
@@ -362,7 +364,9 @@ public final class Worker implements AutoCloseable {
             }
             final Throwable cause = worker.failure.get();
             if (cause != null) {
-                throw (JobsException) new JobsException(worker + " has failed: " + cause.getMessage()).initCause(cause);
+                final JobsException.Kind kind =
+                        cause instanceof JobsException error ? error.kind() : JobsException.Kind.OTHER;
+                throw new JobsException(kind, worker + " has failed: " + cause.getMessage()).causedBy(cause);
             }
         }
     }

@@ -14,13 +14,16 @@ class LedgerTest {
     void jobsStartLaterIfNoThreadCanBeCreated() {
         final AtomicBoolean hasThreads = new AtomicBoolean();
         final List<String> started = new ArrayList<>();
-        final Ledger ledger = new Ledger(2, held -> {
-            if (!hasThreads.get()) {
-                throw new OutOfMemoryError("unable to create native thread");
-            }
-            started.add(held.id.id());
-            return Job.of(Map.of());
-        });
+        final Ledger ledger = new Ledger(
+                2,
+                held -> {
+                    if (!hasThreads.get()) {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                    started.add(held.id.id());
+                    return Job.of(Map.of());
+                },
+                System::nanoTime);
         final String consumer = ledger.beginRead();
         try {
             ledger.onDelivered(Stream.of("1-0", "2-0")

@@ -1,0 +1,136 @@
+package io.quorumlog.jobs;
+
+import static io.quorumlog.jobs.SharedCases.word;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs ledger.txt, whose header explains the steps. */
+class LedgerTransitionsTest {
+    private final List<Job> runs = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
+    private final Map<String, HeldJob.Renewal> sentRenewals = new HashMap<>();
+    private long nowNs;
+    private final Ledger ledger = new Ledger(2, this::start, () -> nowNs);
+
+    static List<Named<List<String>>> cases() throws IOException {
+        final List<Named<List<String>>> cases = new ArrayList<>();
+        for (final String line : SharedCases.lines("ledger.txt")) {
+            if (line.startsWith("case ")) {
+                cases.add(Named.of(line, new ArrayList<>()));
+            } else {
+                cases.get(cases.size() - 1).getPayload().add(line);
+            }
+        }
+        return cases;
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void follows(final List<String> steps) {
+        beginRead();
+        for (final String step : steps) {
+            final String[] sides = step.split(" -> ", 2);
+            final String expected = sides.length == 2 ? sides[1] : joined(jobs());
+            assertEquals(expected, joined(answer(sides[0].split(" ", -1))), step);
+        }
+    }
+
+    private Stream<String> answer(final String[] words) {
+        return switch (words[0]) {
+            case "slots" -> Stream.of(Integer.toString(ledger.freeSlots()));
+            case "reports" -> ledger.reports().stream().map(this::describeReport);
+            case "renewals" ->
+                ledger.renewals().stream().map(each -> each.job().id.id() + at(each.consumer()));
+            case "starts" -> runs.stream().map(Job::id);
+            case "signaled" -> runs.stream().filter(Job::isCanceled).map(Job::id);
+            default -> {
+                apply(words);
+                yield jobs();
+            }
+        };
+    }
+
+    private void apply(final String[] words) {
+        switch (words[0]) {
+            case "begin-read" -> beginRead();
+            case "end-read" -> ledger.endRead();
+            case "deliver" ->
+                ledger.onDelivered(Stream.of(words).skip(1).map(this::delivery).toList());
+            case "leave" -> ledger.leaveHandler(held(words[1]));
+            case "end" -> ledger.endRun(held(words[1]), report(words[2]));
+            case "confirm" -> ledger.onConfirmed(List.of(held(words[1])));
+            case "unconfirmed" -> ledger.setUnconfirmedReports(words[1].equals("yes"));
+            case "send-renewals" ->
+                ledger.renewals().forEach(each -> sentRenewals.put(each.job().id.id(), each));
+            case "renewed" -> ledger.onRenewal(sentRenewals.get(words[1]), true);
+            case "lost" -> ledger.onRenewal(sentRenewals.get(words[1]), false);
+            case "retire" -> ledger.retire(names.get(Integer.parseInt(words[1]) - 1));
+            case "pass" -> {
+                nowNs += TimeUnit.SECONDS.toNanos(Long.parseLong(words[1]));
+                ledger.enforce(Duration.ofMinutes(1));
+            }
+            case "close" -> ledger.close();
+            case "cancel-all" -> ledger.cancelAll();
+            default -> throw new AssertionError("unknown step " + words[0]);
+        }
+    }
+
+    private Job start(final HeldJob held) {
+        final Job run = new Job(held.id.queue(), held.id.id(), Map.of(), () -> 1);
+        runs.add(run);
+        return run;
+    }
+
+    private void beginRead() {
+        final String name = ledger.beginRead();
+        if (!names.contains(name)) {
+            names.add(name);
+        }
+    }
+
+    private HeldJob delivery(final String id) {
+        return new HeldJob(new HeldJob.Id("mail", id), Map.of(), names.get(names.size() - 1));
+    }
+
+    private HeldJob held(final String id) {
+        return ledger.select(job -> job.id.id().equals(id)).get(0);
+    }
+
+    private static Report report(final String kind) {
+        return kind.equals("none") ? null : new Report(Report.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), null, null);
+    }
+
+    private Stream<String> jobs() {
+        return ledger.select(job -> true).stream().map(LedgerTransitionsTest::describeJob);
+    }
+
+    private static String describeJob(final HeldJob job) {
+        final String ownership = job.ownership == HeldJob.Ownership.OWNED ? "" : "," + word(job.ownership);
+        final String cause = job.isInHandler() && job.cancellation != null ? ",cause=" + word(job.cancellation) : "";
+        return job.id.id() + ":" + word(job.state) + ownership + cause;
+    }
+
+    private String describeReport(final HeldJob.PendingReport pending) {
+        return pending.job().id.id() + ":" + word(pending.report().kind()) + at(pending.consumer());
+    }
+
+    private String at(final String consumer) {
+        return "@" + (names.indexOf(consumer) + 1);
+    }
+
+    private static String joined(final Stream<String> words) {
+        return words.reduce((left, right) -> left + " " + right).orElse("none");
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+
+/** Gives each test a client on a {@link ScriptedLink}. */
+@Timeout(60)
+abstract class ScriptedTest {
+    static final Map<String, String> FIELDS = Map.of("to", "ada");
+    static final String REPORTS = "XACK|XNACK|MULTI";
+    static final JobHandler WAIT = job -> Thread.sleep(Long.MAX_VALUE);
+
+    final ScriptedLink link = new ScriptedLink();
+    final Jobs jobs = new Jobs(link);
+    final JobQueue mail = jobs.queue("mail");
+    final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void closeClient() {
+        jobs.close();
+    }
+
+    Worker.Builder worker() {
+        return jobs.worker(mail).gracePeriod(Duration.ZERO).onResult(result -> outcomes.add(result.outcome()));
+    }
+
+    /** Runs one job, closes the worker, and returns its reports. */
+    List<String> reportsOf(final JobHandler handler) {
+        link.deliver("1-0");
+        final Worker worker = worker().start(handler);
+        ScriptedLink.until(() -> !outcomes.isEmpty());
+        worker.close();
+        return link.requests(REPORTS);
+    }
+
+    static JobHandler throwing(final Exception error) {
+        return job -> {
+            throw error;
+        };
+    }
+}
