@@ -1,6 +1,7 @@
 import unittest
 
 from quorumlog import Reject
+from quorumlog._report import Report
 from quorumlog._run import _failure
 
 
@@ -23,8 +24,8 @@ def caused(error: Exception, cause: Exception) -> Exception:
 def reason_of(error: Exception) -> bytes:
     report = _failure(error, None)[1]
     assert report
-    assert isinstance(report[-1], bytes)
-    return report[-1]
+    assert report.reason is not None
+    return report.reason.encode()
 
 
 class ReasonTest(unittest.TestCase):
@@ -42,5 +43,5 @@ class ReasonTest(unittest.TestCase):
         self.assertEqual(b"ValueError: loop", reason_of(caused(error, error)))
 
     def test_missing_message_does_not_change_the_outcome(self) -> None:
-        self.assertEqual(("rejected", ("FATAL", "REASON", b"Unprintable")), _failure(Unprintable(), None))
+        self.assertEqual(("rejected", Report("reject", reason="Unprintable")), _failure(Unprintable(), None))
         self.assertEqual(b"Reject; caused by TimeoutError", reason_of(caused(Reject(), TimeoutError())))

@@ -9,7 +9,7 @@ A job is added once, and runs at least once, so a handler must be safe to repeat
 of seconds. The library logs to the logger "quorumlog".
 """
 
-from ._errors import Canceled, JobsError, Postpone, Reject, Retry, SendError
+from ._errors import Canceled, ErrorKind, JobsError, Postpone, Reject, Retry, SendError
 from ._fields import as_json
 from ._job import Job, JobResult, ScheduledJob
 from ._jobs import Jobs
@@ -18,6 +18,7 @@ from ._worker import Worker
 
 __all__ = [
     "Canceled",
+    "ErrorKind",
     "Job",
     "JobResult",
     "Jobs",

@@ -1,14 +1,47 @@
 """The exceptions that the library raises, and those that a handler raises."""
 
 from collections.abc import Sequence
+from typing import Literal
 
 from ._fields import Duration, seconds
 
-_OUTAGES = ("UNCERTAIN", "NOLEADER", "NOTLEADER", "OOM", "TRYAGAIN", "READONLY")
+ErrorKind = Literal["unavailable", "full", "unauthenticated", "forbidden", "missing", "closed", "other"]
+
+_ABORTED = "EXECABORT Transaction discarded because of: "
+_KINDS_BY_CODE: dict[str, ErrorKind] = {
+    "UNCERTAIN": "unavailable",
+    "NOLEADER": "unavailable",
+    "NOTLEADER": "unavailable",
+    "TRYAGAIN": "unavailable",
+    "READONLY": "unavailable",
+    "OOM": "full",
+    "NOAUTH": "unauthenticated",
+    "WRONGPASS": "unauthenticated",
+    "DENIED": "unauthenticated",
+    "NOPERM": "forbidden",
+    "NOGROUP": "missing",
+}
 
 
 class JobsError(Exception):
-    """The cluster has refused a call, or has not confirmed it in time."""
+    """The cluster has refused a call, or has not confirmed it in time. Its `kind` tells why:
+
+    - "unavailable": No leader has answered, or the leader can't serve the call now. This is retried until the timeout.
+    - "full": The cluster lacks memory or disk space. This is retried like an outage.
+    - "unauthenticated": The password is missing or wrong, or a certificate is not trusted.
+    - "forbidden": The user lacks a right.
+    - "missing": The queue, its consumer group or its stream for scheduled jobs does not exist.
+    - "closed": The client is closed.
+    - "other": The message names the cause. Later versions may add kinds.
+    """
+
+    def __init__(self, *args: object, kind: ErrorKind | None = None) -> None:
+        super().__init__(*args)
+        self.kind: ErrorKind = kind or _kind_of(super().__str__())
+
+
+class UnsafeRepeatError(JobsError):
+    """An outage has lasted so long that repeating a request could add its jobs twice."""
 
 
 class SendError(JobsError):
@@ -18,8 +51,10 @@ class SendError(JobsError):
     added. If it is 0, sending the rest again causes no duplicate.
     """
 
-    def __init__(self, message: str, added: Sequence[str] = (), uncertain: int = 0) -> None:
-        super().__init__(message)
+    def __init__(
+        self, message: str, added: Sequence[str] = (), uncertain: int = 0, *, kind: ErrorKind = "other"
+    ) -> None:
+        super().__init__(message, kind=kind)
         self.added = list(added)
         self.uncertain = uncertain
 
@@ -48,11 +83,27 @@ class Canceled(Exception):
     """Ends a handler whose run is canceled; see `Job.sleep`."""
 
 
-def has(error: BaseException, codes: str | tuple[str, ...]) -> bool:
-    """Whether a node has sent this error, perhaps as the reason for aborting a transaction."""
-    text = str(error).removeprefix("EXECABORT Transaction discarded because of: ")
-    return isinstance(error, JobsError) and text.startswith(codes)
+def _code_of(message: str) -> str:
+    return message.removeprefix(_ABORTED).partition(" ")[0]
 
 
-def is_outage(error: BaseException) -> bool:
-    return has(error, _OUTAGES) or (has(error, "EXECABORT") and str(error).endswith("try again"))
+def _kind_of(message: str) -> ErrorKind:
+    # redis-py removes the code ERR, except in the reason for aborting a transaction.
+    text = message.removeprefix(_ABORTED).removeprefix("ERR ")
+    if text.startswith(("no such key", "The XGROUP subcommand requires the key")):
+        return "missing"
+    code = _code_of(message)
+    if code == "EXECABORT" and text.endswith("try again"):
+        return "unavailable"
+    return _KINDS_BY_CODE.get(code, "other")
+
+
+def has_code(error: object, *codes: str) -> bool:
+    """Returns whether a node has sent one of these codes, perhaps as the reason for aborting a transaction."""
+    return isinstance(error, JobsError) and _code_of(str(error)) in codes
+
+
+def is_retriable(error: object) -> bool:
+    if not isinstance(error, JobsError) or isinstance(error, UnsafeRepeatError):
+        return False
+    return error.kind in ("unavailable", "full")

@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 from redis import exceptions
 from redis.connection import Connection, SSLConnection
 
-from ._errors import JobsError, has, is_outage
+from ._errors import JobsError, UnsafeRepeatError, has_code, is_retriable
 from ._fields import Command, Word
 from ._settings import Address, Settings, address
 
@@ -46,6 +46,11 @@ def back_off(earlier_failures: int) -> None:
     time.sleep(min(0.5, 0.025 * earlier_failures) * random.uniform(0.5, 1))
 
 
+def require_before(not_after: float) -> None:
+    if time.monotonic() > not_after:
+        raise UnsafeRepeatError("no leader was found while a repeat was safe", kind="unavailable")
+
+
 def _receive(connection: Connection) -> Any:
     try:
         reply = connection.read_response(disconnect_on_error=False)
@@ -75,8 +80,7 @@ class Link:
         connection = self._take()
         replies: list[Any] = []
         try:
-            if time.monotonic() > not_after:
-                raise JobsError("no leader was found while a repeat was safe")
+            require_before(not_after)
             connection.send_packed_command(connection.pack_commands(commands))
             while len(replies) < len(commands):
                 replies.append(_receive(connection))
@@ -87,7 +91,7 @@ class Link:
             connection.disconnect()
             raise
         errors = [reply for reply in replies if isinstance(reply, JobsError)]
-        if self._is_closed or any(has(error, ("UNCERTAIN", "NOTLEADER", "NOLEADER", "NOAUTH")) for error in errors):
+        if self._is_closed or any(has_code(error, "UNCERTAIN", "NOTLEADER", "NOLEADER", "NOAUTH") for error in errors):
             connection.disconnect()
             self._suspect((connection.host, connection.port))
             self._drop_idle()
@@ -112,7 +116,7 @@ class Link:
                 return attempt()
             except JobsError as error:
                 on_failure(error)
-                if not is_outage(error) or time.monotonic() >= deadline:
+                if not is_retriable(error) or time.monotonic() >= deadline:
                     raise
             back_off(next(failures))
 
@@ -132,7 +136,7 @@ class Link:
 
     def _take(self) -> Connection:
         if self._is_closed:
-            raise JobsError("the client is closed")
+            raise JobsError("the client is closed", kind="closed")
         if self._pid != os.getpid():
             self._drop_idle()
             self._pid = os.getpid()
@@ -166,8 +170,10 @@ class Link:
                 untried[:0] = [leader] if leader else []
                 troubles[node] = "is not the leader"
             except (JobsError, exceptions.RedisError, OSError) as error:
-                if isinstance(error, JobsError) or isinstance(error.__context__, ssl.SSLCertVerificationError):
-                    refusals[node] = JobsError(str(error))
+                if isinstance(error, JobsError):
+                    refusals[node] = error
+                elif isinstance(error.__context__, ssl.SSLCertVerificationError):
+                    refusals[node] = JobsError(str(error), kind="unauthenticated")
                 troubles[node] = str(error)
                 self._suspect(node)
             connection.disconnect()

@@ -1,13 +1,12 @@
 """Adds each job once, under one of a few IDMP producer names."""
 
-import itertools
 import math
 import os
 import time
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
-from ._errors import JobsError, SendError, has
+from ._errors import JobsError, SendError, has_code
 from ._fields import Command, NewJob
 from ._link import Link, checked
 from ._setup import Setup, missing
@@ -16,68 +15,102 @@ _BATCH_BYTES = 256 * 1024
 _LONGEST_REQUEST = 5
 
 
+class _Name:
+    """A name serves one call at a time, so the stream remembers all IDs that the call may repeat."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._last_id = 0
+
+    def command(self, job: NewJob) -> Command:
+        self._last_id += 1
+        return job.command("IDMP", self._text, self._last_id)
+
+
+class _Batch:
+    """As many jobs from a position as fit into one request."""
+
+    def __init__(self, link: Link, setup: Setup, name: _Name, jobs: Sequence[NewJob], start: int) -> None:
+        self.uncertain = 0  # The number of jobs that an attempt without a reply may have added.
+        self._link = link
+        self._setup = setup
+        self._name = name
+        self._jobs = jobs
+        self._start = start
+        self._commands: list[Command] = []
+        self._remembered_for = 0
+        self._safe_until = math.inf
+
+    def attempt(self) -> list[str]:
+        if not self._commands:
+            self._choose()
+        sent_at = time.monotonic()
+        try:
+            return self._send()
+        except JobsError as error:
+            if has_code(error, "UNCERTAIN") and not self.uncertain:
+                self.uncertain = len(self._commands)
+                self._safe_until = sent_at + self._remembered_for - _LONGEST_REQUEST
+            raise
+
+    def _choose(self) -> None:
+        first = self._jobs[0]
+        config = self._setup.checked(first.queue, first.time is not None)
+        self._remembered_for = config["idmp-duration"]
+        end = self._start + config["idmp-maxsize"]
+        size = 0
+        for job in self._jobs[self._start : end]:
+            size += job.size()
+            if self._commands and size > _BATCH_BYTES:
+                return
+            self._commands.append(self._name.command(job))
+
+    def _send(self) -> list[str]:
+        if len(self._commands) == 1:
+            replies = self._link.pipeline(self._commands, self._safe_until)
+        else:
+            replies = self._link.transaction(self._commands, self._safe_until)
+        if replies[0] is None:
+            raise missing(self._jobs[0].stream, self._jobs[0].queue)
+        return [checked(reply).decode() for reply in replies]
+
+
 class Producer:
     def __init__(self, link: Link, setup: Setup) -> None:
         self._link = link
         self._setup = setup
         self._pid = os.getpid()
-        # A name serves one call at a time, so the stream remembers all IDs that the call may repeat.
-        self._free_names: list[tuple[str, Iterator[int]]] = []
+        self._free_names: list[_Name] = []
 
     def send(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         """The jobs all go to one stream. Only a single job can have a deduplication ID."""
-        if self._pid != os.getpid():  # The parent's names would make the stream swallow this process's jobs.
-            self._free_names, self._pid = [], os.getpid()
         ids: list[str] = []
         while len(ids) < len(jobs):
-            ids += self._send_batch(jobs, ids, deduplication_id)
-        return ids
-
-    def _send_batch(self, jobs: Sequence[NewJob], added: list[str], deduplication_id: str | None) -> list[str]:
-        try:
-            name, counter = self._free_names.pop()
-        except IndexError:
-            name, counter = uuid.uuid4().hex, itertools.count()
-        first = jobs[0]
-        commands: list[Command] = []
-        remembered = 0
-        safe_until = math.inf  # It is finite after an attempt without a reply.
-
-        def choose() -> int:
-            config = self._setup.checked(first.queue, first.time is not None)
-            size = 0
-            for job in jobs[len(added) : len(added) + config["idmp-maxsize"]]:
-                size += job.size()
-                if commands and size > _BATCH_BYTES:
-                    break
-                # As a producer of its own, a deduplication ID is not displaced by other jobs.
-                producer = (name, next(counter)) if deduplication_id is None else (f"once:{deduplication_id}", 1)
-                commands.append(job.command("IDMP", *producer))
-            return int(config["idmp-duration"])
-
-        def attempt() -> list[str]:
-            nonlocal remembered, safe_until
-            remembered = remembered or choose()
-            sent_at = time.monotonic()
+            # As a producer of its own, a deduplication ID is not displaced by other jobs.
+            name = _Name(f"once:{deduplication_id}") if deduplication_id else self._take_name()
+            batch = _Batch(self._link, self._setup, name, jobs, len(ids))
             try:
-                replies = (self._link.pipeline if len(commands) == 1 else self._link.transaction)(commands, safe_until)
-                if replies[0] is None:
-                    raise missing(first.stream, first.queue)
-                return [checked(reply).decode() for reply in replies]
+                ids += self._link.retry(batch.attempt)
             except JobsError as error:
-                if has(error, "UNCERTAIN"):
-                    safe_until = min(safe_until, sent_at + remembered - _LONGEST_REQUEST)
-                raise
-
-        try:
-            ids = self._link.retry(attempt)
-        except JobsError as error:
-            uncertain = 0 if safe_until == math.inf else len(commands)
-            subject = "a job" if uncertain == 1 else f"{uncertain} jobs"
-            result = f"{subject} may or may not have been added" if uncertain else "nothing was added"
-            before = f"after the first {len(added)} jobs, " if added else ""
-            raise SendError(f"{before}{result}: {error}", added, uncertain) from error
-        # A silent node may run the old request later, and the stream must then still know its IDs.
-        if safe_until == math.inf:
-            self._free_names.append((name, counter))
+                raise _send_error(error, ids, batch.uncertain) from error
+            # A silent node may run the old request later, and the stream must then still know its IDs.
+            if not batch.uncertain and not deduplication_id:
+                self._free_names.append(name)
         return ids
+
+    def _take_name(self) -> _Name:
+        # After a fork, the parent's names would make the stream ignore this process's jobs.
+        if self._pid != os.getpid():
+            self._free_names = []
+            self._pid = os.getpid()
+        try:
+            return self._free_names.pop()
+        except IndexError:
+            return _Name(uuid.uuid4().hex)
+
+
+def _send_error(cause: JobsError, added: list[str], uncertain: int) -> SendError:
+    subject = "a job" if uncertain == 1 else f"{uncertain} jobs"
+    result = f"{subject} may or may not have been added" if uncertain else "nothing was added"
+    before = f"after the first {len(added)} jobs, " if added else ""
+    return SendError(f"{before}{result}: {cause}", added, uncertain, kind=cause.kind)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from datetime import datetime
 
-from ._errors import JobsError, has
+from ._errors import JobsError, has_code
 from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
 from ._job import Job, ScheduledJob, utc
 from ._link import Link
@@ -78,7 +78,7 @@ class Queue:
         self._link.retry(lambda: self._setup.checked(self.name, True))
         if self._link.retry(lambda: self._link.call("XCANCEL", scheduled_stream(self.name), key), failures.append):
             return True
-        return None if any(has(error, "UNCERTAIN") for error in failures) else False
+        return None if any(has_code(error, "UNCERTAIN") for error in failures) else False
 
     def scheduled(self, most: int) -> list[ScheduledJob]:
         """Lists at most this many scheduled jobs, in the order of their times."""

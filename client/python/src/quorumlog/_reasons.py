@@ -3,23 +3,19 @@
 from contextlib import suppress
 
 from ._errors import Reject, Retry
-from ._ledger import Report
 
-_MAX_BYTES = 1024  # The server keeps no more.
+MAX_BYTES = 1024  # The server keeps no more.
 _WRAPPER_CHARS = 200
 _MAX_CAUSES = 20  # The causes can form a cycle.
 _CAUSED_BY = "; caused by "
 
 
-def reason(text: str) -> Report:
-    return "REASON", text[:_MAX_BYTES].encode(errors="replace")
-
-
 def describe(error: BaseException) -> str:
-    if isinstance(error, (Reject, Retry)) and (chosen := _message(error)):
+    chosen = _message(error) if isinstance(error, (Reject, Retry)) else ""
+    if chosen:
         return chosen
     text, cause = _summary(error), _summary(_root_cause(error))
-    is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > _MAX_BYTES
+    is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > MAX_BYTES
     wrapper = text[:_WRAPPER_CHARS] + "..." if is_too_long else text
     return text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause
 
@@ -42,6 +38,6 @@ def _summary(error: BaseException) -> str:
 
 def _message(error: BaseException) -> str:
     try:
-        return str(error)[:_MAX_BYTES]
+        return str(error)[:MAX_BYTES]
     except Exception:
         return ""

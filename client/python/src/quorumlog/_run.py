@@ -3,82 +3,113 @@
 import inspect
 import time
 from collections.abc import Callable
+from functools import partial
 
-from ._errors import JobsError, Postpone, Reject, Retry, has, is_outage
+from ._errors import JobsError, Postpone, Reject, Retry, has_code, is_retriable
 from ._fields import millis
+from ._held_job import Cancellation, HeldJob
 from ._job import Job, JobResult, Outcome
-from ._ledger import DONE, GIVE_BACK, Cancellation, Held, Report
 from ._link import back_off, log
-from ._reasons import describe, reason
+from ._reasons import describe
 from ._receiver import Receiver
+from ._report import COMPLETE, FAIL, RELEASE, Report
 
 _LONGEST_DELAY = 366 * 86_400
 
 
-def run(
-    held: Held, job: Job, receiver: Receiver, handler: Callable[[Job], object], listener: Callable[[JobResult], object]
-) -> None:
-    """Nothing that a handler raises gets past it, not even SystemExit."""
-    started = time.monotonic()
-    error: BaseException | None = None
-    try:
-        if inspect.isawaitable(handler(job)):
-            raise TypeError("the handler has returned an awaitable; pass that to asyncio.run")
-    except BaseException as raised:
-        error = raised
-    duration = time.monotonic() - started
-    cancellation = receiver.ledger.leave_handler(held, job)
-    outcome: Outcome = "done"
-    report: Report | None = DONE if error is None and not job._follow_ups else ("FAIL",)
-    try:
-        if error is None and job._follow_ups:
+class JobRun:
+    def __init__(self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object]) -> None:
+        # The job does not refer to this object, because a cycle would keep its fields in memory for longer.
+        self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id))
+        self._held = held
+        self._receiver = receiver
+        self._listener = listener
+        self._outcome: Outcome = "done"
+        self._error: BaseException | None = None
+        self._report: Report | None = FAIL  # This stays if the process runs out of memory.
+
+    def run(self, handler: Callable[[Job], object]) -> None:
+        """Nothing that a handler raises gets past this method, not even SystemExit."""
+        started = time.monotonic()
+        try:
+            returned = handler(self.job)
+            if inspect.isawaitable(returned):
+                raise TypeError("the handler has returned an awaitable; pass that to asyncio.run")
+        except BaseException as error:
+            self._error = error
+        duration = time.monotonic() - started
+        cancellation = self._receiver.ledger.leave_handler(self._held)
+        try:
+            if self._error is not None:
+                self._fail(self._error, cancellation)
+            elif self.job._follow_ups:
+                self._finish_with_follow_ups()
+            else:
+                self._report = COMPLETE
+            self._listener(JobResult(self.job, self._outcome, duration, self._error))
+        except BaseException:
+            log.warning("could not process the result of %s", self.job, exc_info=True)
+        finally:
+            self._receiver.ledger.end_run(self._held, self._report)
+
+    def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
+        self._error = error
+        self._outcome, self._report = _failure(error, cancellation)
+        if self._outcome in ("failed", "rejected"):
+            log.warning("%s has failed", self.job, exc_info=error)
+
+    def _finish_with_follow_ups(self) -> None:
+        try:
+            self._outcome = self._store_follow_ups()
+            self._report = None
+        except JobsError as refusal:
+            self._fail(refusal, None)
+        finally:
+            self._receiver.outages.on_success()
+
+    def _store_follow_ups(self) -> Outcome:
+        """With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT."""
+        held = self._held
+        receiver = self._receiver
+        additions = [follow_up.command() for follow_up in self.job._follow_ups]
+        may_have_run = False
+        failures = 0
+        while not receiver.ended.is_set():
+            acknowledgment = ["XACK", held.queue, receiver.policies.group, "IFOWNER", held.consumer, held.id]
             try:
-                outcome, report = _finish_with_follow_ups(held, job, receiver), None
-            except JobsError as refusal:
-                error, cancellation = refusal, None
-            finally:
-                receiver.set_outage(None)
-        if error is not None:
-            outcome, report = _failure(error, cancellation)
-        if outcome in ("failed", "rejected"):
-            log.warning("%s has failed", job, exc_info=error)
-        listener(JobResult(job, outcome, duration, error))
-    except BaseException:
-        log.warning("could not process the result of %s", job, exc_info=True)
-    finally:
-        receiver.ledger.end_run(held, report)
+                receiver.link.transaction([acknowledgment, *additions])
+                return "done"
+            except JobsError as error:
+                if has_code(error, "CONFLICT"):
+                    return "done" if may_have_run else "lost"
+                if not is_retriable(error):
+                    raise
+                may_have_run |= has_code(error, "UNCERTAIN")
+                receiver.outages.on_failure(error)
+            back_off(failures)
+            failures += 1
+        return "lost"
+
+
+def _attempt(receiver: Receiver, queue: str, job_id: str) -> int:
+    found = receiver.link.ask("XPENDING", queue, receiver.policies.group, job_id, job_id, 1)
+    return int(found[0][3]) if found else 0
 
 
 def _failure(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
     if cancellation == "lost":
         return "lost", None
     if isinstance(error, Postpone):
-        return "postponed", ("SILENT", "DELAY", millis(min(error.delay, _LONGEST_DELAY)))
+        return "postponed", Report("release", _delay_ms(error))
     if isinstance(error, Retry):
-        return "failed", ("FAIL", "DELAY", millis(min(error.delay, _LONGEST_DELAY)), *reason(describe(error)))
+        return "failed", Report("fail", _delay_ms(error), describe(error))
     if isinstance(error, Reject):
-        return "rejected", ("FATAL", *reason(describe(error)))
+        return "rejected", Report("reject", reason=describe(error))
     if cancellation == "closing":
-        return "postponed", GIVE_BACK
+        return "postponed", RELEASE
     prefix = "the time limit is over: " if cancellation else ""
-    return "failed", ("FAIL", *reason(prefix + describe(error)))
+    return "failed", Report("fail", reason=prefix + describe(error))
 
 
-def _finish_with_follow_ups(held: Held, job: Job, receiver: Receiver) -> Outcome:
-    """With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT."""
-    may_have_run, failures = False, 0
-    while not receiver.ended.is_set():
-        acknowledgment = ["XACK", job.queue, receiver.group, "IFOWNER", held.consumer, job.id]
-        try:
-            receiver.link.transaction([acknowledgment, *(each.command() for each in job._follow_ups)])
-            return "done"
-        except JobsError as error:
-            if has(error, "CONFLICT"):
-                return "done" if may_have_run else "lost"
-            if not is_outage(error):
-                raise
-            may_have_run |= has(error, "UNCERTAIN")
-            receiver.set_outage(error)
-        back_off(failures)
-        failures += 1
-    return "lost"
+def _delay_ms(error: Postpone | Retry) -> int:
+    return millis(min(error.delay, _LONGEST_DELAY))

@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ._errors import JobsError, has
+from ._errors import ErrorKind, JobsError, has_code
 from ._fields import KEY, TIME, Command, as_map, scheduled_stream
 from ._link import Link, T, log
 
@@ -19,6 +19,7 @@ Options = Mapping[str, str | int]
 
 @dataclass(frozen=True)
 class Policy:
+    queue: str
     group: str
     timeout: float
     is_limited: bool  # It has ORDERBY or MAXPENDING.
@@ -26,15 +27,16 @@ class Policy:
 
 def missing(stream: str, queue: str) -> JobsError:
     return JobsError(
-        f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled"
+        f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled",
+        kind="missing",
     )
 
 
-def _unless(code: str, request: Callable[[], T]) -> T | None:
+def _unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
     try:
         return request()
     except JobsError as error:
-        if has(error, code):
+        if error.kind == kind:
             return None
         raise
 
@@ -75,7 +77,8 @@ class Setup:
         if config and time.monotonic() - read_at < REFRESH:
             return config
         self._check_level()
-        if not (config := self._config(stream)):
+        config = self._config(stream)
+        if not config:
             raise missing(stream, queue)
         if is_scheduled:
             _check_purpose(queue, config)
@@ -87,21 +90,22 @@ class Setup:
     def policy(self, queue: str, group: str | None) -> Policy:
         self.checked(queue, False)
         groups = self._groups(queue) if group is None else [group]
-        if len(groups) != 1:
-            remedy = "name one of them" if groups else "declare it"
-            raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; {remedy}")
+        if not groups:
+            raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
+        if len(groups) > 1:
+            raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
         policy = as_map(self._link.call("XINFO", "CONFIG", queue, groups[0]))
         if not policy["redeliver"] or not policy["maxdeliver"]:
             remedy = f"queue create {queue} --group {groups[0]} --timeout 30s --attempts 5"
             raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
-        return Policy(groups[0], policy["redeliver"] / 1000, "maxpending" in policy)
+        return Policy(queue, groups[0], policy["redeliver"] / 1000, "maxpending" in policy)
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""
         self._check_level()
         commands: list[Command] = []
         exists = bool(self._config(queue))
-        groups = _unless("NOPERM", lambda: self._groups(queue)) if exists else []
+        groups = _unless("forbidden", lambda: self._groups(queue)) if exists else []
         if groups is not None:
             group = named_group or (groups[0] if groups else "workers")
             if group not in groups:
@@ -110,21 +114,29 @@ class Setup:
                 self._log_differences(queue, group, options)
         if not exists:
             commands.append(["XCFGSET", queue, "TRIMACKED", 0])
-        if config := _unless("NOPERM", lambda: self._config(scheduled_stream(queue))):
+        config = _unless("forbidden", lambda: self._config(scheduled_stream(queue)))
+        if config:
             _check_purpose(queue, config)
         elif config is not None:
             commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
-        # With XREQUIRE, nothing runs if another process has created the group first.
-        if commands and not _unless("BUSYGROUP", lambda: self._link.transaction([*commands, ["XREQUIRE", queue]])):
+        if not commands:
+            return
+        try:
+            # With XREQUIRE, nothing runs if another process has created the group first.
+            self._link.transaction([*commands, ["XREQUIRE", queue]])
+        except JobsError as error:
+            if not has_code(error, "BUSYGROUP"):
+                raise
             self.declare(queue, named_group, options)
 
     def _check_level(self) -> None:
-        if (level := self._link.call("LEVEL")[0]) < _LEVEL:
+        level = self._link.call("LEVEL")[0]
+        if level < _LEVEL:
             remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
             raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
 
     def _config(self, stream: str) -> dict[str, Any]:
-        return as_map(_unless("no such key", lambda: self._link.call("XINFO", "CONFIG", stream)))
+        return as_map(_unless("missing", lambda: self._link.call("XINFO", "CONFIG", stream)))
 
     def _groups(self, queue: str) -> list[str]:
         return [_text(as_map(group)["name"]) for group in self._link.call("XINFO", "GROUPS", queue)]
@@ -134,6 +146,7 @@ class Setup:
         if "rate" in options:
             actual |= as_map(self._link.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
-            if (value := _text(actual.get(name, b"off"))) != str(wanted):
+            value = _text(actual.get(name, b"off"))
+            if value != str(wanted):
                 message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
                 log.warning(message, queue, name, value, wanted)

@@ -10,11 +10,12 @@ from queue import SimpleQueue
 from typing import Literal
 
 from ._errors import JobsError
+from ._held_job import ACTIVE, HeldJob
 from ._job import Job, JobResult
-from ._ledger import Held, Ledger
+from ._ledger import Ledger
 from ._queue import Queue
 from ._receiver import Receiver, spawn
-from ._run import run
+from ._run import JobRun
 
 _thread = threading.local()
 
@@ -43,7 +44,7 @@ class Worker:
         self._receiver = Receiver(queues, self._ledger, rotates, time_limit)
         self._grace_period = grace_period
         self._listener = listener
-        self._runs: SimpleQueue[tuple[Held, Job] | None] = SimpleQueue()
+        self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
         self._pid: int | None = None  # A forked child does not have its threads.
         self._is_stopping = False
 
@@ -55,9 +56,9 @@ class Worker:
             raise RuntimeError("a worker can be started only once")
         self._receiver.start()
         self._pid = os.getpid()
-        for _ in range(self._ledger.places):
+        for _ in range(self._ledger.slots):
             spawn("job", lambda: self._serve(handler))
-        reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetch, self._is_closing))
+        reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
         return self
 
@@ -85,8 +86,10 @@ class Worker:
             self.close()
             for number, action in previous.items():
                 signal.signal(number, action or signal.SIG_DFL)
-        if (failure := self._receiver.failure) is not None:
-            raise JobsError(f"{self._receiver} has failed: {failure}") from failure
+        failure = self._receiver.failure
+        if failure is not None:
+            kind = failure.kind if isinstance(failure, JobsError) else "other"
+            raise JobsError(f"{self._receiver} has failed: {failure}", kind=kind) from failure
 
     @property
     def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
@@ -95,15 +98,15 @@ class Worker:
             return "failed"
         if self._is_closing() or self._pid != os.getpid():
             return "stopped"
-        if self._ledger.select(lambda job: job.is_stuck):
+        if self._ledger.in_state("hung"):
             return "unhealthy"
-        return "waiting" if self._receiver.outages else "running"
+        return "waiting" if self._receiver.outages.cause() else "running"
 
     @property
     def problem(self) -> str | None:
         """Why it has failed or waits."""
         failure = self._receiver.failure
-        return next(iter(self._receiver.outages.copy().values()), None) if failure is None else str(failure)
+        return self._receiver.outages.cause() if failure is None else str(failure)
 
     def stop(self) -> None:
         """Begins to close it, and returns at once. A signal handler may call this."""
@@ -131,19 +134,15 @@ class Worker:
     def _is_closing(self) -> bool:
         return self._is_stopping or self._ledger.is_closing
 
-    def _start_run(self, held: Held) -> Job:
-        def attempt() -> int:
-            found = self._receiver.link.ask("XPENDING", held.queue, self._receiver.group, held.id, held.id, 1)
-            return int(found[0][3]) if found else 0
-
-        job = Job(held.queue, held.id, held.fields, attempt)
-        self._runs.put((held, job))
-        return job
+    def _start_run(self, held: HeldJob) -> Job:
+        run = JobRun(held, self._receiver, self._listener)
+        self._runs.put(run)
+        return run.job
 
     def _serve(self, handler: Callable[[Job], object]) -> None:
         _thread.runs_handlers = True
-        while next_run := self._runs.get():
-            run(*next_run, self._receiver, handler, self._listener)
+        for run in iter(self._runs.get, None):
+            run.run(handler)
         self._runs.put(None)
 
     def _drain(self, reader: threading.Thread) -> None:
@@ -151,9 +150,9 @@ class Worker:
         while not self._is_closing():
             time.sleep(0.05)  # Waiting on the ledger would wake this thread for every job.
         grace_end = time.monotonic() + self._grace_period
-        ledger.wait(lambda: not ledger.select(lambda job: job.run), self._grace_period)
+        ledger.wait(lambda: not ledger.in_state(*ACTIVE), self._grace_period)
         ledger.cancel_all()
-        ledger.wait(lambda: not ledger.select(lambda job: job.run), 2)
+        ledger.wait(lambda: not ledger.in_state(*ACTIVE), 2)
         reader.join(max(0, grace_end + 4 - time.monotonic()))
         self._runs.put(None)
         self._receiver.finish(grace_end + 4.5)

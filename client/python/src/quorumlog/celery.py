@@ -25,15 +25,16 @@ from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 from kombu.utils import json
 
-from ._errors import JobsError, SendError, is_outage
+from ._errors import JobsError, SendError, is_retriable
 from ._fields import as_map, scheduled_stream
+from ._held_job import HeldJob
 from ._job import Job
 from ._jobs import Jobs
-from ._ledger import DONE, GIVE_BACK, Held, Ledger, Report
+from ._ledger import Ledger
 from ._link import log
 from ._queue import Queue
-from ._reasons import reason
 from ._receiver import Receiver, spawn
+from ._report import COMPLETE, RELEASE, Report
 
 __all__ = ["Transport"]
 
@@ -49,8 +50,10 @@ def _celery_errors() -> Iterator[None]:
     try:
         yield
     except JobsError as error:
-        cause = error.__cause__ if isinstance(error, SendError) and not error.uncertain else error
-        raise (ConnectionError if cause and is_outage(cause) else OperationalError)(str(error)) from error
+        may_have_added = isinstance(error, SendError) and error.uncertain > 0
+        if is_retriable(error) and not may_have_added:
+            raise ConnectionError(str(error)) from error
+        raise OperationalError(str(error)) from error
 
 
 class _Worker:
@@ -92,8 +95,8 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         # With their reading threads. If the queues change, the earlier receivers still renew their tasks.
         self._receivers: dict[Receiver, threading.Thread] = {}
         self._current: Receiver | None = None
-        self._arrived: deque[tuple[Ledger, Held]] = deque()
-        self._unacknowledged: dict[str, tuple[Ledger, Held]] = {}
+        self._arrived: deque[tuple[Ledger, HeldJob]] = deque()
+        self._unacknowledged: dict[str, tuple[Ledger, HeldJob]] = {}
 
     def queue_declare(self, queue: str | None = None, passive: bool = False, **options: Any) -> Any:
         if not queue or options.get("auto_delete") or options.get("exclusive"):
@@ -128,7 +131,8 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def _put(self, queue: str, message: dict[str, Any], **options: Any) -> None:
         target: Queue = self.connection.declared(queue)
         fields = {"data": json.dumps(message)}
-        if eta := message["headers"].get("eta"):
+        eta = message["headers"].get("eta")
+        if eta:
             due = datetime.fromisoformat(eta.replace("Z", "+00:00"))
             target.send_at(due if due.tzinfo else due.replace(tzinfo=timezone.utc), fields)
         else:
@@ -145,7 +149,10 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             scheduled = ask("XTRIM", scheduled_stream(queue), "MAXLEN", 0)
             added = as_map(ask("XINFO", "STREAM", queue))["entries-added"]
             ask("XGROUP", "SETID", queue, group, "$", "ENTRIESREAD", added)
-            while page := ask("XINFO", "PENDING", queue, group, "-", 1000, "ready", "delayed", "retrying"):
+            while True:
+                page = ask("XINFO", "PENDING", queue, group, "-", 1000, "ready", "delayed", "retrying")
+                if not page:
+                    break
                 ask("XACK", queue, group, *(row[0] for row in page))
         finally:
             if not before["paused-since"]:
@@ -168,19 +175,21 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             self._current = None
             while self._arrived:
                 ledger, held = self._arrived.popleft()
-                ledger.end_run(held, None if held.cancellation else GIVE_BACK)
+                ledger.end_run(held, None if held.cancellation else RELEASE)
 
     def has_task(self) -> bool:
         """Starts reading if necessary, and raises the error that has ended it."""
         if not self._active_queues:
             return False
-        receiver = self._current = self._current or self._start_reading()
-        receiver.ledger.places = self._places()
+        if self._current is None:
+            self._current = self._start_reading()
+        receiver = self._current
+        receiver.ledger.slots = self._slots()
         if receiver.failure is not None:
             raise OperationalError(str(receiver.failure)) from receiver.failure
         return bool(self._arrived) and _Worker.can_start_task()
 
-    def _places(self) -> int:
+    def _slots(self) -> int:
         return self.qos.prefetch_count or _UNLIMITED_PREFETCH
 
     def receive(self) -> bool:
@@ -193,52 +202,59 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             return False
         try:
             message = json.loads(held.fields["data"])
-            tag = message["properties"]["delivery_tag"] = uuid.uuid4().hex
+            tag = uuid.uuid4().hex
+            message["properties"]["delivery_tag"] = tag
             # Celery would raise its prefetch for each task with an ETA, and take all that are due.
             message.get("headers", {}).pop("eta", None)
             self.Message(message, channel=self)
         except Exception as error:
-            log.warning("%s is no Celery task, and becomes a dead letter: %r", held.run, error)
-            ledger.end_run(held, ("FATAL", *reason(f"it is no Celery task: {error!r}")))
+            log.warning("%s is no Celery task, and becomes a dead letter: %r", held, error)
+            ledger.end_run(held, Report("reject", reason=f"it is no Celery task: {error!r}"))
             return False
         self._unacknowledged[tag] = ledger, held
         try:
             self.connection._deliver(message, held.queue)
         except Exception as error:  # If it ended the worker, it would be given back and end the next one too.
-            log.exception("Celery cannot handle %s, so it becomes a dead letter", held.run)
-            self._report(tag, ("FATAL", *reason(f"Celery cannot handle it: {error!r}")))
+            log.exception("Celery cannot handle %s, so it becomes a dead letter", held)
+            self._report(tag, Report("reject", reason=f"Celery cannot handle it: {error!r}"))
         return True
 
     def _start_reading(self) -> Receiver:
-        def start(held: Held) -> Job:
+        def start(held: HeldJob) -> Job:
             self._arrived.append((ledger, held))
             self.connection.wake()
             return Job(held.queue, held.id, held.fields, lambda: 0)
 
-        ledger = Ledger(self._places(), start)
+        ledger = Ledger(self._slots(), start)
         rotates = self.connection.client.transport_options.get("queue_order_strategy") != "priority"
         receiver = Receiver([self.connection.declared(name) for name in self._active_queues], ledger, rotates)
         receiver.start()
-        self._receivers[receiver] = spawn("reader", lambda: receiver.repeat(receiver.fetch, lambda: ledger.is_closing))
+        self._receivers[receiver] = spawn(
+            "reader", lambda: receiver.repeat(receiver.fetcher.step, lambda: ledger.is_closing)
+        )
         return receiver
 
     def basic_ack(self, delivery_tag: str, multiple: bool = False) -> None:
-        self._report(delivery_tag, DONE)
+        self._report(delivery_tag, COMPLETE)
 
     def basic_reject(self, delivery_tag: str, requeue: bool = False) -> None:
-        # A requeue uses an attempt, so a task that kills its process ends as a dead letter.
-        mode: Report = ("FAIL", "DELAY", 0) if requeue else ("FATAL",)
-        self._report(delivery_tag, (*mode, *reason("Celery has rejected the task")))
+        reason = "Celery has rejected the task"
+        if requeue:
+            # This uses an attempt, so a task that kills its process ends as a dead letter.
+            self._report(delivery_tag, Report("fail", 0, reason))
+        else:
+            self._report(delivery_tag, Report("reject", reason=reason))
 
     def basic_recover(self, requeue: bool = False) -> None:
         for tag in list(self._unacknowledged):
-            self._report(tag, GIVE_BACK)
+            self._report(tag, RELEASE)
 
     def _report(self, tag: str, report: Report) -> None:
-        if found := self._unacknowledged.pop(tag, None):
+        found = self._unacknowledged.pop(tag, None)
+        if found:
             ledger, held = found
             self.qos.ack(tag)
-            ledger.end_run(held, None if held.cancellation and report != DONE else report)
+            ledger.end_run(held, None if held.cancellation and report != COMPLETE else report)
 
     def close(self) -> None:
         # A forked child must leave its parent's tasks alone.

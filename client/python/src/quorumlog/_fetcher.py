@@ -1,0 +1,94 @@
+"""Fills a worker's free slots, and recovers the deliveries that were lost with a connection."""
+
+import time
+
+from ._errors import JobsError, has_code
+from ._fields import as_map
+from ._held_job import HeldJob
+from ._ledger import Ledger
+from ._link import Link
+from ._policies import Policies
+from ._report import RELEASE
+
+_BLOCK = 1
+_GATHER = 0.001  # Jobs that came together often end together, and one read should replace them all.
+_LATE_READ = 3  # After so many seconds, no read under a retired name is still waiting on a node.
+_PAGE = 1000
+
+
+class Fetcher:
+    def __init__(self, link: Link, ledger: Ledger, policies: Policies, rotates: bool) -> None:
+        self._link = link
+        self._ledger = ledger
+        self._policies = policies
+        self._rotates = rotates
+        self._order = policies.queues
+        self._next_recovery = 0.0
+
+    def step(self) -> None:
+        ledger = self._ledger
+        self._policies.refresh()
+        ledger.wait(lambda: ledger.free_slots() or ledger.is_closing, _BLOCK)
+        if time.monotonic() >= self._next_recovery and not ledger.is_closing:
+            self.recover()
+            self._next_recovery = time.monotonic() + _BLOCK
+        ledger.wait(lambda: ledger.free_slots() == ledger.slots, _GATHER)
+        consumer = ledger.begin_read()
+        try:
+            free = ledger.free_slots()
+            if free:
+                ledger.on_delivered(self._read(consumer, free))
+        finally:
+            ledger.end_read()
+
+    def _read(self, consumer: str, most: int) -> list[HeldJob]:
+        options = ("MAXCOUNT", most, "BLOCK", _BLOCK * 1000)
+        streams = self._order + [">"] * len(self._order)
+        try:
+            reply = self._link.call(
+                "XREADGROUP", "GROUP", self._policies.group, consumer, *options, "STREAMS", *streams
+            )
+        except JobsError as error:
+            if has_code(error, "UNCERTAIN"):
+                self._ledger.retire(consumer)
+                self._next_recovery = 0
+            raise
+        jobs = []
+        for name, messages in reply or ():
+            queue = name.decode()
+            jobs += [HeldJob(queue, job_id.decode(), as_map(words), consumer) for job_id, words in messages]
+            if self._rotates:
+                served = self._order.index(queue) + 1
+                self._order = self._order[served:] + self._order[:served]
+        return jobs
+
+    def recover(self) -> None:
+        """Releases the unknown jobs of retired names, and deletes the consumers that have no jobs left."""
+        for name, since in self._ledger.retired.copy().items():
+            self._recover_name(name, since)
+
+    def _recover_name(self, name: str, retired_at: float) -> None:
+        held = self._ledger.select(lambda job: job.consumer == name)
+        has_no_read = self._ledger.is_closing or time.monotonic() - retired_at > _LATE_READ
+        is_done = has_no_read and not held
+        for queue in self._policies.queues:
+            known = {job.id for job in held if job.queue == queue and job.ownership != "lost"}
+            self._release_unknown(queue, name, known)
+            if is_done:
+                self._link.call("XGROUP", "DELCONSUMER", queue, self._policies.group, name)
+        if is_done:
+            self._ledger.retired.pop(name, None)
+
+    def _release_unknown(self, queue: str, name: str, known: set[str]) -> None:
+        """Reading the consumer's history instead would use up attempts."""
+        policy = self._policies.by_queue[queue]
+        start = "-"
+        while True:
+            rows = self._link.call("XPENDING", queue, policy.group, start, "+", _PAGE, name)
+            ids = [row[0].decode() for row in rows]
+            unknown = [job_id for job_id in ids if job_id not in known]
+            if unknown:
+                self._link.call(*RELEASE.command(policy, name, unknown))
+            if len(ids) < _PAGE:
+                return
+            start = "(" + ids[-1]

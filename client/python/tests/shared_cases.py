@@ -1,0 +1,10 @@
+"""Reads the test cases that the libraries of all languages run."""
+
+from pathlib import Path
+
+
+def lines(file: str) -> list[str]:
+    path = Path(__file__).parents[2] / "test-cases" / file
+    found = [line for line in path.read_text().splitlines() if line and not line.startswith("#")]
+    assert found, f"{path} is empty"
+    return found

@@ -1,0 +1,113 @@
+"""Runs ledger.txt, whose header explains the steps."""
+
+import unittest
+from typing import Any
+
+import shared_cases
+
+from quorumlog import Job
+from quorumlog._held_job import IN_HANDLER, HeldJob, Renewal
+from quorumlog._ledger import Ledger
+from quorumlog._report import Report
+
+
+class Scenario:
+    def __init__(self) -> None:
+        self.runs: list[Job] = []
+        self.names: list[str] = []
+        self.sent_renewals: dict[str, Renewal] = {}
+        self.now = 0
+        self.ledger = Ledger(2, self.start, lambda: self.now)
+        self.apply(["begin-read"])
+
+    def answer(self, words: list[str]) -> list[str]:
+        match words:
+            case ["slots"]:
+                return [str(self.ledger.free_slots())]
+            case ["reports"]:
+                return [f"{job.id}:{report.kind}{self.at(name)}" for job, name, report in self.ledger.reports()]
+            case ["renewals"]:
+                return [each.job.id + self.at(each.consumer) for each in self.ledger.renewals()]
+            case ["starts"]:
+                return [run.id for run in self.runs]
+            case ["signaled"]:
+                return [run.id for run in self.runs if run.canceled.is_set()]
+        self.apply(words)
+        return self.jobs()
+
+    def apply(self, words: list[Any]) -> None:
+        ledger = self.ledger
+        match words:
+            case ["begin-read"]:
+                name = ledger.begin_read()
+                if name not in self.names:
+                    self.names.append(name)
+            case ["end-read"]:
+                ledger.end_read()
+            case ["deliver", *ids]:
+                ledger.on_delivered([HeldJob("mail", job_id, {}, self.names[-1]) for job_id in ids])
+            case ["leave", job_id]:
+                ledger.leave_handler(self.held(job_id))
+            case ["end", job_id, kind]:
+                ledger.end_run(self.held(job_id), None if kind == "none" else Report(kind))
+            case ["confirm", job_id]:
+                ledger.on_confirmed([self.held(job_id)])
+            case ["unconfirmed", exist]:
+                ledger.set_unconfirmed_reports(exist == "yes")
+            case ["send-renewals"]:
+                self.sent_renewals = {each.job.id: each for each in ledger.renewals()}
+            case ["renewed" | "lost" as reply, job_id]:
+                ledger.on_renewal(self.sent_renewals[job_id], reply == "renewed")
+            case ["retire", number]:
+                ledger.retire(self.names[int(number) - 1])
+            case ["pass", seconds]:
+                self.now += int(seconds)
+                ledger.enforce(60)
+            case ["close"]:
+                ledger.close()
+            case ["cancel-all"]:
+                ledger.cancel_all()
+            case _:
+                raise AssertionError(f"unknown step {words}")
+
+    def start(self, held: HeldJob) -> Job:
+        self.runs.append(Job(held.queue, held.id, {}, lambda: 1))
+        return self.runs[-1]
+
+    def held(self, job_id: str) -> HeldJob:
+        return self.ledger.select(lambda job: job.id == job_id)[0]
+
+    def at(self, consumer: str) -> str:
+        return f"@{self.names.index(consumer) + 1}"
+
+    def jobs(self) -> list[str]:
+        return [describe(job) for job in self.ledger.select(lambda job: True)]
+
+
+def describe(job: HeldJob) -> str:
+    ownership = "" if job.ownership == "owned" else f",{job.ownership}"
+    cause = f",cause={job.cancellation}" if job.state in IN_HANDLER and job.cancellation else ""
+    return f"{job.id}:{job.state}{ownership}{cause}"
+
+
+def joined(words: list[str]) -> str:
+    return " ".join(words) or "none"
+
+
+class LedgerTest(unittest.TestCase):
+    def test_transitions(self) -> None:
+        cases: list[list[str]] = []
+        for line in shared_cases.lines("ledger.txt"):
+            if line.startswith("case "):
+                cases.append([])
+            cases[-1].append(line)
+        for name, *steps in cases:
+            with self.subTest(name):
+                self.follow(steps)
+
+    def follow(self, steps: list[str]) -> None:
+        scenario = Scenario()
+        for step in steps:
+            event, _, expected = step.partition(" -> ")
+            expected = expected or joined(scenario.jobs())
+            self.assertEqual(expected, joined(scenario.answer(event.split())), step)
