@@ -25,7 +25,9 @@ export interface ConnectionOptions {
 export interface QueueOptions {
     /** The default is the stream's only consumer group, or "workers" if it has none. */
     group?: string;
-    /** How soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer. */
+    /**
+     * How soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer.
+     */
     timeout?: number;
     /** The timeout doubles with each attempt, up to this. The default is 10 minutes. */
     backoff?: number;
@@ -64,8 +66,8 @@ export class Jobs {
 }
 
 /**
- * A method that sends resolves once a majority of the nodes has the job. It retries through a failover without adding the job twice,
- * and rejects with a {@link SendError} after the timeout.
+ * A method that sends resolves once a majority of the nodes has the job. It retries through a failover without adding
+ * the job twice, and rejects with a {@link SendError} after the timeout.
  */
 export interface Queue {
     readonly name: string;
@@ -75,8 +77,8 @@ export interface Queue {
     /** Adds jobs in their order, which is much faster than one by one. */
     sendAll(jobs: Iterable<Fields>): Promise<string[]>;
     /**
-     * Adds a job, unless any process has recently sent one with this ID. The queue remembers it for its IDMP-DURATION, by default
-     * 100 seconds, at a cost of 137 bytes of the nodes' table-bytes.
+     * Adds a job, unless any process has recently sent one with this ID. The queue remembers it for its IDMP-DURATION,
+     * by default 100 seconds, at a cost of 137 bytes of the nodes' table-bytes.
      */
     sendOnce(deduplicationId: string, fields: Fields): Promise<string>;
     /** Adds a job after a delay, by the cluster's clock. It gets another ID then. */
@@ -87,11 +89,14 @@ export interface Queue {
     /** Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run. */
     repeat(key: string, rule: {cron: string; zone: string} | {every: number}, fields: Fields): Promise<void>;
     /**
-     * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has the key now,
-     * but a reply was lost, so it is unknown whether this call has stopped one.
+     * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
+     * the key now, but a reply was lost, so it is unknown whether this call has stopped one.
      */
     cancel(key: string): Promise<boolean | null>;
-    /** Lists at most this many scheduled jobs, in the order of their times. One that the cluster can't move has no next run. */
+    /**
+     * Lists at most this many scheduled jobs, in the order of their times. One that the cluster can't move has no next
+     * run.
+     */
     scheduled(most: number): Promise<{job: Job; nextRun?: Date; rule?: string}[]>;
 }
 
@@ -99,8 +104,9 @@ export interface Queue {
 export type Handler = (job: Job) => unknown;
 
 /**
- * Runs jobs, and renews them meanwhile. It outlasts any outage, and no job ends it. A wrong password, a missing right or a deleted
- * queue does. While a handler blocks the event loop, nothing is renewed, so after the queue's timeout other workers get its jobs.
+ * Runs jobs, and renews them meanwhile. It outlasts any outage, and no job ends it. A wrong password, a missing right
+ * or a deleted queue does. While a handler blocks the event loop, nothing is renewed, so after the queue's timeout
+ * other workers get its jobs.
  */
 export interface Worker {
     /** It waits during an outage, and is unhealthy if a handler ignores its time limit. */
@@ -112,8 +118,8 @@ export interface Worker {
     /** Runs it until SIGTERM, SIGINT or close, and rejects if it fails. */
     run(handler: Handler): Promise<void>;
     /**
-     * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back those that stop.
-     * It resolves at most five seconds later, even in an outage. In a handler, it does not wait.
+     * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back
+     * those that stop. It resolves at most five seconds later, even in an outage. In a handler, it does not wait.
      */
     close(): Promise<void>;
 }
@@ -126,7 +132,9 @@ export interface Job {
     /** The key and the time with which it was scheduled. */
     readonly key: string | undefined;
     readonly dueAt: Date | undefined;
-    /** Aborts when the handler should stop, because it has lost the job, or its time limit or the grace period is over. */
+    /**
+     * Aborts when the handler should stop, because it has lost the job, or its time limit or the grace period is over.
+     */
     readonly signal: AbortSignal;
     /** The follow-up jobs so far, for a test. */
     readonly followUps: Job[];
@@ -134,7 +142,9 @@ export interface Job {
     text(field: string): string;
     /** Returns the payload of {@link asJson}. */
     json<T = unknown>(): T;
-    /** Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending. */
+    /**
+     * Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending.
+     */
     attempt(): Promise<number>;
     /** Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. */
     followUp(queue: string, fields: Fields, options?: {delay?: number}): void;
@@ -168,8 +178,24 @@ export class Postpone extends Error {
 /** Makes the job a dead letter at once. The message is the reason. */
 export class Reject extends Error {}
 
+/**
+ * Why a call has failed. Later versions may add kinds.
+ *
+ * - `unavailable`: No leader has answered, or the leader can't serve the call now. This is retried until the timeout.
+ * - `full`: The cluster lacks memory or disk space. This is retried like an outage.
+ * - `unauthenticated`: The password is missing or wrong, or a certificate is not trusted.
+ * - `forbidden`: The user lacks a right.
+ * - `missing`: The queue, its consumer group or its stream for scheduled jobs does not exist.
+ * - `closed`: The client is closed.
+ * - `other`: The message names the cause.
+ */
+export type ErrorKind = 'unavailable' | 'full' | 'unauthenticated' | 'forbidden' | 'missing' | 'closed' | 'other';
+
 /** The cluster has refused a call, or has not confirmed it in time. */
-export class JobsError extends Error {}
+export class JobsError extends Error {
+    /** Tells an outage from a wrong password, a missing queue or a full cluster. */
+    readonly kind: ErrorKind;
+}
 
 export class SendError extends JobsError {
     /** The IDs of the first jobs of sendAll, which were added before the failure. */

@@ -1,18 +1,51 @@
 // The errors that the library throws, and those that a handler throws.
 
+/** @import {ErrorKind} from '../api.js' */
 import {millis} from './fields.js';
+
+const ABORTED = 'EXECABORT Transaction discarded because of: ';
+
+/** @type {Map<string, ErrorKind>} */
+const KINDS_BY_CODE = new Map([
+    ['UNCERTAIN', 'unavailable'],
+    ['NOLEADER', 'unavailable'],
+    ['NOTLEADER', 'unavailable'],
+    ['TRYAGAIN', 'unavailable'],
+    ['READONLY', 'unavailable'],
+    ['OOM', 'full'],
+    ['NOAUTH', 'unauthenticated'],
+    ['WRONGPASS', 'unauthenticated'],
+    ['DENIED', 'unauthenticated'],
+    ['NOPERM', 'forbidden'],
+    ['NOGROUP', 'missing'],
+]);
 
 export class JobsError extends Error {
     name = 'JobsError';
+
+    /**
+     * Without a kind, the message is taken as a node's error.
+     * @param {string} [message]
+     * @param {{cause?: unknown, kind?: ErrorKind}} [options]
+     */
+    constructor(message, options) {
+        super(message, options);
+        this.kind = options?.kind ?? kindOfReply(this.message);
+    }
 }
+
+/** An outage has lasted so long that repeating a request could add its jobs twice. */
+export class UnsafeRepeatError extends JobsError {}
 
 export class SendError extends JobsError {
     name = 'SendError';
 
     /** @param {Error} cause @param {string[]} added @param {number} uncertain */
     constructor(cause, added, uncertain) {
-        const result = uncertain ? `${uncertain === 1 ? 'a job' : `${uncertain} jobs`} may or may not have been added` : 'nothing was added';
-        super(`${added.length ? `after the first ${added.length} jobs, ` : ''}${result}: ${cause.message}`, {cause});
+        const subject = uncertain === 1 ? 'a job' : `${uncertain} jobs`;
+        const result = uncertain ? `${subject} may or may not have been added` : 'nothing was added';
+        const before = added.length ? `after the first ${added.length} jobs, ` : '';
+        super(`${before}${result}: ${cause.message}`, {cause, kind: kindOf(cause)});
         this.added = added;
         this.uncertain = uncertain;
     }
@@ -42,12 +75,37 @@ export class Reject extends Error {
     name = 'Reject';
 }
 
-/** Whether a node has sent this error, perhaps as the reason for aborting a transaction. @param {unknown} error @param {string[]} codes */
-export function has(error, ...codes) {
-    return error instanceof JobsError && codes.some(code => error.message.replace('EXECABORT Transaction discarded because of: ', '').startsWith(code));
+/** @param {string} message */
+const codeOf = message => message.replace(ABORTED, '').split(' ', 1)[0];
+
+/** @param {string} message @returns {ErrorKind} */
+function kindOfReply(message) {
+    const text = message.replace(ABORTED, '');
+    if (text.startsWith('ERR no such key') || text.startsWith('ERR The XGROUP subcommand requires the key')) {
+        return 'missing';
+    }
+    if (codeOf(text) === 'EXECABORT' && text.endsWith('try again')) {
+        return 'unavailable';
+    }
+    return KINDS_BY_CODE.get(codeOf(text)) ?? 'other';
 }
 
 /** @param {unknown} error */
-export function isOutage(error) {
-    return has(error, 'UNCERTAIN', 'NOLEADER', 'NOTLEADER', 'OOM', 'TRYAGAIN', 'READONLY') || (has(error, 'EXECABORT') && String(error).endsWith('try again'));
+export function kindOf(error) {
+    return error instanceof JobsError ? error.kind : 'other';
+}
+
+/**
+ * Returns whether a node has sent one of these codes, perhaps as the reason for aborting a transaction.
+ * @param {unknown} error
+ * @param {string[]} codes
+ */
+export function hasCode(error, ...codes) {
+    return error instanceof JobsError && codes.includes(codeOf(error.message));
+}
+
+/** @param {unknown} error */
+export function isRetriable(error) {
+    const kind = kindOf(error);
+    return (kind === 'unavailable' || kind === 'full') && !(error instanceof UnsafeRepeatError);
 }

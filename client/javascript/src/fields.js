@@ -1,7 +1,10 @@
 // Checks arguments, and converts a job's fields and times to what the cluster stores.
 
 /** @typedef {(string | number | Buffer)[]} Command */
-/** A job that is about to be sent. @typedef {{queue: string, fields: [string, Buffer][], time?: string, key?: string}} NewJob */
+/**
+ * A job that is about to be sent.
+ * @typedef {{queue: string, fields: [string, Buffer][], time?: string, key?: string}} NewJob
+ */
 
 export const TIME = 'job-at';
 export const KEY = 'job-key';
@@ -13,9 +16,13 @@ export const asJson = payload => ({data: JSON.stringify(payload)});
 export const scheduledStream = queue => `${queue}:scheduled`;
 
 /** @param {NewJob} job */
-export const streamOf = job => job.time ? scheduledStream(job.queue) : job.queue;
+export const streamOf = job => (job.time ? scheduledStream(job.queue) : job.queue);
 
-/** A misspelled option must not be ignored. @param {object} options @param {string} known */
+/**
+ * A misspelled option must not be ignored.
+ * @param {object} options
+ * @param {string} known
+ */
 export function checkOptions(options, known) {
     const unknown = Object.keys(options).find(name => !known.split(' ').includes(name));
     if (unknown !== undefined) {
@@ -59,7 +66,10 @@ export function asMap(words) {
     return map;
 }
 
-/** Rounds up, so that nothing is early. @param {number} duration */
+/**
+ * Rounds up, so that nothing is early.
+ * @param {number} duration
+ */
 export function millis(duration) {
     if (typeof duration !== 'number' || Number.isNaN(duration)) {
         throw new TypeError(`a duration must be a number of milliseconds, not ${duration}`);
@@ -67,7 +77,10 @@ export function millis(duration) {
     return Math.max(0, Math.ceil(duration));
 }
 
-/** Each number may have only nine digits. @param {number} duration */
+/**
+ * Each number may have only nine digits.
+ * @param {number} duration
+ */
 export function withUnits(duration) {
     const ms = millis(duration);
     return `${Math.floor(ms / 1000)}s${ms % 1000 ? `${ms % 1000}ms` : ''}`;
@@ -84,7 +97,20 @@ export function timeText(when) {
 /** @param {NewJob} job @param {Command} options @returns {Command} */
 export function addCommand(job, ...options) {
     const {fields, time, key} = job;
+    const words = ['XADD', streamOf(job), 'NOMKSTREAM', ...options];
+    if (time && !key) {
+        words.push('NOKEY');
+    }
+    words.push('*');
+    for (const [name, value] of fields) {
+        words.push(name, value);
+    }
     // A message needs at least one field.
-    const reserved = [...time || !fields.length ? [TIME, time ?? '0'] : [], ...key ? [KEY, key] : []];
-    return ['XADD', streamOf(job), 'NOMKSTREAM', ...options, ...time && !key ? ['NOKEY'] : [], '*', ...fields.flat(), ...reserved];
+    if (time || fields.length === 0) {
+        words.push(TIME, time ?? '0');
+    }
+    if (key) {
+        words.push(KEY, key);
+    }
+    return words;
 }

@@ -2,12 +2,13 @@
 
 /** @import * as api from '../api.js' */
 import {checkOptions} from './fields.js';
+import {isInHandler} from './job-run.js';
 import {Link} from './link.js';
 import {Producer} from './producer.js';
 import {Queue} from './queue.js';
 import {readSettings} from './settings.js';
 import {Setup} from './setup.js';
-import {isInHandler, Worker} from './worker.js';
+import {Worker} from './worker.js';
 
 export {JobsError, Postpone, Reject, Retry, SendError} from './errors.js';
 export {asJson} from './fields.js';
@@ -54,7 +55,14 @@ export class Jobs {
     }
 
     async close() {
-        const closed = Promise.all([...this.#workers].map(worker => worker.stop())).then(() => this.#link.close());
-        await (isInHandler() || closed);
+        const closed = this.#closeInOrder();
+        if (!isInHandler()) {
+            await closed;
+        }
+    }
+
+    async #closeInOrder() {
+        await Promise.all([...this.#workers].map(worker => worker.stop()));
+        this.#link.close();
     }
 }

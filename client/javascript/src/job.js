@@ -3,34 +3,25 @@
 /** @import * as api from '../api.js' */
 import {checkOptions, encode, KEY, required, TIME, timeText} from './fields.js';
 
-/** The part of a run that only the worker sees. */
-export class Run {
+/** What a job shares with its worker. */
+export class HandlerContext {
     /** @type {import('./fields.js').NewJob[]} */
     followUps = [];
-    /** @type {'lost' | 'time limit' | 'closing' | undefined} */
-    cancellation;
     hasEnded = false;
-    isStuck = false;
-    started = performance.now();
     controller = new AbortController();
-
-    /** Returns false if there is no handler to cancel. @param {Run['cancellation']} cause */
-    cancel(cause) {
-        if (this.hasEnded || (this.cancellation && cause !== 'lost')) {
-            return false;
-        }
-        this.cancellation = cause;
-        this.controller.abort();
-        return true;
-    }
 }
 
 /** @implements {api.Job} */
 export class Job {
-    #run;
+    #context;
 
-    /** @param {string} queue @param {string} id @param {Record<string, Buffer>} stored @param {() => Promise<number>} attempt */
-    constructor(queue, id, stored, attempt, run = new Run()) {
+    /**
+     * @param {string} queue
+     * @param {string} id
+     * @param {Record<string, Buffer>} stored
+     * @param {() => Promise<number>} attempt
+     */
+    constructor(queue, id, stored, attempt, context = new HandlerContext()) {
         const {[TIME]: time, [KEY]: key, ...fields} = stored;
         this.queue = queue;
         this.id = id;
@@ -38,7 +29,7 @@ export class Job {
         this.key = key?.toString();
         this.dueAt = time && /^\d{13,14}$/.test(time.toString()) ? new Date(Number(time)) : undefined;
         this.attempt = attempt;
-        this.#run = run;
+        this.#context = context;
     }
 
     /** @param {api.Fields} fields */
@@ -47,12 +38,14 @@ export class Job {
     }
 
     get signal() {
-        return this.#run.controller.signal;
+        return this.#context.controller.signal;
     }
 
     /** @returns {Job[]} */
     get followUps() {
-        return this.#run.followUps.map(job => new Job(job.queue, '0-1', Object.fromEntries(job.fields), async () => 1));
+        return this.#context.followUps.map(
+            job => new Job(job.queue, '0-1', Object.fromEntries(job.fields), async () => 1),
+        );
     }
 
     /** @param {string} field */
@@ -70,10 +63,11 @@ export class Job {
     /** @param {string} queue @param {api.Fields} fields @param {{delay?: number}} options */
     followUp(queue, fields, options = {}) {
         checkOptions(options, 'delay');
-        if (this.#run.hasEnded) {
+        if (this.#context.hasEnded) {
             throw new Error(`the handler of ${this} has ended, so it can't add a follow-up job`);
         }
-        this.#run.followUps.push({queue: required(queue), fields: encode(fields), time: options.delay === undefined ? undefined : timeText(options.delay)});
+        const time = options.delay === undefined ? undefined : timeText(options.delay);
+        this.#context.followUps.push({queue: required(queue), fields: encode(fields), time});
     }
 
     toString() {

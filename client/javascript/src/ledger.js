@@ -1,199 +1,312 @@
 // A worker's jobs and consumer names. It decides what may run, and does no I/O.
 
-/** @import {Run} from './job.js' */
+/** @import {Cancellation, HeldJob, PendingReport, Renewal, State} from './held-job.js' */
+/** @import {Report} from './report.js' */
 import {randomBytes} from 'node:crypto';
 import {hostname} from 'node:os';
+import {Condition} from './condition.js';
+import {RELEASE} from './report.js';
 
-/** The options of XNACK, starting with the mode, or none for XACK. @typedef {(string | number)[]} Report */
+/** How long a handler may take to stop after its time limit. */
+const STOP_MS = 5000;
+/** This bounds the reports that an outage piles up. */
+const HELD_PER_SLOT = 4;
 
-/**
- * A job that the worker has received and not finished with.
- * @typedef {object} Held
- * @property {string} queue
- * @property {string} id
- * @property {Record<string, Buffer>} fields
- * @property {string} consumer
- * @property {number} deliveries how often this worker has received it, which tells an outdated renewal
- * @property {boolean} isOwned
- * @property {boolean} awaitsStart whether it starts once no run or report is left, and a renewal has succeeded
- * @property {Run} [run]
- * @property {{consumer: string, options: Report}} [report]
- */
-
-export const GIVE_BACK = ['SILENT'];
-/** It bounds the reports that an outage piles up. */
-const HELD_PER_PLACE = 4;
-
-const newName = () => `${hostname().split('.')[0]}-${process.pid}-${randomBytes(8).toString('hex')}`;
-
-/** @param {Held} job */
-export const isReadyToStart = job => job.awaitsStart && !job.run && !job.report;
+function newName() {
+    const [host] = hostname().split('.');
+    return `${host}-${process.pid}-${randomBytes(8).toString('hex')}`;
+}
 
 export class Ledger {
+    changed = new Condition();
     isClosing = false;
     /** The names under which it no longer reads, and since when. @type {Map<string, number>} */
     retired = new Map();
-    #places;
+    #slots;
     #starter;
-    /** @type {Map<string, Held>} */
+    #log;
+    #clock;
+    /** @type {Map<string, HeldJob>} */
     #held = new Map();
-    #endedDuringRead = new Set();
+    #removedDuringRead = new Set();
     #consumer = newName();
     /** The name of the outstanding read. */
     #readsAs = '';
     #hasUnconfirmedReports = false;
-    /** @type {Set<() => void>} */
-    #waiters = new Set();
-    #isNotifying = false;
 
-    /** @param {number} places @param {(job: Held) => Run} starter which must not call the handler before it returns */
-    constructor(places, starter) {
-        this.#places = places;
+    /**
+     * @param {number} slots
+     * @param {(job: HeldJob) => AbortController} starter which must not call the handler before it returns
+     * @param {{warn: (message: string) => void}} log
+     */
+    constructor(slots, starter, log, clock = () => performance.now()) {
+        this.#slots = slots;
         this.#starter = starter;
+        this.#log = log;
+        this.#clock = clock;
     }
 
-    /** Resolves to whether the condition holds before the time is up. @param {() => unknown} condition @param {number} mostMs @returns {Promise<boolean>} */
-    async wait(condition, mostMs) {
-        return !!condition() || new Promise(resolve => {
-            const end = () => {
-                clearTimeout(timer);
-                this.#waiters.delete(check);
-                resolve(!!condition());
-            };
-            const check = () => condition() && end();
-            const timer = setTimeout(end, Math.max(0, Math.min(mostMs, 2 ** 31 - 1)));
-            this.#waiters.add(check);
-        });
-    }
-
-    /** The waiters check later, so that the jobs that end together share one report and one read. */
-    notify() {
-        if (!this.#isNotifying) {
-            this.#isNotifying = true;
-            setImmediate(() => {
-                this.#isNotifying = false;
-                this.#waiters.forEach(check => check());
-            });
-        }
-    }
-
-    /** @param {(job: Held) => unknown} condition */
+    /** @param {(job: HeldJob) => boolean} condition */
     select(condition) {
         return [...this.#held.values()].filter(condition);
     }
 
-    freePlaces() {
+    /** @param {State} state */
+    inState(state) {
+        return this.select(job => job.state === state);
+    }
+
+    /** @param {State} state */
+    has(state) {
+        return this.inState(state).length > 0;
+    }
+
+    // Reads.
+
+    freeSlots() {
         // A finished job must not be delivered again, so its report comes first.
         if (this.isClosing || this.#hasUnconfirmedReports) {
             return 0;
         }
-        return Math.max(0, Math.min(this.#places - this.select(job => job.run || job.awaitsStart).length, HELD_PER_PLACE * this.#places - this.#held.size));
+        const busy = this.select(job => job.needsSlot);
+        const room = HELD_PER_SLOT * this.#slots - this.#held.size;
+        return Math.max(0, Math.min(this.#slots - busy.length, room));
     }
 
+    /** Returns the consumer's name. */
     beginRead() {
-        this.#endedDuringRead.clear();
-        return this.#readsAs = this.#consumer;
+        this.#removedDuringRead.clear();
+        this.#readsAs = this.#consumer;
+        return this.#consumer;
     }
 
     endRead() {
         this.#readsAs = '';
-        this.notify();
+        this.changed.notify();
     }
 
-    /** @param {string} queue @param {string} id @param {Record<string, Buffer>} fields @param {string} consumer */
-    onDelivered(queue, id, fields, consumer) {
-        const key = `${id} ${queue}`;
-        const job = this.#held.get(key) ?? {queue, id, fields, consumer, deliveries: 0, isOwned: true, awaitsStart: false};
-        this.#held.set(key, job);
-        job.consumer = consumer;
-        job.isOwned = true;
-        // A report that crossed the read may have ended this delivery already.
-        if (job.deliveries++ === 0 && consumer === this.#consumer && !this.#endedDuringRead.has(key)) {
-            job.run = this.#starter(job);
-        } else if (!job.run || job.run.cancellation || job.run.hasEnded) {
-            job.awaitsStart = true;
-            this.#settle(job);
+    /** @param {HeldJob[]} jobs */
+    onDelivered(jobs) {
+        for (const job of jobs) {
+            const known = this.#held.get(job.key);
+            if (known) {
+                this.#onRedelivered(known, job.consumer);
+                continue;
+            }
+            this.#held.set(job.key, job);
+            if (this.#mayStart(job) && !this.#removedDuringRead.has(job.key)) {
+                this.#start(job);
+            } else {
+                // A report that crossed the read may have ended this delivery already.
+                this.#waitOrRelease(job);
+            }
         }
     }
 
-    /** @param {Held} job */
-    #settle(job) {
-        // Under a retired name, a report that runs late would release the job during its run.
-        if ((this.isClosing || job.consumer !== this.#consumer) && isReadyToStart(job)) {
-            job.awaitsStart = false;
-            job.report = {consumer: job.consumer, options: GIVE_BACK};
+    /** @param {HeldJob} job @param {string} name */
+    #onRedelivered(job, name) {
+        job.consumer = name;
+        job.deliveries++;
+        if (job.state === 'waiting') {
+            this.#waitOrRelease(job);
+        } else if (job.state !== 'running') {
+            job.ownership = 'redelivered';
         }
-        const key = `${job.id} ${job.queue}`;
-        if (!job.run && !job.report && !job.awaitsStart && this.#held.get(key) === job) {
-            this.#held.delete(key);
-            this.#endedDuringRead.add(key);
-        }
-        this.notify();
     }
 
-    /** @param {Held} job @param {Report | undefined} options */
-    endRun(job, options) {
-        job.run = undefined;
-        job.report = options && {consumer: job.consumer, options};
-        this.#settle(job);
+    /**
+     * Under a retired name, a report that runs late would release the job during its run.
+     * @param {HeldJob} job
+     */
+    #mayStart(job) {
+        return !this.isClosing && job.consumer === this.#consumer;
     }
 
-    /** Those that may be sent now. */
+    /** @param {HeldJob} job */
+    #waitOrRelease(job) {
+        job.ownership = 'owned';
+        if (this.#mayStart(job)) {
+            job.state = 'waiting';
+        } else {
+            this.#beginReport(job, RELEASE);
+        }
+    }
+
+    // Runs.
+
+    /** @param {HeldJob} job */
+    #start(job) {
+        job.cancellation = undefined;
+        job.startedAt = this.#clock();
+        job.controller = this.#starter(job);
+        job.state = 'running';
+    }
+
+    /** @param {HeldJob} job */
+    leaveHandler(job) {
+        job.state = 'finishing';
+    }
+
+    /**
+     * Frees the job's slot.
+     * @param {HeldJob} job
+     * @param {Report} [report] unless the cluster needs none
+     */
+    endRun(job, report) {
+        if (report) {
+            this.#beginReport(job, report);
+        } else {
+            this.#complete(job);
+        }
+    }
+
+    /**
+     * The first cause stays, unless the job is lost, because its failure must then not be reported.
+     * @param {HeldJob} job
+     * @param {Cancellation} cause
+     */
+    #cancel(job, cause) {
+        if (job.state === 'running') {
+            job.state = 'canceled';
+        } else if (!job.isInHandler || cause !== 'lost') {
+            return;
+        }
+        job.cancellation = cause;
+        job.controller?.abort();
+        if (cause === 'lost') {
+            this.#log.warn(`this worker has lost ${job}, and cancels its handler`);
+        }
+    }
+
+    /** @param {number} timeLimit */
+    enforce(timeLimit) {
+        const now = this.#clock();
+        for (const job of this.#held.values()) {
+            const excess = now - job.startedAt - timeLimit;
+            if (!job.isInHandler || excess < 0) {
+                continue;
+            }
+            this.#cancel(job, 'time-limit');
+            if (job.state === 'canceled' && excess > STOP_MS) {
+                job.state = 'hung';
+                this.#log.warn(`the handler of ${job} ignores its time limit, so the job is no longer renewed`);
+            }
+        }
+    }
+
+    // Reports.
+
+    /** @param {HeldJob} job @param {Report} report */
+    #beginReport(job, report) {
+        job.report = report;
+        job.reportsAs = job.consumer;
+        job.state = 'reporting';
+        this.changed.notify();
+    }
+
+    /**
+     * Returns the reports that may be sent now.
+     * @returns {PendingReport[]}
+     */
     reports() {
-        return [...this.#held.values()].flatMap(job => {
-            if (!job.report) {
-                return [];
+        const reports = [];
+        for (const job of this.inState('reporting')) {
+            let report = job.report;
+            // If the last read under a retired name brings the job again, a repeat would fail that attempt too.
+            if (report.kind === 'fail' && job.reportsAs !== this.#consumer) {
+                if (job.reportsAs === this.#readsAs) {
+                    continue;
+                }
+                if (job.ownership === 'redelivered') {
+                    report = RELEASE;
+                }
             }
-            const {consumer, options} = job.report;
-            if (consumer === this.#consumer || options[0] !== 'FAIL') {
-                return [{job, consumer, options}];
-            }
-            // If the last read under this name has brought the job again, a repeat would fail that attempt too.
-            return consumer === this.#readsAs ? [] : [{job, consumer, options: job.awaitsStart ? GIVE_BACK : options}];
-        });
+            reports.push({job, consumer: job.reportsAs, report});
+        }
+        return reports;
     }
 
-    /** @param {Held} job */
-    onConfirmed(job) {
-        job.report = undefined;
-        this.#settle(job);
+    /** @param {HeldJob[]} jobs */
+    onConfirmed(jobs) {
+        jobs.forEach(job => this.#complete(job));
+    }
+
+    /**
+     * Ends a delivery that has neither a run nor a report left.
+     * @param {HeldJob} job
+     */
+    #complete(job) {
+        if (job.ownership === 'redelivered') {
+            this.#waitOrRelease(job);
+        } else {
+            job.state = 'removed';
+            this.#held.delete(job.key);
+            this.#removedDuringRead.add(job.key);
+        }
+        this.changed.notify();
     }
 
     /** @param {boolean} exist */
     setUnconfirmedReports(exist) {
         this.#hasUnconfirmedReports = exist;
-        this.notify();
+        this.changed.notify();
     }
 
-    /** Returns what takes the result of a renewal that is sent now. That tells whether it has canceled a handler. @param {Held} job */
-    beginRenewal(job) {
-        const {deliveries} = job;
-        const startsRun = isReadyToStart(job);
-        return (/** @type {boolean} */ isOwned) => {
-            if (job.deliveries !== deliveries) {
-                return false;
-            }
-            if (!isOwned) {
-                job.isOwned = job.awaitsStart = false;
-                this.#settle(job);
-            } else if (startsRun && isReadyToStart(job)) {
-                job.awaitsStart = false;
-                job.run = this.#starter(job);
-            }
-            return !isOwned && !!job.run?.cancel('lost');
-        };
+    // Renewals.
+
+    /** @returns {Renewal[]} */
+    renewals() {
+        const jobs = this.select(job => job.ownership !== 'lost' && job.state !== 'hung');
+        return jobs.map(job => ({job, consumer: job.consumer, deliveries: job.deliveries, state: job.state}));
     }
 
-    /** A request under this name got no reply. If it runs again or late, it must not affect later deliveries. @param {string} name */
+    /** @param {Renewal} renewal @param {boolean} isOwned */
+    onRenewal(renewal, isOwned) {
+        const {job} = renewal;
+        if (job.deliveries !== renewal.deliveries) {
+            return;
+        }
+        if (!isOwned) {
+            this.#onLost(job);
+        } else if (renewal.state === 'waiting' && job.state === 'waiting') {
+            this.#start(job);
+        }
+    }
+
+    /** @param {HeldJob} job */
+    #onLost(job) {
+        job.ownership = 'lost';
+        if (job.state === 'waiting') {
+            this.#complete(job);
+        } else {
+            this.#cancel(job, 'lost');
+            this.changed.notify();
+        }
+    }
+
+    // Names and closing.
+
+    /**
+     * A request under this name got no reply. If it runs again or late, it must not affect later deliveries.
+     * @param {string} name
+     */
     retire(name) {
-        this.retired.set(name, performance.now());
-        this.#consumer = name === this.#consumer ? newName() : this.#consumer;
+        this.retired.set(name, this.#clock());
+        if (name === this.#consumer) {
+            this.#consumer = newName();
+        }
     }
 
     close() {
         this.isClosing = true;
         this.retire(this.#consumer);
-        this.#held.forEach(job => this.#settle(job));
-        this.notify();
+        for (const job of this.inState('waiting')) {
+            this.#beginReport(job, RELEASE);
+        }
+        this.changed.notify();
+    }
+
+    cancelAll() {
+        this.#held.forEach(job => this.#cancel(job, 'closing'));
     }
 }

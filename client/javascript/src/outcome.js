@@ -1,29 +1,38 @@
 // Decides what a worker reports for a handler that has thrown.
 
 import {Postpone, Reject, Retry} from './errors.js';
-import {GIVE_BACK} from './ledger.js';
 import {reasonOf} from './reasons.js';
+import {RELEASE} from './report.js';
 
-/** @typedef {{outcome: import('../api.js').JobResult['outcome'], report?: import('./ledger.js').Report, error?: unknown}} Ending */
+/**
+ * @typedef {object} Ending
+ * @property {import('../api.js').JobResult['outcome']} outcome
+ * @property {import('./report.js').Report} [report]
+ * @property {unknown} [error]
+ */
 
 const LONGEST_DELAY_MS = 366 * 86_400_000;
 
-/** @param {unknown} error @param {import('./job.js').Run['cancellation']} [cancellation] @returns {Ending} */
+/** @param {Postpone | Retry} error */
+const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
+
+/** @param {unknown} error @param {import('./held-job.js').Cancellation} [cancellation] @returns {Ending} */
 export function failure(error, cancellation) {
     if (cancellation === 'lost') {
         return {error, outcome: 'lost'};
     }
     if (error instanceof Postpone) {
-        return {error, outcome: 'postponed', report: ['SILENT', 'DELAY', Math.min(error.delay, LONGEST_DELAY_MS)]};
+        return {error, outcome: 'postponed', report: {kind: 'release', delayMs: delayOf(error)}};
     }
     if (error instanceof Retry) {
-        return {error, outcome: 'failed', report: ['FAIL', 'DELAY', Math.min(error.delay, LONGEST_DELAY_MS), 'REASON', reasonOf(error)]};
+        return {error, outcome: 'failed', report: {kind: 'fail', delayMs: delayOf(error), reason: reasonOf(error)}};
     }
     if (error instanceof Reject) {
-        return {error, outcome: 'rejected', report: ['FATAL', 'REASON', reasonOf(error)]};
+        return {error, outcome: 'rejected', report: {kind: 'reject', reason: reasonOf(error)}};
     }
     if (cancellation === 'closing') {
-        return {error, outcome: 'postponed', report: GIVE_BACK};
+        return {error, outcome: 'postponed', report: RELEASE};
     }
-    return {error, outcome: 'failed', report: ['FAIL', 'REASON', (cancellation ? 'the time limit is over: ' : '') + reasonOf(error)]};
+    const prefix = cancellation ? 'the time limit is over: ' : '';
+    return {error, outcome: 'failed', report: {kind: 'fail', reason: prefix + reasonOf(error)}};
 }

@@ -1,7 +1,7 @@
 // Sends the jobs of one queue.
 
 /** @import * as api from '../api.js' */
-import {has} from './errors.js';
+import {hasCode} from './errors.js';
 import {asMap, checkOptions, encode, required, scheduledStream, TIME, timeText, withUnits} from './fields.js';
 import {Job} from './job.js';
 
@@ -12,8 +12,11 @@ export class Queue {
     #producer;
 
     /**
-     * @param {string} name @param {string | undefined} group
-     * @param {import('./link.js').Link} link @param {import('./setup.js').Setup} setup @param {import('./producer.js').Producer} producer
+     * @param {string} name
+     * @param {string | undefined} group
+     * @param {import('./link.js').Link} link
+     * @param {import('./setup.js').Setup} setup
+     * @param {import('./producer.js').Producer} producer
      */
     constructor(name, group, link, setup, producer) {
         this.name = required(name);
@@ -59,7 +62,11 @@ export class Queue {
     /** @param {string} key @param {{cron: string, zone: string} | {every: number}} rule @param {api.Fields} fields */
     async repeat(key, rule, fields) {
         checkOptions(rule, 'every' in rule ? 'every' : 'cron zone');
-        await this.#add(fields, 'every' in rule ? `every ${withUnits(rule.every)}` : `cron ${rule.cron} ${rule.zone ?? ''}`, required(key));
+        await this.#add(
+            fields,
+            'every' in rule ? `every ${withUnits(rule.every)}` : `cron ${rule.cron} ${rule.zone ?? ''}`,
+            required(key),
+        );
     }
 
     /** @param {api.Fields} fields @param {string} [time] @param {string} [key] */
@@ -71,8 +78,16 @@ export class Queue {
     async cancel(key) {
         let isUncertain = false;
         await this.#link.retry(() => this.#setup.checked(this.name, true));
-        const count = await this.#link.retry(() => this.#link.call('XCANCEL', scheduledStream(this.name), required(key)), error => isUncertain ||= has(error, 'UNCERTAIN'));
-        return count > 0 || (isUncertain ? null : false);
+        /** @param {Error} error */
+        const onFailure = error => {
+            isUncertain ||= hasCode(error, 'UNCERTAIN');
+        };
+        const attempt = () => this.#link.call('XCANCEL', scheduledStream(this.name), required(key));
+        const count = await this.#link.retry(attempt, {onFailure});
+        if (count > 0) {
+            return true;
+        }
+        return isUncertain ? null : false;
     }
 
     /** @param {number} most */
@@ -82,12 +97,23 @@ export class Queue {
         const found = new Map();
         let cursor = '0';
         do {
-            const [next, page] = await this.#link.ask('XINFO', 'SCHEDULED', stream, Math.min(100, most - found.size), 'CURSOR', cursor);
+            const [next, page] = await this.#link.ask(
+                'XINFO',
+                'SCHEDULED',
+                stream,
+                Math.min(100, most - found.size),
+                'CURSOR',
+                cursor,
+            );
             for (const [id, time] of page) {
                 for (const [, words] of await this.#link.ask('XRANGE', stream, id, id)) {
                     const stored = asMap(words);
                     const rule = /^\s*(cron|every)/i.test(stored[TIME]) ? String(stored[TIME]) : undefined;
-                    found.set(String(id), {job: new Job(this.name, String(id), stored, async () => 0), nextRun: time === null ? undefined : new Date(time), rule});
+                    found.set(String(id), {
+                        job: new Job(this.name, String(id), stored, async () => 0),
+                        nextRun: time === null ? undefined : new Date(time),
+                        rule,
+                    });
                 }
             }
             cursor = String(next);

@@ -1,186 +1,122 @@
-// A worker's requests: reads, reports and renewals.
+// Repeats a worker's reads, reports and renewals through outages.
 
-/** @import {Held, Ledger, Report} from './ledger.js' */
-/** @import {Setup} from './setup.js' */
-import {checked} from './connection.js';
-import {has, isOutage, JobsError} from './errors.js';
-import {asMap} from './fields.js';
-import {GIVE_BACK, isReadyToStart} from './ledger.js';
-import {Link} from './link.js';
-import {REFRESH_MS} from './setup.js';
+import {isRetriable} from './errors.js';
+import {Fetcher} from './fetcher.js';
+import {backOff, Link} from './link.js';
+import {Outages} from './outages.js';
+import {Renewer} from './renewer.js';
+import {Reporter} from './reporter.js';
 
-/** After this, no read under a retired name is still waiting on a node. */
-const LATE_READ_MS = 3000;
-const BLOCK_MS = 1000;
-const PAGE = 1000;
+/** Closing keeps this much time for deleting the consumers. */
+const DELETION_MS = 500;
 
 export class Receiver {
-    group = '';
+    hasEnded = false;
+    #isReading = false;
     #reads;
-    #queues;
-    #order;
-    #rotates;
-    #ledger;
-    #setup;
-    /** @type {Awaited<ReturnType<Setup['policy']>>[]} */
-    #policies = [];
-    #refreshedAt = -Infinity;
-    #renewedAt = 0;
-    #nextRecovery = 0;
+    #fetcher;
+    #renewer;
+    #onFailure;
 
-    /** @param {import('../api.js').Queue[]} queues @param {boolean} rotates @param {Ledger} ledger @param {import('./settings.js').Settings} settings @param {Setup} setup */
-    constructor(queues, rotates, ledger, settings, setup) {
+    /**
+     * @param {import('./ledger.js').Ledger} ledger
+     * @param {import('./policies.js').Policies} policies
+     * @param {import('./settings.js').Settings} settings
+     * @param {{rotate: boolean, timeLimit: number}} options
+     * @param {(error: Error) => void} onFailure gets each error that is not an outage
+     */
+    constructor(ledger, policies, settings, options, onFailure) {
+        this.name = `the worker of [${policies.queues.join(', ')}]`;
+        this.ledger = ledger;
+        this.policies = policies;
+        this.log = settings.log;
+        this.outages = new Outages(this.name, this.log);
         // Neither a blocked read nor a producer's large batch may hold up a report.
         this.link = new Link(settings);
         this.#reads = new Link(settings);
-        this.#queues = queues;
-        this.#order = [...new Set(queues.map(queue => queue.name))];
-        this.#rotates = rotates;
-        this.#ledger = ledger;
-        this.#setup = setup;
+        this.#fetcher = new Fetcher(this.#reads, ledger, policies, options.rotate);
+        this.#renewer = new Renewer(this.link, ledger, policies, options.timeLimit);
+        this.#onFailure = onFailure;
     }
 
-    /** The number of this worker's requests that the cluster has answered. */
-    get answers() {
+    /** Rejects if the cluster answers, and a queue is not usable. */
+    async start() {
+        try {
+            await this.policies.refresh();
+        } catch (error) {
+            if (!isRetriable(error)) {
+                throw error;
+            }
+        }
+        void this.#readUntilClosing();
+        void this.repeat(new Reporter(this.link, this.ledger, this.policies));
+        void this.repeat(this.#renewer);
+    }
+
+    async #readUntilClosing() {
+        this.#isReading = true;
+        await this.repeat(this.#fetcher, () => this.ledger.isClosing);
+        this.#isReading = false;
+        this.ledger.changed.notify();
+    }
+
+    /** @param {{step: (isOver: () => boolean) => Promise<void>}} loop */
+    async repeat(loop, isOver = () => this.hasEnded) {
+        let failures = 0;
+        let answersAtFailure = -1;
+        while (!isOver()) {
+            try {
+                await loop.step(isOver);
+                // A step that had nothing to send does not end an outage.
+                if (this.#answers() !== answersAtFailure) {
+                    this.outages.onSuccess(loop);
+                }
+                failures = 0;
+            } catch (error) {
+                if (this.hasEnded) {
+                    return;
+                }
+                if (isRetriable(error)) {
+                    answersAtFailure = this.#answers();
+                    this.outages.onFailure(loop, error);
+                } else {
+                    this.#onFailure(error);
+                }
+                await backOff(failures);
+                failures++;
+            }
+        }
+    }
+
+    #answers() {
         return this.link.answers + this.#reads.answers;
     }
 
-    async refresh() {
-        if (performance.now() - this.#refreshedAt < REFRESH_MS) {
-            return;
+    /**
+     * Waits for the last read and reports, and deletes the consumers, until a monotonic time.
+     * @param {number} deadline
+     */
+    async finish(deadline) {
+        const {changed} = this.ledger;
+        const isIdle = () => !this.#isReading && !this.ledger.has('reporting');
+        const areConfirmed = await changed.wait(isIdle, deadline - DELETION_MS - performance.now());
+        if (!areConfirmed) {
+            this.log.warn(`${this.name} closes without an answer from the cluster, so its last jobs may run again`);
+        } else if (this.policies.areKnown) {
+            const timeout = changed.wait(() => this.hasEnded, deadline - performance.now());
+            await Promise.race([this.#deleteConsumers(), timeout]);
         }
-        // The worker keeps its group if the stream gets another one.
-        const policies = await Promise.all(this.#queues.map(queue => this.#setup.policy(queue.name, this.group || queue.group)));
-        if (policies.some(policy => policy.group !== policies[0].group)) {
-            throw new JobsError(`the groups of ${this.#order.join(', ')} have different names; start a worker for each name`);
-        }
-        this.group = policies[0].group;
-        this.#policies = policies;
-        this.#refreshedAt = performance.now();
-    }
-
-    /** Fills the free places with one read. */
-    async fetch() {
-        const ledger = this.#ledger;
-        await this.refresh();
-        await ledger.wait(() => ledger.freePlaces() || ledger.isClosing, BLOCK_MS);
-        if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
-            await this.recover();
-            this.#nextRecovery = performance.now() + BLOCK_MS;
-        }
-        const free = ledger.freePlaces();
-        if (free) {
-            await this.#read(ledger.beginRead(), free).finally(() => ledger.endRead());
-        }
-    }
-
-    /** @param {string} consumer @param {number} free */
-    async #read(consumer, free) {
-        const ledger = this.#ledger;
-        const streams = ['STREAMS', ...this.#order, ...this.#order.map(() => '>')];
-        const [reply] = await this.#reads.pipeline([['XREADGROUP', 'GROUP', this.group, consumer, 'MAXCOUNT', free, 'BLOCK', BLOCK_MS, ...streams]]);
-        if (has(reply, 'UNCERTAIN')) {
-            ledger.retire(consumer);
-            this.#nextRecovery = 0;
-        }
-        for (const [name, messages] of checked(reply) ?? []) {
-            const queue = String(name);
-            for (const [id, words] of messages) {
-                ledger.onDelivered(queue, id.toString(), asMap(words), consumer);
-            }
-            if (this.#rotates) {
-                this.#order.push(...this.#order.splice(0, this.#order.indexOf(queue) + 1));
-            }
-        }
-    }
-
-    /** Gives back the jobs of retired names that the worker does not know, and deletes the consumers that have none left. */
-    async recover() {
-        for (const [name, since] of [...this.#ledger.retired]) {
-            const held = this.#ledger.select(job => job.consumer === name);
-            const isDone = !held.length && (this.#ledger.isClosing || performance.now() - since > LATE_READ_MS);
-            for (const {queue} of this.#policies) {
-                await this.#giveBackUnknown(queue, name, new Set(held.filter(job => job.isOwned && job.queue === queue).map(job => job.id)));
-                if (isDone) {
-                    await this.#reads.call('XGROUP', 'DELCONSUMER', queue, this.group, name);
-                }
-            }
-            if (isDone) {
-                this.#ledger.retired.delete(name);
-            }
-        }
-    }
-
-    /** Reading the consumer's history instead would use up attempts. @param {string} queue @param {string} name @param {Set<string>} known */
-    async #giveBackUnknown(queue, name, known) {
-        let ids = ['0'];
-        do {
-            ids = (await this.#reads.call('XPENDING', queue, this.group, `(${ids.at(-1)}`, '+', PAGE, name)).map((/** @type {any[]} */ row) => String(row[0]));
-            const unknown = ids.filter(id => !known.has(id));
-            if (unknown.length) {
-                await this.#reads.call(...this.#command(queue, name, GIVE_BACK, unknown));
-            }
-        } while (ids.length === PAGE);
-    }
-
-    /** @param {string} queue @param {string} consumer @param {Report} options @param {string[]} ids */
-    #command(queue, consumer, options, ids) {
-        if (options.length) {
-            return ['XNACK', queue, this.group, ...options, 'IFOWNER', consumer, 'IDS', ids.length, ...ids];
-        }
-        // Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
-        const isLimited = this.#policies.some(policy => policy.queue === queue && policy.isLimited);
-        return ['XACK', queue, this.group, ...isLimited ? ['IFOWNER', consumer] : [], ...ids];
-    }
-
-    /** Sends the acknowledgments and failures that are not confirmed yet. */
-    async report() {
-        const ledger = this.#ledger;
-        const reports = ledger.reports().slice(0, PAGE);
-        const batches = [...Map.groupBy(reports, ({job, consumer, options}) => JSON.stringify([job.queue, consumer, options])).values()];
-        try {
-            const replies = await this.link.pipeline(batches.map(batch => this.#command(batch[0].job.queue, batch[0].consumer, batch[0].options, batch.map(({job}) => job.id))));
-            batches.forEach((batch, i) => {
-                if (!isOutage(replies[i])) {
-                    batch.forEach(({job}) => ledger.onConfirmed(job));
-                } else if (has(replies[i], 'UNCERTAIN')) {
-                    ledger.retire(batch[0].consumer);
-                }
-            });
-            replies.forEach(checked);
-        } catch (error) {
-            ledger.setUnconfirmedReports(!has(error, 'OOM')); // If the table is full, only reading on can empty it.
-            throw error;
-        }
-        ledger.setUnconfirmedReports(false);
-    }
-
-    /** Renews the jobs if that is due within this time. @param {number} tickMs */
-    async renew(tickMs) {
-        const ledger = this.#ledger;
-        const now = performance.now();
-        if (now + tickMs < this.#renewedAt + Math.min(1000, ...this.#policies.map(policy => policy.timeout / 3)) && !ledger.select(isReadyToStart).length) {
-            return;
-        }
-        const batches = Map.groupBy(ledger.select(job => job.isOwned && !job.run?.isStuck), job => `${job.consumer} ${job.queue}`);
-        await Promise.all([...batches.values()].map(jobs => this.#renewBatch(jobs)));
-        this.#renewedAt = now;
-    }
-
-    /** @param {Held[]} jobs */
-    async #renewBatch(jobs) {
-        const [{queue, consumer}] = jobs;
-        const results = jobs.map(job => this.#ledger.beginRenewal(job));
-        const owned = new Set((await this.link.call('XCLAIM', queue, this.group, consumer, 0, ...jobs.map(job => job.id), 'JUSTID', 'IFOWNER', consumer)).map(String));
-        jobs.forEach(({id}, i) => {
-            if (results[i](owned.has(id))) {
-                this.link.settings.log.warn(`this worker has lost job ${id} of '${queue}', and cancels its handler`);
-            }
-        });
-    }
-
-    close() {
+        this.hasEnded = true;
         this.link.close();
         this.#reads.close();
+        changed.notify();
+    }
+
+    async #deleteConsumers() {
+        try {
+            await this.link.retry(() => this.#fetcher.recover());
+        } catch (error) {
+            this.log.warn(`${this.name} could not delete its consumer: ${error.message}`);
+        }
     }
 }

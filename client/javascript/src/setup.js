@@ -2,40 +2,74 @@
 
 /** @import {Command} from './fields.js' */
 /** @import {QueueOptions} from '../api.js' */
-import {has, JobsError} from './errors.js';
+import {hasCode, JobsError} from './errors.js';
 import {asMap, KEY, scheduledStream, TIME} from './fields.js';
+
+/**
+ * What a worker must know of a group.
+ * @typedef {object} Policy
+ * @property {string} queue
+ * @property {string} group
+ * @property {number} timeout
+ * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
+ */
 
 export const REFRESH_MS = 60_000;
 const LEVEL = 9;
 const MAX_REMEMBERED = 10_000;
 
 /** @param {string} stream @param {string} queue */
-export const missing = (stream, queue) => new JobsError(`the stream '${stream}' does not exist; declare the queue, or run: queue create ${queue} --scheduled`);
+export function missing(stream, queue) {
+    const remedy = `declare the queue, or run: queue create ${queue} --scheduled`;
+    return new JobsError(`the stream '${stream}' does not exist; ${remedy}`, {kind: 'missing'});
+}
 
-/** @template T @param {string} code @param {Promise<T>} request */
-const unless = (code, request) => request.catch(error => has(error, code) ? undefined : Promise.reject(error));
+/** @template T @param {import('../api.js').ErrorKind} kind @param {Promise<T>} request */
+async function unless(kind, request) {
+    try {
+        return await request;
+    } catch (error) {
+        if (error.kind === kind) {
+            return undefined;
+        }
+        throw error;
+    }
+}
 
 /** @param {string} queue @param {Record<string, any>} config */
 function checkPurpose(queue, {'schedule-field': field = TIME, 'schedule-target': target = queue, replaceby}) {
     // An operator may have turned SCHEDULE off for a while.
     if (String(field) !== TIME || String(target) !== queue || String(replaceby) !== KEY) {
-        throw new JobsError(`the stream '${scheduledStream(queue)}' serves another purpose; delete it, or give the queue another name`);
+        const remedy = 'delete it, or give the queue another name';
+        throw new JobsError(`the stream '${scheduledStream(queue)}' serves another purpose; ${remedy}`);
     }
 }
 
 /** @param {string} queue @param {string} group @param {QueueOptions} options @returns {Command[]} */
-function newGroup(queue, group, {timeout = 30_000, backoff = Math.max(600_000, timeout), attempts = 5, maxInFlight, orderBy, rate}) {
-    return [
-        ['XGROUP', 'CREATE', queue, group, 0, 'MKSTREAM'],
-        ['XGROUP', 'POLICY', queue, group, 'REDELIVER', timeout, 'BACKOFF', backoff, 'MAXDELIVER', attempts, 'DEADLETTER', `${queue}:dead`,
-            ...maxInFlight === undefined ? [] : ['MAXPENDING', maxInFlight], ...orderBy === undefined ? [] : ['ORDERBY', orderBy]],
-        ...rate ? [['XGROUP', 'RATE', queue, group, rate.jobs, rate.per]] : [],
-    ];
+function newGroup(queue, group, options) {
+    const {timeout = 30_000, attempts = 5, maxInFlight, orderBy, rate} = options;
+    const backoff = options.backoff ?? Math.max(600_000, timeout);
+    const policy = ['XGROUP', 'POLICY', queue, group, 'REDELIVER', timeout, 'BACKOFF', backoff];
+    policy.push('MAXDELIVER', attempts, 'DEADLETTER', `${queue}:dead`);
+    if (maxInFlight !== undefined) {
+        policy.push('MAXPENDING', maxInFlight);
+    }
+    if (orderBy !== undefined) {
+        policy.push('ORDERBY', orderBy);
+    }
+    const commands = [['XGROUP', 'CREATE', queue, group, 0, 'MKSTREAM'], policy];
+    if (rate) {
+        commands.push(['XGROUP', 'RATE', queue, group, rate.jobs, rate.per]);
+    }
+    return commands;
 }
 
 export class Setup {
     #link;
-    /** Concurrent sends share one request, and so keep their order. @type {Map<string, {readAt: number, config: Promise<Record<string, any>>}>} */
+    /**
+     * Concurrent sends share one request, and so keep their order.
+     * @type {Map<string, {readAt: number, config: Promise<Record<string, any>>}>}
+     */
     #known = new Map();
 
     /** @param {import('./link.js').Link} link */
@@ -43,22 +77,18 @@ export class Setup {
         this.#link = link;
     }
 
-    /** Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable. @param {string} queue @param {boolean} isScheduled */
+    /**
+     * Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable.
+     * @param {string} queue
+     * @param {boolean} isScheduled
+     */
     checked(queue, isScheduled) {
         const stream = isScheduled ? scheduledStream(queue) : queue;
         const old = this.#known.get(stream);
         if (old && performance.now() - old.readAt < REFRESH_MS) {
             return old.config;
         }
-        const config = this.#checkLevel().then(() => this.#config(stream)).then(found => {
-            if (!found) {
-                throw missing(stream, queue);
-            }
-            if (isScheduled) {
-                checkPurpose(queue, found);
-            }
-            return found;
-        });
+        const config = this.#check(stream, queue);
         config.catch(() => this.#known.delete(stream));
         if (this.#known.size >= MAX_REMEMBERED) {
             this.#known.clear();
@@ -67,41 +97,73 @@ export class Setup {
         return config;
     }
 
-    /** @param {string} queue @param {string} [namedGroup] */
+    /** @param {string} stream @param {string} queue */
+    async #check(stream, queue) {
+        await this.#checkLevel();
+        const config = await this.#config(stream);
+        if (!config) {
+            throw missing(stream, queue);
+        }
+        if (stream !== queue) {
+            checkPurpose(queue, config);
+        }
+        return config;
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] @returns {Promise<Policy>} */
     async policy(queue, namedGroup) {
         await this.checked(queue, false);
         const groups = namedGroup ? [namedGroup] : await this.#groups(queue);
-        if (groups.length !== 1) {
-            throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; ${groups.length ? 'name one of them' : 'declare it'}`);
+        if (groups.length === 0) {
+            throw new JobsError(`the queue '${queue}' has 0 consumer groups; declare it`, {kind: 'missing'});
+        }
+        if (groups.length > 1) {
+            throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
         }
         const {redeliver, maxdeliver, maxpending} = asMap(await this.#link.call('XINFO', 'CONFIG', queue, groups[0]));
         if (!redeliver || !maxdeliver) {
-            throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: queue create ${queue} --group ${groups[0]} --timeout 30s --attempts 5`);
+            const remedy = `queue create ${queue} --group ${groups[0]} --timeout 30s --attempts 5`;
+            throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: ${remedy}`);
         }
         return {queue, group: groups[0], timeout: Number(redeliver), isLimited: maxpending > 0};
     }
 
-    /** Creates what is missing, as far as the user may see that. @param {string} queue @param {QueueOptions} options */
+    /**
+     * Creates what is missing, as far as the user may see that.
+     * @param {string} queue
+     * @param {QueueOptions} options
+     */
     async declare(queue, options) {
         await this.#checkLevel();
         /** @type {Command[]} */
         const commands = [];
         const exists = await this.#config(queue);
-        const groups = exists ? await unless('NOPERM', this.#groups(queue)) : [];
+        const groups = exists ? await unless('forbidden', this.#groups(queue)) : [];
         const group = options.group ?? groups?.[0] ?? 'workers';
         if (groups && !groups.includes(group)) {
-            commands.push(...newGroup(queue, group, options), ...exists ? [] : [['XCFGSET', queue, 'TRIMACKED', 0]]);
+            commands.push(...newGroup(queue, group, options));
         } else if (groups && (options.group || groups.length === 1)) {
             await this.#logDifferences(queue, group, options);
         }
-        const config = await unless('NOPERM', this.#config(scheduledStream(queue)));
+        if (!exists) {
+            commands.push(['XCFGSET', queue, 'TRIMACKED', 0]);
+        }
+        const config = await unless('forbidden', this.#config(scheduledStream(queue)));
         if (config) {
             checkPurpose(queue, config);
         } else if (config === null) {
             commands.push(['XCFGSET', scheduledStream(queue), 'SCHEDULE', TIME, queue, 'REPLACEBY', KEY]);
         }
-        // With XREQUIRE, nothing runs if another process has created the group first.
-        if (commands.length && !await unless('BUSYGROUP', this.#link.transaction([...commands, ['XREQUIRE', queue]]))) {
+        if (commands.length === 0) {
+            return;
+        }
+        try {
+            // With XREQUIRE, nothing runs if another process has created the group first.
+            await this.#link.transaction([...commands, ['XREQUIRE', queue]]);
+        } catch (error) {
+            if (!hasCode(error, 'BUSYGROUP')) {
+                throw error;
+            }
             await this.declare(queue, options);
         }
     }
@@ -109,27 +171,45 @@ export class Setup {
     async #checkLevel() {
         const [level] = await this.#link.call('LEVEL');
         if (level < LEVEL) {
-            throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; upgrade all members to 0.7 or later, and run: level ${LEVEL}`);
+            const remedy = `upgrade all members to 0.7 or later, and run: level ${LEVEL}`;
+            throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; ${remedy}`);
         }
     }
 
-    /** Null if the stream does not exist. @param {string} stream */
+    /**
+     * Null if the stream does not exist.
+     * @param {string} stream
+     */
     async #config(stream) {
-        return await unless('ERR no such key', this.#link.call('XINFO', 'CONFIG', stream).then(asMap)) ?? null;
+        const words = await unless('missing', this.#link.call('XINFO', 'CONFIG', stream));
+        return words ? asMap(words) : null;
     }
 
     /** @param {string} queue @returns {Promise<string[]>} */
     async #groups(queue) {
-        return (await this.#link.call('XINFO', 'GROUPS', queue)).map((/** @type {any[]} */ group) => String(asMap(group).name));
+        /** @type {any[][]} */
+        const groups = await this.#link.call('XINFO', 'GROUPS', queue);
+        return groups.map(group => String(asMap(group).name));
     }
 
     /** @param {string} queue @param {string} group @param {QueueOptions} options */
     async #logDifferences(queue, group, {timeout, backoff, attempts, maxInFlight, orderBy, rate}) {
-        const actual = asMap([...await this.#link.call('XINFO', 'CONFIG', queue, group), ...rate ? await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL') : []]);
-        const given = {redeliver: timeout, backoff, maxdeliver: attempts, maxpending: maxInFlight, orderby: orderBy, rate: rate?.jobs, 'rate-ms': rate?.per};
+        const policy = await this.#link.call('XINFO', 'CONFIG', queue, group);
+        const limits = rate ? await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL') : [];
+        const actual = asMap([...policy, ...limits]);
+        const given = {
+            redeliver: timeout,
+            backoff,
+            maxdeliver: attempts,
+            maxpending: maxInFlight,
+            orderby: orderBy,
+            rate: rate?.jobs,
+            'rate-ms': rate?.per,
+        };
         for (const [name, wanted] of Object.entries(given)) {
             if (wanted !== undefined && String(actual[name]) !== String(wanted)) {
-                this.#link.settings.log.warn(`the queue '${queue}' keeps ${name}=${actual[name] ?? 'off'}, although it is declared with ${wanted}; change it with queue create`);
+                const difference = `${name}=${actual[name] ?? 'off'}, although it is declared with ${wanted}`;
+                this.#link.settings.log.warn(`the queue '${queue}' keeps ${difference}; change it with queue create`);
             }
         }
     }

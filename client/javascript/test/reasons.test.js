@@ -4,7 +4,7 @@ import {Reject, Retry} from '../src/index.js';
 import {failure} from '../src/outcome.js';
 
 /** @param {unknown} error */
-const reasonOf = error => String(failure(error).report?.at(-1));
+const reasonOf = error => String(failure(error).report?.reason);
 
 /** @param {Error} error */
 const unprintable = error => Object.defineProperty(error, 'message', {get: () => assert.fail()});
@@ -28,9 +28,9 @@ test('a cycle of causes ends', () => {
 });
 
 test('a message that is missing or not text does not change the outcome', () => {
-    assert.deepEqual(failure(unprintable(new Reject())).report, ['FATAL', 'REASON', 'Reject']);
-    assert.deepEqual(failure(unprintable(new Retry(5))).report, ['FAIL', 'DELAY', 5, 'REASON', 'Retry']);
-    assert.deepEqual(failure(Object.assign(new Reject(), {message: {code: 42}})).report, ['FATAL', 'REASON', '{ code: 42 }']);
+    assert.deepEqual(failure(unprintable(new Reject())).report, {kind: 'reject', reason: 'Reject'});
+    assert.deepEqual(failure(unprintable(new Retry(5))).report, {kind: 'fail', delayMs: 5, reason: 'Retry'});
+    assert.deepEqual(failure(Object.assign(new Reject(), {message: {code: 42}})).report, {kind: 'reject', reason: '{ code: 42 }'});
     assert.equal(reasonOf(unprintable(new TypeError())), 'TypeError');
     assert.equal(reasonOf(new Reject('', {cause: new Error('gone')})), 'Reject; caused by Error: gone');
 });

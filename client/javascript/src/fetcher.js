@@ -1,0 +1,117 @@
+// Fills a worker's free slots, and recovers the deliveries that were lost with a connection.
+
+/** @import {Ledger} from './ledger.js' */
+/** @import {Link} from './link.js' */
+/** @import {Policies} from './policies.js' */
+import {checked} from './connection.js';
+import {hasCode} from './errors.js';
+import {asMap} from './fields.js';
+import {HeldJob} from './held-job.js';
+import {RELEASE, reportCommand} from './report.js';
+
+const BLOCK_MS = 1000;
+/** After this, no read under a retired name is still waiting on a node. */
+const LATE_READ_MS = 3000;
+const PAGE = 1000;
+
+export class Fetcher {
+    #link;
+    #ledger;
+    #policies;
+    #rotates;
+    #order;
+    #nextRecovery = 0;
+
+    /** @param {Link} link @param {Ledger} ledger @param {Policies} policies @param {boolean} rotates */
+    constructor(link, ledger, policies, rotates) {
+        this.#link = link;
+        this.#ledger = ledger;
+        this.#policies = policies;
+        this.#rotates = rotates;
+        this.#order = [...policies.queues];
+    }
+
+    async step() {
+        const ledger = this.#ledger;
+        await this.#policies.refresh();
+        await ledger.changed.wait(() => ledger.freeSlots() > 0 || ledger.isClosing, BLOCK_MS);
+        if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
+            await this.recover();
+            this.#nextRecovery = performance.now() + BLOCK_MS;
+        }
+        const free = ledger.freeSlots();
+        if (free === 0) {
+            return;
+        }
+        const consumer = ledger.beginRead();
+        try {
+            const jobs = await this.#read(consumer, free);
+            ledger.onDelivered(jobs);
+        } finally {
+            ledger.endRead();
+        }
+    }
+
+    /** @param {string} consumer @param {number} most */
+    async #read(consumer, most) {
+        const options = ['MAXCOUNT', most, 'BLOCK', BLOCK_MS];
+        const streams = [...this.#order, ...this.#order.map(() => '>')];
+        const command = ['XREADGROUP', 'GROUP', this.#policies.group, consumer, ...options, 'STREAMS', ...streams];
+        const [reply] = await this.#link.pipeline([command]);
+        if (hasCode(reply, 'UNCERTAIN')) {
+            this.#ledger.retire(consumer);
+            this.#nextRecovery = 0;
+        }
+        const jobs = [];
+        for (const [name, messages] of checked(reply) ?? []) {
+            const queue = String(name);
+            for (const [id, words] of messages) {
+                jobs.push(new HeldJob(queue, id.toString(), asMap(words), consumer));
+            }
+            if (this.#rotates) {
+                const served = this.#order.splice(0, this.#order.indexOf(queue) + 1);
+                this.#order.push(...served);
+            }
+        }
+        return jobs;
+    }
+
+    /** Releases the unknown jobs of retired names, and deletes the consumers that have no jobs left. */
+    async recover() {
+        for (const [name, retiredAt] of [...this.#ledger.retired]) {
+            const held = this.#ledger.select(job => job.consumer === name);
+            const hasNoRead = this.#ledger.isClosing || performance.now() - retiredAt > LATE_READ_MS;
+            const isDone = hasNoRead && held.length === 0;
+            for (const queue of this.#policies.queues) {
+                const known = held.filter(job => job.queue === queue && job.ownership !== 'lost');
+                await this.#releaseUnknown(queue, name, new Set(known.map(job => job.id)));
+                if (isDone) {
+                    await this.#link.call('XGROUP', 'DELCONSUMER', queue, this.#policies.group, name);
+                }
+            }
+            if (isDone) {
+                this.#ledger.retired.delete(name);
+            }
+        }
+    }
+
+    /**
+     * Reading the consumer's history instead would use up attempts.
+     * @param {string} queue
+     * @param {string} name
+     * @param {Set<string>} known
+     */
+    async #releaseUnknown(queue, name, known) {
+        const policy = this.#policies.of(queue);
+        let ids = ['0'];
+        do {
+            /** @type {any[][]} */
+            const rows = await this.#link.call('XPENDING', queue, policy.group, `(${ids.at(-1)}`, '+', PAGE, name);
+            ids = rows.map(row => String(row[0]));
+            const unknown = ids.filter(id => !known.has(id));
+            if (unknown.length > 0) {
+                await this.#link.call(...reportCommand(RELEASE, policy, name, unknown));
+            }
+        } while (ids.length === PAGE);
+    }
+}

@@ -1,0 +1,36 @@
+// Lends IDMP producer names. A name serves one call at a time, so the stream remembers all IDs that it may repeat.
+
+import {randomUUID} from 'node:crypto';
+
+/** @typedef {{text: string, lastId: number}} ProducerName */
+
+/** Further calls wait, because each name takes room in the nodes' table. */
+const NAMES = 64;
+
+/** @param {string} text @returns {ProducerName} */
+export const newName = (text = randomUUID()) => ({text, lastId: 0});
+
+export class ProducerNames {
+    #free = Array.from({length: NAMES}, () => newName());
+    /** @type {((name: ProducerName) => void)[]} */
+    #waiting = [];
+
+    /** @returns {ProducerName | Promise<ProducerName>} */
+    take() {
+        const name = this.#free.pop();
+        if (name) {
+            return name;
+        }
+        return new Promise(resolve => this.#waiting.push(resolve));
+    }
+
+    /** @param {ProducerName} name */
+    put(name) {
+        const resumeNextCall = this.#waiting.shift();
+        if (resumeNextCall) {
+            resumeNextCall(name);
+        } else {
+            this.#free.push(name);
+        }
+    }
+}

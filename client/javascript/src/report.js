@@ -1,0 +1,41 @@
+// What a worker tells the cluster about a job.
+
+/**
+ * Failing uses an attempt, releasing does not, and rejecting makes a dead letter.
+ * @typedef {object} Report
+ * @property {'complete' | 'fail' | 'release' | 'reject'} kind
+ * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
+ * @property {string} [reason]
+ */
+
+/** @type {Report} */
+export const COMPLETE = {kind: 'complete'};
+/** @type {Report} */
+export const FAIL = {kind: 'fail'};
+/** @type {Report} */
+export const RELEASE = {kind: 'release'};
+
+const XNACK_MODES = {fail: 'FAIL', release: 'SILENT', reject: 'FATAL'};
+
+/**
+ * @param {Report} report
+ * @param {import('./setup.js').Policy} policy
+ * @param {string} consumer
+ * @param {string[]} ids
+ */
+export function reportCommand(report, policy, consumer, ids) {
+    if (report.kind === 'complete') {
+        // Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
+        const ownerCheck = policy.isLimited ? ['IFOWNER', consumer] : [];
+        return ['XACK', policy.queue, policy.group, ...ownerCheck, ...ids];
+    }
+    /** @type {import('./fields.js').Command} */
+    const words = ['XNACK', policy.queue, policy.group, XNACK_MODES[report.kind]];
+    if (report.delayMs !== undefined) {
+        words.push('DELAY', report.delayMs);
+    }
+    if (report.reason !== undefined) {
+        words.push('REASON', report.reason);
+    }
+    return [...words, 'IFOWNER', consumer, 'IDS', ids.length, ...ids];
+}

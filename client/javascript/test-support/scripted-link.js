@@ -1,0 +1,169 @@
+// Lets a test run the library without a node.
+
+/** @import * as api from '../api.js' */
+/** @import {Command} from '../src/fields.js' */
+import assert from 'node:assert/strict';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {Jobs, JobsError} from '../src/index.js';
+import {Link, requireBefore} from '../src/link.js';
+
+export const FIELDS = {to: 'ada'};
+export const REPORTS = 'XACK|XNACK|MULTI';
+export const LOST_REPLY = new JobsError('UNCERTAIN no reply');
+
+/** @type {api.Handler} */
+export const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
+
+/** @param {string} queue @param {string} id */
+export const delivery = (queue, id) => [[queue, [[id, ['to', 'ada']]]]];
+
+/** @param {() => boolean} condition */
+export async function until(condition) {
+    const deadline = performance.now() + 20_000;
+    while (!condition()) {
+        assert.ok(performance.now() < deadline, 'the condition has not come true');
+        await sleep(5);
+    }
+}
+
+/** @param {unknown} value @returns {unknown} */
+function encode(value) {
+    if (Array.isArray(value)) {
+        return value.map(encode);
+    }
+    return typeof value === 'string' ? Buffer.from(value) : value;
+}
+
+/** Records requests as text, and answers them from a script, or else as a node with empty queues would. */
+class ScriptedLink {
+    /** @type {{start: string, reply: unknown, isOnce: boolean}[]} */
+    #script = [];
+    /** @type {string[]} */
+    #requests = [];
+    #consumers = new Map();
+
+    constructor() {
+        this.always('LEVEL', [9]);
+        this.always('XINFO GROUPS', [['name', 'workers']]);
+        this.always('XINFO CONFIG', ['idmp-duration', 100, 'idmp-maxsize', 2]);
+        this.always('XINFO CONFIG mail:scheduled', ['idmp-duration', 100, 'idmp-maxsize', 2, 'replaceby', 'job-key']);
+        this.policy();
+        this.always('XADD', '1-0');
+        this.always('MULTI', ['1-0', '2-0']);
+        this.always('XACK|XNACK|XGROUP', 1);
+        this.always('XPENDING', []);
+        this.always('XCLAIM', ['1-0', '2-0']);
+        this.always('XREADGROUP', () => sleep(5, null));
+    }
+
+    /**
+     * Answers the requests that start with a regular expression. Later answers take precedence.
+     * @param {string} start
+     * @param {unknown} reply or a function that returns it
+     */
+    always(start, reply) {
+        this.#script.unshift({start, reply, isOnce: false});
+    }
+
+    /** @param {string} start @param {unknown} reply */
+    once(start, reply) {
+        this.#script.unshift({start, reply, isOnce: true});
+    }
+
+    /** @param {unknown[]} settings */
+    policy(...settings) {
+        this.always('XINFO CONFIG \\w+ workers', ['redeliver', 150, 'maxdeliver', 5, ...settings]);
+    }
+
+    /** @param {string} id */
+    deliver(id) {
+        this.once('XREADGROUP .*BLOCK', delivery('mail', id));
+    }
+
+    /**
+     * Consumer names appear as c1, c2 and so on, and a transaction is one request.
+     * @param {string} start
+     */
+    requests(start) {
+        return this.#requests.filter(request => request.search(start) === 0);
+    }
+
+    /** @param {string} start */
+    async waitFor(start) {
+        await until(() => this.requests(start).length > 0);
+        return this.requests(start)[0];
+    }
+
+    /** @param {string} start @param {number} count */
+    async waitForMore(start, count) {
+        const goal = this.requests(start).length + count;
+        await until(() => this.requests(start).length >= goal);
+    }
+
+    /** @param {Command[]} commands */
+    async pipeline(commands, notAfter = Infinity) {
+        requireBefore(notAfter);
+        let requests = commands.map(command => this.#text(command));
+        if (requests[0] === 'MULTI') {
+            requests = [`MULTI ${requests.slice(1, -1).join('; ')}`];
+        }
+        const replies = await Promise.all(requests.map(request => this.#answer(request)));
+        return replies.map(encode);
+    }
+
+    /** @param {Command} command */
+    #text(command) {
+        if (command[0] === 'XREADGROUP' && !this.#consumers.has(command[3])) {
+            this.#consumers.set(command[3], `c${this.#consumers.size + 1}`);
+        }
+        return command.map(word => this.#consumers.get(word) ?? word).join(' ');
+    }
+
+    /** @param {string} request */
+    #answer(request) {
+        this.#requests.push(request);
+        const answer = this.#script.find(({start}) => request.search(start) === 0);
+        assert.ok(answer, `unexpected request ${request}`);
+        if (answer.isOnce) {
+            this.#script = this.#script.filter(other => other !== answer);
+        }
+        return typeof answer.reply === 'function' ? answer.reply() : answer.reply;
+    }
+}
+
+/**
+ * Gives a test a client on a scripted link.
+ * @param {import('node:test').TestContext} t
+ */
+export function scripted(t) {
+    const link = new ScriptedLink();
+    t.mock.method(Link.prototype, 'pipeline', link.pipeline.bind(link));
+    /** @type {string[]} */
+    const logged = [];
+    /** @param {string} message */
+    const log = message => logged.push(message);
+    const jobs = new Jobs({servers: '127.0.0.1:1', logger: {info: log, warn: log, error: log}});
+    t.after(() => jobs.close());
+    const mail = jobs.queue('mail');
+    /** @type {string[]} */
+    const outcomes = [];
+
+    /** @param {api.WorkerOptions} options */
+    function newWorker(options = {}) {
+        return jobs.worker(mail, {gracePeriod: 0, onResult: result => outcomes.push(result.outcome), ...options});
+    }
+
+    /**
+     * Runs one job, closes the worker, and returns its reports.
+     * @param {api.Handler} handler
+     */
+    async function reportsOf(handler) {
+        link.deliver('1-0');
+        const worker = await newWorker().start(handler);
+        await until(() => outcomes.length > 0);
+        await worker.close();
+        return link.requests(REPORTS);
+    }
+
+    return {link, jobs, mail, logged, outcomes, newWorker, reportsOf};
+}

@@ -1,0 +1,122 @@
+// Runs ledger.txt, whose header explains the steps.
+
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {HeldJob} from '../src/held-job.js';
+import {Ledger} from '../src/ledger.js';
+import {sharedLines} from '../test-support/shared-cases.js';
+
+class Scenario {
+    /** @type {{id: string, signal: AbortSignal}[]} */
+    runs = [];
+    /** @type {string[]} */
+    names = [];
+    sentRenewals = new Map();
+    now = 0;
+    /** @type {Ledger} */
+    ledger = new Ledger(2, this.start.bind(this), {warn() {}}, () => this.now);
+
+    /** @param {string[]} words */
+    answer(words) {
+        switch (words[0]) {
+            case 'slots':
+                return [this.ledger.freeSlots()];
+            case 'reports':
+                return this.ledger.reports().map(each => `${each.job.id}:${each.report.kind}${this.at(each.consumer)}`);
+            case 'renewals':
+                return this.ledger.renewals().map(each => each.job.id + this.at(each.consumer));
+            case 'starts':
+                return this.runs.map(run => run.id);
+            case 'signaled':
+                return this.runs.filter(run => run.signal.aborted).map(run => run.id);
+            default:
+                this.apply(words);
+                return this.jobs();
+        }
+    }
+
+    /** @param {any[]} words */
+    apply([event, ...words]) {
+        const {ledger} = this;
+        const [job] = ledger.select(each => each.id === words[0]);
+        switch (event) {
+            case 'begin-read':
+                return this.beginRead();
+            case 'end-read':
+                return ledger.endRead();
+            case 'deliver':
+                return ledger.onDelivered(words.map(id => new HeldJob('mail', id, {}, String(this.names.at(-1)))));
+            case 'leave':
+                return ledger.leaveHandler(job);
+            case 'end':
+                return ledger.endRun(job, words[1] === 'none' ? undefined : {kind: words[1]});
+            case 'confirm':
+                return ledger.onConfirmed([job]);
+            case 'unconfirmed':
+                return ledger.setUnconfirmedReports(words[0] === 'yes');
+            case 'send-renewals':
+                return ledger.renewals().forEach(each => this.sentRenewals.set(each.job.id, each));
+            case 'renewed':
+            case 'lost':
+                return ledger.onRenewal(this.sentRenewals.get(words[0]), event === 'renewed');
+            case 'retire':
+                return ledger.retire(this.names[Number(words[0]) - 1]);
+            case 'pass':
+                this.now += 1000 * Number(words[0]);
+                return ledger.enforce(60_000);
+            case 'close':
+                return ledger.close();
+            case 'cancel-all':
+                return ledger.cancelAll();
+            default:
+                assert.fail(`unknown step ${event}`);
+        }
+    }
+
+    /** @param {HeldJob} job */
+    start(job) {
+        const controller = new AbortController();
+        this.runs.push({id: job.id, signal: controller.signal});
+        return controller;
+    }
+
+    beginRead() {
+        const name = this.ledger.beginRead();
+        if (!this.names.includes(name)) {
+            this.names.push(name);
+        }
+    }
+
+    /** @param {string} consumer */
+    at(consumer) {
+        return `@${this.names.indexOf(consumer) + 1}`;
+    }
+
+    jobs() {
+        return this.ledger.select(() => true).map(describe);
+    }
+}
+
+/** @param {HeldJob} job */
+function describe(job) {
+    const ownership = job.ownership === 'owned' ? '' : `,${job.ownership}`;
+    const cause = job.isInHandler && job.cancellation ? `,cause=${job.cancellation}` : '';
+    return `${job.id}:${job.state}${ownership}${cause}`;
+}
+
+/** @param {unknown[]} words */
+const joined = words => words.join(' ') || 'none';
+
+const text = sharedLines('ledger.txt').join('\n');
+for (const lines of text.split(/\n(?=case )/)) {
+    const [name, ...steps] = lines.split('\n');
+    test(name, () => {
+        const scenario = new Scenario();
+        scenario.beginRead();
+        for (const step of steps) {
+            const [event, expected = joined(scenario.jobs())] = step.split(' -> ');
+            const actual = joined(scenario.answer(event.split(' ')));
+            assert.equal(`${event} -> ${actual}`, `${event} -> ${expected}`);
+        }
+    });
+}
