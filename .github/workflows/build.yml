@@ -28,6 +28,33 @@ jobs:
       - run: mvn -B verify -Plint
       - run: mvn -B verify
 
+  libraries:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    strategy:
+      matrix:
+        include:
+          - {python: '3.10', node: 22}
+          - {python: '3.15', node: 24}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ${{ matrix.node }}
+      - working-directory: client/python
+        run: |
+          python -m pip install . redis==7.4.0
+          python -m unittest discover --buffer tests
+      - working-directory: client/javascript
+        run: |
+          npm ci --ignore-scripts
+          npm test
+
   all:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
     runs-on: ubuntu-24.04
@@ -68,7 +95,7 @@ jobs:
 
   publish:
     if: github.event_name == 'push' && github.ref_type == 'tag'
-    needs: [verify, all]
+    needs: [verify, libraries, all]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Taking, running and reporting jobs. */
 @Tag("slow")
+@Tag("core")
 final class WorkerRulesIT extends WiredScenarios {
     @Test
     void takesOnlyWhatItCanStartAndRenewsItInOneCommand() {
