@@ -39,7 +39,15 @@ final class ClusterScriptUpgradeIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"64285a0, false", "b55e79c, true", "82b110a, true", "c505a60, true", "46b5767, true", "aa89b9e, true"})
+    @CsvSource({
+        "64285a0, false",
+        "b55e79c, true",
+        "82b110a, true",
+        "c505a60, true",
+        "46b5767, true",
+        "aa89b9e, true",
+        "6f96e1b, true"
+    })
     void theCurrentScriptManagesTheCluster(final String commit, final boolean savesSettings) throws Exception {
         installRelease(commit);
         final Map<String, String> given = Map.of(
