@@ -27,7 +27,6 @@ final class SixthReleaseIT extends ReleaseFixture {
 
     /** Each leader continues the delays and the pause of the one before it, whichever version that was. */
     @Test
-    @Tag("core")
     void rollingUpgradeKeepsDelaysAndPauses() throws IOException {
         startReleased();
         cluster.lead(2);
