@@ -1,31 +1,21 @@
 package io.quorumlog.libraries;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlog.process.Version;
-import io.quorumlog.processes.FileTree;
-import io.quorumlog.processes.NodeProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** A job library. Its package is built and installed outside the checkout on first use. */
+/** The language of a job library, and how its programs start. */
 enum Language {
     JAVA,
     PYTHON,
     JAVASCRIPT;
 
-    private static final Path ROOT = Version.ROOT.toAbsolutePath().normalize();
-    private static final Path TOOLS = ROOT.resolve("target/libraries");
-    private static final Map<Language, Path> INSTALLED = new ConcurrentHashMap<>();
+    private static final Path TOOLS = Version.ROOT.toAbsolutePath().normalize().resolve("target/libraries");
 
     static List<Language> selected() {
         return Stream.of(System.getProperty("languages", "java,python,javascript")
@@ -36,6 +26,15 @@ enum Language {
     }
 
     ProcessBuilder driver() {
+        return driver(Installation.CURRENT);
+    }
+
+    ProcessBuilder driver(final Installation installation) {
+        return program(installation, this == JAVA ? JavaDriver.class.getName() : "driver");
+    }
+
+    /** The name is that of a class, or of a file without its extension. */
+    ProcessBuilder program(final Installation installation, final String name) {
         return switch (this) {
             case JAVA ->
                 new ProcessBuilder(
@@ -43,43 +42,20 @@ enum Language {
                         Version.QUICK_COMPILER,
                         "-XX:+UseSerialGC",
                         "-cp",
-                        System.getProperty("java.class.path"),
-                        JavaDriver.class.getName());
-            case PYTHON -> installed("python/bin/python", "driver.py");
-            case JAVASCRIPT -> installed("nodejs/bin/node", "driver.mjs");
+                        installation.classPath(),
+                        name);
+            case PYTHON -> installed(installation, "python/bin/python", name + ".py");
+            case JAVASCRIPT -> installed(installation, "nodejs/bin/node", name + ".mjs");
         };
     }
 
-    ProcessBuilder installed(final String tool, final String driver) {
-        assumeTrue(Files.exists(TOOLS.resolve(tool)), tool + " is missing; run .ci/install");
-        return new ProcessBuilder(
-                TOOLS.resolve(tool).toString(),
-                INSTALLED
-                        .computeIfAbsent(this, Language::install)
-                        .resolve(driver)
-                        .toString());
+    ProcessBuilder installed(final String tool, final String file) {
+        return installed(Installation.CURRENT, tool, file);
     }
 
-    private Path install() {
-        try {
-            final Path directory = Files.createTempDirectory("quorumlog-library");
-            Runtime.getRuntime()
-                    .addShutdownHook(new Thread(() -> assertDoesNotThrow(() -> FileTree.delete(directory))));
-            final Path output = directory.resolve("output");
-            final ProcessBuilder builder = new ProcessBuilder(
-                            "sh",
-                            ROOT + "/daemon/system-tests/src/test/resources/libraries/install.sh",
-                            ROOT.toString(),
-                            name())
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile());
-            try (NodeProcess process = NodeProcess.start(output, builder)) {
-                assertEquals(0, process.awaitExit(), process::output);
-            }
-            return directory;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private ProcessBuilder installed(final Installation installation, final String tool, final String file) {
+        assumeTrue(Files.exists(TOOLS.resolve(tool)), tool + " is missing; run .ci/install");
+        final Path program = installation.directory(this).resolve(file);
+        return new ProcessBuilder(TOOLS.resolve(tool).toString(), program.toString());
     }
 }

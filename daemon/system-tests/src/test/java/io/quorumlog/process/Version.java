@@ -205,6 +205,16 @@ public final class Version {
         unpack(archive("jobs"), directory);
     }
 
+    /** Unpacks the release's job libraries for Python and JavaScript, and the programs of their tests, into a directory. */
+    public void unpackJobLibraries(final Path directory) throws IOException {
+        unpack(archive("libraries"), directory);
+    }
+
+    /** The classes of all Java libraries of the release. */
+    public Path apiJar() {
+        return RELEASES.resolve(name).resolve("api.jar").toAbsolutePath();
+    }
+
     /** One of its scripts, such as {@code node} or {@code client}, to be started with the Java of the tests. */
     public ProcessBuilder script(final String script, final List<String> arguments) {
         final List<String> command = new ArrayList<>();

@@ -1,0 +1,91 @@
+package io.quorumlog.libraries;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
+import io.quorumlog.process.Version;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Current workers and those of release 0.7 share a queue while its cluster is upgraded from that release. */
+@Tag("slow")
+final class WorkersDuringUpgradeIT extends VersionScenarios {
+    /** It is static so that its directory outlives the programs that write there. */
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
+        for (int id = 1; id <= cluster.size(); id++) {
+            cluster.giveVersion(id, Installation.release());
+        }
+        cluster.startAll();
+        cluster.awaitLevel(Level.VERSION_0_7);
+    });
+
+    private final List<Driver> apps = new ArrayList<>();
+    private int sent;
+
+    @Override
+    ProcessCluster cluster() {
+        return SHARED.get();
+    }
+
+    @Test
+    void everyJobRunsOnceWhicheverVersionLeads() {
+        // The libraries first meet a current leader, and must not conclude that later leaders are current too.
+        upgrade(1);
+        cluster().lead(1);
+        for (final Language language : Language.selected()) {
+            apps.add(connect(language, Installation.CURRENT));
+            apps.add(connect(language, Installation.RELEASED));
+        }
+        for (final Driver app : apps) {
+            app.call("declare", queue, "timeout=" + HOUR);
+            app.call("declare", other);
+            app.call("start", queue, "concurrency=1");
+        }
+
+        holdJobsThrough(() -> cluster().lead(2));
+        holdJobsThrough(() -> upgrade(2));
+        holdJobsThrough(() -> upgrade(3));
+        holdJobsThrough(() -> redis("LEVEL", Level.NEWEST));
+        holdJobsThrough(() -> cluster().kill(cluster().awaitLeader()));
+
+        final List<String> jobs = numbers(sent).stream().sorted().toList();
+        assertEquals(
+                jobs,
+                apps.stream()
+                        .flatMap(app -> app.lines("start").stream())
+                        .sorted()
+                        .toList());
+        assertEquals(jobs, values(other, "n").stream().sorted().toList());
+        assertEquals(0L, redis("XLEN", dead));
+        apps.forEach(app -> assertEquals(0, app.exit()));
+    }
+
+    private void upgrade(final int id) {
+        assertEquals(0, cluster().terminate(id));
+        cluster().giveVersion(id, Version.TODAY);
+        cluster().start(id);
+        cluster().awaitAllCount();
+    }
+
+    /** Each program sends a job and starts one before the change, and finishes that with a follow-up job after it. */
+    private void holdJobsThrough(final Runnable change) {
+        for (final Driver app : apps) {
+            app.call("sendIn", queue, 1, "do=wait n=" + sent);
+            sent++;
+        }
+        final int round = sent / apps.size();
+        apps.forEach(app -> app.await("start", round));
+        change.run();
+        for (final Driver app : apps) {
+            final String job = app.lines("start").get(round - 1);
+            app.tell(job, "follow:" + other);
+        }
+        awaitPending();
+    }
+}
