@@ -122,7 +122,7 @@ final class NodeCalls implements AutoCloseable {
         try {
             connection.send(all.toByteArray(), time.endNs());
             while (replies.size() < frames.size()) {
-                replies.add(connection.receive(time, Deadlines.NEVER_NS));
+                replies.add(connection.receiveLarge(time));
             }
             if (replies.stream().anyMatch(Replies::isLoggedOut)) {
                 connection.close();

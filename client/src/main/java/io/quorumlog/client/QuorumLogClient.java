@@ -58,6 +58,8 @@ public final class QuorumLogClient implements AutoCloseable {
     /** The largest total size of a batch's payloads, in bytes. It does not apply to a batch of one entry. */
     public static final int MAX_BATCH_BYTES = 256 * 1024;
 
+    private static final int MAX_TRANSACTION_COMMANDS = 20_000;
+
     /** The default nodes to contact first: the three that {@code scripts/cluster start} starts. */
     public static final String DEFAULT_SERVERS = "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502";
 
@@ -550,15 +552,15 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Runs stream commands and appends on the leader as one transaction, at most once.
      *
-     * @param commands at most {@link #MAX_BATCH_ENTRIES}, without MULTI and EXEC.
+     * @param commands at most 20,000, without MULTI and EXEC. A node with little memory accepts fewer.
      * @return the reply to EXEC, the error that aborted the transaction, or the error UNCERTAIN.
      * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
      */
     public Reply transaction(List<byte[][]> commands) {
-        if (commands.size() > MAX_BATCH_ENTRIES
+        if (commands.size() > MAX_TRANSACTION_COMMANDS
                 || commands.stream().anyMatch(words -> name(words).matches("MULTI|EXEC|DISCARD|RESET|QUIT"))) {
-            throw new IllegalArgumentException(
-                    "expected at most " + MAX_BATCH_ENTRIES + " commands, none of which starts or ends a transaction");
+            throw new IllegalArgumentException("expected at most " + MAX_TRANSACTION_COMMANDS
+                    + " commands, none of which starts or ends a transaction");
         }
         // A node without streams might refuse MULTI, and still run the appends.
         Reply probe = command("DBSIZE");

@@ -221,6 +221,19 @@ public final class NodeConnection implements AutoCloseable {
         return reply;
     }
 
+    /** The next reply, which may be as large as the heap allows. A read of a consumer group can return 1,000 messages of any size. */
+    public Reply receiveLarge(CallTime time) throws IOException {
+        parser.allowLargeReplies(true);
+        try {
+            return receive(time, Deadlines.NEVER_NS);
+        } catch (ReplyParser.TooLargeException | OutOfMemoryError e) {
+            parser.discard();
+            throw new IOException("the reply is too large for the heap");
+        } finally {
+            parser.allowLargeReplies(false);
+        }
+    }
+
     /** Elements of the reply that has come in part: {@link ReplyParser#takeElements}. */
     public List<Reply> takeElements() {
         return parser.takeElements();

@@ -31,6 +31,11 @@ public final class ReplyParser {
         }
     }
 
+    /** A reply that may be large would take too much of the heap. The connection must be closed. */
+    static final class TooLargeException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
     /** Longest bulk string in bytes: no node sends a larger one. */
     static final int MAX_BULK_BYTES = 64 * 1024 * 1024;
 
@@ -49,6 +54,12 @@ public final class ReplyParser {
     /** Longest line in bytes (simple string, error); a node's are far shorter. */
     static final int MAX_LINE_BYTES = 64 * 1024;
 
+    private static final long MAX_LARGE_REPLY_BYTES =
+            Math.max(MAX_REPLY_BYTES, Runtime.getRuntime().maxMemory() / 2);
+
+    /** About what the objects of one value take on the heap. */
+    private static final int VALUE_BYTES = 48;
+
     private static final int FIRST_ROOM_BYTES = 64 * 1024;
     private static final int NO_BULK = -1;
     private static final int NONE = -1;
@@ -65,6 +76,7 @@ public final class ReplyParser {
     private long bulkBytes;
     private Reply reply;
     private int consumed;
+    private boolean allowsLargeReplies;
 
     /**
      * Takes over bytes of {@code bytes[offset, limit)}, up to the end of one reply.
@@ -110,6 +122,29 @@ public final class ReplyParser {
     /** Whether the bytes so far end in the middle of a reply. */
     public boolean isInsideReply() {
         return reply == null && (lineLength > 0 || bulkLength != NO_BULK || !open.isEmpty());
+    }
+
+    /** Bounds replies by the heap instead of {@link #MAX_REPLY_BYTES} and {@link #MAX_VALUES}. */
+    void allowLargeReplies(boolean allows) {
+        allowsLargeReplies = allows;
+    }
+
+    /** Frees the memory of an incomplete reply. The parser is of no use afterwards. */
+    void discard() {
+        open.clear();
+        bulk = null;
+    }
+
+    private void checkSize() {
+        if (allowsLargeReplies) {
+            if (bulkBytes > MAX_LARGE_REPLY_BYTES || (long) values * VALUE_BYTES > MAX_LARGE_REPLY_BYTES) {
+                throw new TooLargeException();
+            }
+        } else if (bulkBytes > MAX_REPLY_BYTES) {
+            throw new MalformedException("a reply exceeds " + MAX_REPLY_BYTES + " bytes");
+        } else if (values > MAX_VALUES) {
+            throw new MalformedException("a reply has more than " + MAX_VALUES + " values");
+        }
     }
 
     private void begin() {
@@ -190,9 +225,7 @@ public final class ReplyParser {
             return;
         }
         bulkBytes += length;
-        if (bulkBytes > MAX_REPLY_BYTES) {
-            throw new MalformedException("a reply exceeds " + MAX_REPLY_BYTES + " bytes");
-        }
+        checkSize();
         bulk = new byte[Math.min(length, FIRST_ROOM_BYTES)];
         bulkLength = length;
         bulkSeen = 0;
@@ -253,8 +286,6 @@ public final class ReplyParser {
 
     private void countValue() {
         values++;
-        if (values > MAX_VALUES) {
-            throw new MalformedException("a reply has more than " + MAX_VALUES + " values");
-        }
+        checkSize();
     }
 }
