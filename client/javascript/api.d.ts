@@ -33,12 +33,41 @@ export interface QueueOptions {
     backoff?: number;
     /** After so many, by default 5, a job becomes a dead letter. */
     attempts?: number;
-    /** Limits the jobs that all workers together run at once. */
+    /**
+     * Limits the jobs that all workers together run at once. A limit of 1 means strict order, so a failed or postponed
+     * job stops the queue until its next run, unless strictOrder is false.
+     */
     maxInFlight?: number;
+    /**
+     * If false, later jobs overtake a failed or postponed one under a maxInFlight of 1. That needs feature level 10.
+     */
+    strictOrder?: boolean;
     /** Jobs with the same value in this field run one at a time, and in order. */
     orderBy?: string;
     /** Limits the jobs that all workers together receive in any span of that length. */
     rate?: {jobs: number; per: number};
+}
+
+/**
+ * What a recurring job does if its next run is due before the previous one has finished.
+ *
+ * - `skip-if-waiting`: The run is skipped while no worker has received the previous one. This is the default.
+ * - `skip-if-unfinished`: It is also skipped while the previous one runs, or waits for a retry.
+ * - `allow`: Every run is added. Below feature level 10, this is the default and the only choice.
+ */
+export type Overlap = 'allow' | 'skip-if-waiting' | 'skip-if-unfinished';
+
+/** When a recurring job runs. */
+export type Rule = {cron: string; zone: string; overlap?: Overlap} | {every: number; overlap?: Overlap};
+
+/** A job that waits for its time. */
+export interface ScheduledJob {
+    job: Job;
+    nextRun?: Date;
+    /** The rule of a recurring job, without its overlap. */
+    rule?: string;
+    /** How many runs a recurring job has skipped since it last added one. */
+    skippedRuns?: number;
 }
 
 export interface WorkerOptions {
@@ -48,6 +77,11 @@ export interface WorkerOptions {
     rotate?: boolean;
     /** Aborts a handler that runs for longer. Its job fails, unless it still returns normally. */
     timeLimit?: number;
+    /**
+     * Makes the worker fail once handlers that ignore their time limit have held every slot for a further grace period.
+     * `run` then rejects, so that the process can exit and be restarted.
+     */
+    failWhenHung?: boolean;
     /** How long closing waits for running jobs, by default 20 seconds. */
     gracePeriod?: number;
     onResult?: (result: JobResult) => unknown;
@@ -61,7 +95,11 @@ export class Jobs {
     /** Opens a queue without creating anything. A worker needs the group only if the stream has several. */
     queue(name: string, group?: string): Queue;
     worker(queues: Queue | readonly Queue[], options?: WorkerOptions): Worker;
-    /** Closes its workers, and then its connections. In a handler, it does not wait for that. */
+    /**
+     * Closes its workers, waits for the sends in flight, and closes its connections. It resolves at most five seconds
+     * after the workers' longest grace period, or after the default one if it has no worker. In a handler, it does not
+     * wait.
+     */
     close(): Promise<void>;
 }
 
@@ -87,7 +125,7 @@ export interface Queue {
     /** Adds a job at a time or after a delay, and replaces the job with this key if that still waits. */
     schedule(key: string, when: Date | number, fields: Fields): Promise<void>;
     /** Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run. */
-    repeat(key: string, rule: {cron: string; zone: string} | {every: number}, fields: Fields): Promise<void>;
+    repeat(key: string, rule: Rule, fields: Fields): Promise<void>;
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one.
@@ -97,7 +135,7 @@ export interface Queue {
      * Lists at most this many scheduled jobs, in the order of their times. One that the cluster can't move has no next
      * run.
      */
-    scheduled(most: number): Promise<{job: Job; nextRun?: Date; rule?: string}[]>;
+    scheduled(most: number): Promise<ScheduledJob[]>;
 }
 
 /** Resolving finishes the job, and rejecting fails it; see {@link Retry}, {@link Postpone} and {@link Reject}. */
@@ -109,7 +147,9 @@ export type Handler = (job: Job) => unknown;
  * other workers get its jobs.
  */
 export interface Worker {
-    /** It waits during an outage, and is unhealthy if a handler ignores its time limit. */
+    /**
+     * It waits during an outage or while follow-ups must wait, and is unhealthy if a handler ignores its time limit.
+     */
     readonly state: 'running' | 'waiting' | 'unhealthy' | 'failed' | 'stopped';
     /** Why it has failed or waits. */
     readonly problem: string | undefined;
@@ -133,7 +173,8 @@ export interface Job {
     readonly key: string | undefined;
     readonly dueAt: Date | undefined;
     /**
-     * Aborts when the handler should stop, because it has lost the job, or its time limit or the grace period is over.
+     * Aborts when the handler should stop, because it has lost the job or can't renew it, or its time limit or the
+     * grace period is over.
      */
     readonly signal: AbortSignal;
     /** The follow-up jobs so far, for a test. */
@@ -146,7 +187,10 @@ export interface Job {
      * Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending.
      */
     attempt(): Promise<number>;
-    /** Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. */
+    /**
+     * Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. It
+     * throws beyond 19,999 follow-ups or 10 MiB.
+     */
     followUp(queue: string, fields: Fields, options?: {delay?: number}): void;
 }
 

@@ -1,6 +1,6 @@
 // Lets asynchronous code wait for a change, like a condition variable.
 
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export class Condition {
     /** @type {Set<{holds: () => boolean, wake: () => void}>} */

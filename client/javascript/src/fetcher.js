@@ -10,6 +10,8 @@ import {HeldJob} from './held-job.js';
 import {RELEASE, reportCommand} from './report.js';
 
 const BLOCK_MS = 1000;
+/** A little less than that, so that an idle worker asks for an isolated job after each read. */
+const ISOLATED_PAUSE_MS = 950;
 /** After this, no read under a retired name is still waiting on a node. */
 const LATE_READ_MS = 3000;
 const PAGE = 1000;
@@ -21,6 +23,7 @@ export class Fetcher {
     #rotates;
     #order;
     #nextRecovery = 0;
+    #nextIsolated = 0;
 
     /** @param {Link} link @param {Ledger} ledger @param {Policies} policies @param {boolean} rotates */
     constructor(link, ledger, policies, rotates) {
@@ -34,28 +37,65 @@ export class Fetcher {
     async step() {
         const ledger = this.#ledger;
         await this.#policies.refresh();
-        await ledger.changed.wait(() => ledger.freeSlots() > 0 || ledger.isClosing, BLOCK_MS);
+        await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, BLOCK_MS);
         if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
             await this.recover();
             this.#nextRecovery = performance.now() + BLOCK_MS;
         }
         const free = ledger.freeSlots();
-        if (free === 0) {
+        const queues = this.#readableQueues();
+        if (free === 0 || queues.length === 0) {
             return;
         }
         const consumer = ledger.beginRead();
         try {
-            const jobs = await this.#read(consumer, free);
-            ledger.onDelivered(jobs);
+            if (this.#policies.isolatesJobs && performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
+                await this.#readIsolated(consumer, queues);
+            } else {
+                await this.#readBatch(consumer, queues, free);
+            }
         } finally {
             ledger.endRead();
         }
     }
 
-    /** @param {string} consumer @param {number} most */
-    async #read(consumer, most) {
+    #canRead() {
+        return this.#ledger.freeSlots() > 0 && this.#readableQueues().length > 0;
+    }
+
+    #readableQueues() {
+        const blocked = this.#ledger.blockedQueues();
+        return this.#order.filter(queue => !blocked.includes(queue));
+    }
+
+    /** @param {string} consumer @param {string[]} queues */
+    async #readIsolated(consumer, queues) {
+        /** @type {HeldJob[]} */
+        let jobs = [];
+        try {
+            jobs = await this.#read(consumer, ['ISOLATED'], queues);
+        } finally {
+            this.#ledger.onIsolatedRead(jobs);
+            // A crash isolates several jobs, so after one of them, the next is asked for without this pause.
+            if (jobs.length === 0) {
+                this.#nextIsolated = performance.now() + ISOLATED_PAUSE_MS;
+            }
+        }
+    }
+
+    /** @param {string} consumer @param {string[]} queues @param {number} most */
+    async #readBatch(consumer, queues, most) {
         const options = ['MAXCOUNT', most, 'BLOCK', BLOCK_MS];
-        const streams = [...this.#order, ...this.#order.map(() => '>')];
+        if (this.#policies.isolatesJobs) {
+            options.push('SKIPISOLATED');
+        }
+        const jobs = await this.#read(consumer, options, queues);
+        this.#ledger.onDelivered(jobs);
+    }
+
+    /** @param {string} consumer @param {import('./fields.js').Command} options @param {string[]} queues */
+    async #read(consumer, options, queues) {
+        const streams = [...queues, ...queues.map(() => '>')];
         const command = ['XREADGROUP', 'GROUP', this.#policies.group, consumer, ...options, 'STREAMS', ...streams];
         const [reply] = await this.#link.pipeline([command]);
         if (hasCode(reply, 'UNCERTAIN')) {

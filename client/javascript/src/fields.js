@@ -30,6 +30,33 @@ export function checkOptions(options, known) {
     }
 }
 
+/**
+ * An argument that a call does not take must not be ignored either.
+ * @param {unknown[]} extra
+ * @param {string} remedy
+ */
+export function refuseExtra(extra, remedy) {
+    // map and forEach pass a key and their collection.
+    const isCallback = extra.length === 2 && Symbol.iterator in Object(extra[1]);
+    if (!isCallback && !extra.every(isEmpty)) {
+        throw new TypeError(`the call has too many arguments; ${remedy}`);
+    }
+}
+
+/** @param {unknown} value */
+function isEmpty(value) {
+    if (value === undefined || value === null) {
+        return true;
+    }
+    return Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(each => each === undefined);
+}
+
+/** @param {NewJob} job @param {string} field */
+export function hasField(job, field) {
+    const isReserved = (field === TIME && job.time !== undefined) || (field === KEY && job.key !== undefined);
+    return isReserved || job.fields.some(([name]) => name === field);
+}
+
 /** @param {unknown} name */
 export function required(name) {
     if (typeof name !== 'string' || !name) {

@@ -2,15 +2,23 @@
 
 import {FAIL} from './report.js';
 
-/** @typedef {'waiting' | 'running' | 'canceled' | 'hung' | 'finishing' | 'reporting' | 'removed'} State */
-/** @typedef {'lost' | 'time-limit' | 'closing'} Cancellation */
+/** @typedef {'waiting' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State */
+/** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
 /** @typedef {{job: HeldJob, consumer: string, report: import('./report.js').Report}} PendingReport */
 /**
  * A job as it was when its renewal was sent.
- * @typedef {{job: HeldJob, consumer: string, deliveries: number, state: State}} Renewal
+ * @typedef {{job: HeldJob, consumer: string, deliveries: number, state: State, sentAt: number}} Renewal
  */
 
-/** Only the ledger changes its fields. */
+/** @type {Record<Cancellation, string>} */
+export const EXPLANATIONS = {
+    lost: 'this worker has lost the job',
+    expired: 'the job could not be renewed within its timeout',
+    'time-limit': 'its time limit is over',
+    closing: 'the worker is closing, and its grace period is over',
+};
+
+/** Only the ledger changes its state. */
 export class HeldJob {
     /** @type {State} */
     state = 'waiting';
@@ -18,11 +26,15 @@ export class HeldJob {
     ownership = 'owned';
     /** How often this worker has received it, which identifies an outdated renewal. */
     deliveries = 1;
+    /** When it was delivered, or when its last successful renewal was sent. */
+    renewedAt = 0;
 
     // These describe its latest run.
     /** @type {AbortController | undefined} */
     controller;
     startedAt = 0;
+    /** The renewer sets this, if the queue has a limit. */
+    attempt = 0;
     /** @type {Cancellation | undefined} */
     cancellation;
     report = FAIL;

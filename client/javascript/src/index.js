@@ -1,14 +1,14 @@
 // The package's entry point. api.d.ts documents it.
 
 /** @import * as api from '../api.js' */
-import {checkOptions} from './fields.js';
+import {checkOptions, refuseExtra} from './fields.js';
 import {isInHandler} from './job-run.js';
 import {Link} from './link.js';
 import {Producer} from './producer.js';
 import {Queue} from './queue.js';
 import {readSettings} from './settings.js';
 import {Setup} from './setup.js';
-import {Worker} from './worker.js';
+import {CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} from './worker.js';
 
 export {JobsError, Postpone, Reject, Retry, SendError} from './errors.js';
 export {asJson} from './fields.js';
@@ -31,7 +31,7 @@ export class Jobs {
 
     /** @param {string} name @param {api.QueueOptions} options */
     async declare(name, options = {}) {
-        checkOptions(options, 'group timeout backoff attempts maxInFlight orderBy rate');
+        checkOptions(options, 'group timeout backoff attempts maxInFlight strictOrder orderBy rate');
         const queue = this.queue(name, options.group);
         await this.#link.retry(() => this.#setup.declare(name, options));
         return queue;
@@ -42,13 +42,17 @@ export class Jobs {
         return new Queue(name, group, this.#link, this.#setup, this.#producer);
     }
 
-    /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options */
-    worker(queues, options = {}) {
+    /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
+    worker(queues, options = {}, ...extra) {
+        if (typeof options === 'function') {
+            throw new TypeError('worker takes options and no handler; pass the handler to start or run');
+        }
+        refuseExtra(extra, 'pass the handler to start or run');
         const all = [queues].flat();
         if (!all.length || !all.every(queue => queue instanceof Queue)) {
             throw new TypeError('a worker needs one or more results of queue() or await declare()');
         }
-        const worker = new Worker(all, options, this.#link.settings, this.#setup);
+        const worker = new Worker(all, options, this.#link.settings, this.#setup, this.#producer.warnings);
         this.#workers.add(worker);
         void worker.ended.then(() => this.#workers.delete(worker));
         return worker;
@@ -62,7 +66,12 @@ export class Jobs {
     }
 
     async #closeInOrder() {
-        await Promise.all([...this.#workers].map(worker => worker.stop()));
+        const workers = [...this.#workers];
+        const gracePeriods = workers.map(worker => worker.gracePeriod);
+        const gracePeriod = workers.length > 0 ? Math.max(...gracePeriods) : DEFAULT_GRACE_MS;
+        const deadline = performance.now() + gracePeriod + CLOSING_END_MS;
+        await Promise.all(workers.map(worker => worker.stop()));
+        await this.#producer.calls.wait(deadline - performance.now());
         this.#link.close();
     }
 }

@@ -4,7 +4,7 @@
 /** @import {Ending} from './outcome.js' */
 import {AsyncLocalStorage} from 'node:async_hooks';
 import {hasCode, isRetriable} from './errors.js';
-import {addCommand} from './fields.js';
+import {addCommand, streamOf} from './fields.js';
 import {HandlerContext, Job} from './job.js';
 import {backOff} from './link.js';
 import {failure} from './outcome.js';
@@ -15,24 +15,38 @@ const currentHandler = new AsyncLocalStorage();
 
 export const isInHandler = () => currentHandler.getStore()?.hasEnded === false;
 
+const FATES = {
+    done: 'counts as done',
+    failed: 'has used an attempt',
+    postponed: 'is given back without using an attempt',
+    rejected: 'becomes a dead letter',
+    lost: "is no longer this worker's",
+};
+
 export class JobRun {
+    /** Names the streams that the follow-ups of a deferred run go to. */
+    targets = '';
     context = new HandlerContext();
     #held;
     #receiver;
     #listener;
-    #job;
+    #warnings;
     #duration = 0;
+    /** Whether a transaction with its follow-ups got no reply. */
+    #mayBeStored = false;
 
     /**
      * @param {import('./held-job.js').HeldJob} held
      * @param {import('./receiver.js').Receiver} receiver
      * @param {api.WorkerOptions['onResult']} listener
+     * @param {import('./warnings.js').Warnings} warnings
      */
-    constructor(held, receiver, listener) {
+    constructor(held, receiver, listener, warnings) {
         this.#held = held;
         this.#receiver = receiver;
         this.#listener = listener;
-        this.#job = new Job(held.queue, held.id, held.fields, () => this.#attempt(), this.context);
+        this.#warnings = warnings;
+        this.job = new Job(held.queue, held.id, held.fields, () => this.#attempt(), this.context);
     }
 
     async #attempt() {
@@ -50,18 +64,19 @@ export class JobRun {
         /** @type {Ending} */
         let ending = {outcome: 'done', report: COMPLETE};
         try {
-            await currentHandler.run(this.context, handler, this.#job);
+            await currentHandler.run(this.context, handler, this.job);
         } catch (error) {
             ending = this.#failure(error);
         }
         this.context.hasEnded = true;
         this.#duration = performance.now() - this.#held.startedAt;
         this.#receiver.ledger.leaveHandler(this.#held);
-        if (ending.outcome === 'done' && this.context.followUps.length > 0) {
-            ending = await this.#finishWithFollowUps();
+        if (ending.outcome === 'done' && this.context.followUps.jobs.length > 0) {
+            await this.#finishWithFollowUps();
             this.#receiver.outages.onSuccess(this);
+        } else {
+            this.end(ending);
         }
-        this.#end(ending);
     }
 
     /**
@@ -77,39 +92,69 @@ export class JobRun {
         }
     }
 
-    /**
-     * With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT.
-     * @returns {Promise<Ending>}
-     */
+    /** Retries through an outage. If the cluster works, but the follow-ups must wait, it defers the run. */
     async #finishWithFollowUps() {
-        const held = this.#held;
-        const receiver = this.#receiver;
-        const additions = this.context.followUps.map(job => addCommand(job));
-        let mayHaveRun = false;
         for (let failures = 0; ; failures++) {
-            const acknowledgment = ['XACK', held.queue, receiver.policies.group, 'IFOWNER', held.consumer, held.id];
             try {
-                await receiver.link.transaction([acknowledgment, ...additions]);
-                return {outcome: 'done'};
+                const ending = await this.storeFollowUps();
+                this.end(ending);
+                return;
             } catch (error) {
-                if (receiver.hasEnded) {
-                    return {outcome: 'lost'};
+                if (error.kind === 'full' || hasCode(error, 'TRYAGAIN')) {
+                    this.#defer(error);
+                    return;
                 }
-                if (hasCode(error, 'CONFLICT')) {
-                    return {outcome: mayHaveRun ? 'done' : 'lost'};
-                }
-                if (!isRetriable(error)) {
-                    return failure(error);
-                }
-                mayHaveRun ||= hasCode(error, 'UNCERTAIN');
-                receiver.outages.onFailure(this, error);
+                this.#receiver.outages.onFailure(this, error);
             }
             await backOff(failures);
         }
     }
 
-    /** @param {Ending} ending */
-    #end(ending) {
+    /** @param {Error} refusal */
+    #defer(refusal) {
+        const {followUps} = this.context;
+        const streams = new Set(followUps.jobs.map(streamOf));
+        this.targets = JSON.stringify([...streams].sort());
+        const ownBytes = Object.values(this.#held.fields).reduce((sum, value) => sum + value.length, 0);
+        this.#receiver.ledger.defer(this.#held, ownBytes + followUps.bytes);
+        this.#receiver.deferredRuns.onRefused(this, refusal);
+    }
+
+    /**
+     * Sends the transaction once, and rejects only if it should be repeated. With IFOWNER, it does everything or
+     * nothing, and a repeat after its commit gets CONFLICT.
+     * @returns {Promise<Ending>}
+     */
+    async storeFollowUps() {
+        const held = this.#held;
+        const receiver = this.#receiver;
+        const {jobs} = this.context.followUps;
+        const acknowledgment = ['XACK', held.queue, receiver.policies.group, 'IFOWNER', held.consumer, held.id];
+        const additions = jobs.map(job => addCommand(job));
+        try {
+            await receiver.transactions.transaction([acknowledgment, ...additions]);
+        } catch (error) {
+            if (receiver.hasEnded) {
+                return {outcome: 'lost'};
+            }
+            if (hasCode(error, 'CONFLICT')) {
+                return {outcome: this.#mayBeStored ? 'done' : 'lost'};
+            }
+            if (!isRetriable(error)) {
+                return failure(error);
+            }
+            this.#mayBeStored ||= hasCode(error, 'UNCERTAIN');
+            throw error;
+        }
+        await this.#warnings.onAdded(jobs);
+        return {outcome: 'done'};
+    }
+
+    /**
+     * Calls the listener, and passes the report to the ledger.
+     * @param {Ending} ending
+     */
+    end(ending) {
         void this.#announce(ending);
         this.#receiver.ledger.endRun(this.#held, ending.report);
     }
@@ -121,8 +166,11 @@ export class JobRun {
             if (outcome === 'failed' || outcome === 'rejected') {
                 log.warn(`${this.#held} has failed`, error);
             }
+            if (this.#held.cancellation) {
+                log.warn(`the canceled handler of ${this.#held} has ended, and the job ${FATES[outcome]}`);
+            }
             if (this.#listener) {
-                await this.#listener({job: this.#job, outcome, duration: this.#duration, error});
+                await this.#listener({job: this.job, outcome, duration: this.#duration, error});
             }
         } catch (thrown) {
             log.warn(`could not process the result of ${this.#held}`, thrown);

@@ -2,11 +2,11 @@
 
 /** @import * as api from '../api.js' */
 import {checkOptions, encode, KEY, required, TIME, timeText} from './fields.js';
+import {FollowUps} from './follow-ups.js';
 
 /** What a job shares with its worker. */
 export class HandlerContext {
-    /** @type {import('./fields.js').NewJob[]} */
-    followUps = [];
+    followUps = new FollowUps();
     hasEnded = false;
     controller = new AbortController();
 }
@@ -43,7 +43,7 @@ export class Job {
 
     /** @returns {Job[]} */
     get followUps() {
-        return this.#context.followUps.map(
+        return this.#context.followUps.jobs.map(
             job => new Job(job.queue, '0-1', Object.fromEntries(job.fields), async () => 1),
         );
     }
@@ -62,12 +62,15 @@ export class Job {
 
     /** @param {string} queue @param {api.Fields} fields @param {{delay?: number}} options */
     followUp(queue, fields, options = {}) {
+        if (typeof options !== 'object' || options instanceof Date) {
+            throw new TypeError('the options of a follow-up must be an object, such as {delay: 5000}');
+        }
         checkOptions(options, 'delay');
         if (this.#context.hasEnded) {
             throw new Error(`the handler of ${this} has ended, so it can't add a follow-up job`);
         }
         const time = options.delay === undefined ? undefined : timeText(options.delay);
-        this.#context.followUps.push({queue: required(queue), fields: encode(fields), time});
+        this.#context.followUps.add({queue: required(queue), fields: encode(fields), time});
     }
 
     toString() {

@@ -5,12 +5,20 @@
 import {randomBytes} from 'node:crypto';
 import {hostname} from 'node:os';
 import {Condition} from './condition.js';
+import {EXPLANATIONS} from './held-job.js';
 import {RELEASE} from './report.js';
 
 /** How long a handler may take to stop after its time limit. */
 const STOP_MS = 5000;
 /** This bounds the reports that an outage piles up. */
 const HELD_PER_SLOT = 4;
+
+// With so many deferred jobs or bytes, a queue is no longer read.
+const MAX_DEFERRED_JOBS = 1000;
+const MAX_DEFERRED_BYTES = 64 << 20;
+
+/** A process runs one isolated job at a time, so that a job that crashes it takes no other isolated job along. */
+const PROCESS_PERMIT = {isFree: true};
 
 function newName() {
     const [host] = hostname().split('.');
@@ -26,6 +34,11 @@ export class Ledger {
     #starter;
     #log;
     #clock;
+    #permit;
+    /** The job that holds the permit. @type {HeldJob | undefined} */
+    #isolated;
+    /** @type {Map<HeldJob, number>} */
+    #deferredBytes = new Map();
     /** @type {Map<string, HeldJob>} */
     #held = new Map();
     #removedDuringRead = new Set();
@@ -39,11 +52,12 @@ export class Ledger {
      * @param {(job: HeldJob) => AbortController} starter which must not call the handler before it returns
      * @param {{warn: (message: string) => void}} log
      */
-    constructor(slots, starter, log, clock = () => performance.now()) {
+    constructor(slots, starter, log, clock = () => performance.now(), permit = PROCESS_PERMIT) {
         this.#slots = slots;
         this.#starter = starter;
         this.#log = log;
         this.#clock = clock;
+        this.#permit = permit;
     }
 
     /** @param {(job: HeldJob) => boolean} condition */
@@ -69,8 +83,20 @@ export class Ledger {
             return 0;
         }
         const busy = this.select(job => job.needsSlot);
-        const room = HELD_PER_SLOT * this.#slots - this.#held.size;
+        const room = HELD_PER_SLOT * this.#slots - this.#held.size + this.#deferredBytes.size;
         return Math.max(0, Math.min(this.#slots - busy.length, room));
+    }
+
+    /** Returns the queues that must not be read, because too many of their jobs are deferred. */
+    blockedQueues() {
+        const blocked = [];
+        for (const [queue, entries] of Map.groupBy(this.#deferredBytes, ([job]) => job.queue)) {
+            const bytes = entries.reduce((sum, [, size]) => sum + size, 0);
+            if (entries.length >= MAX_DEFERRED_JOBS || bytes >= MAX_DEFERRED_BYTES) {
+                blocked.push(queue);
+            }
+        }
+        return blocked;
     }
 
     /** Returns the consumer's name. */
@@ -87,6 +113,7 @@ export class Ledger {
 
     /** @param {HeldJob[]} jobs */
     onDelivered(jobs) {
+        const now = this.#clock();
         for (const job of jobs) {
             const known = this.#held.get(job.key);
             if (known) {
@@ -94,6 +121,7 @@ export class Ledger {
                 continue;
             }
             this.#held.set(job.key, job);
+            job.renewedAt = now;
             if (this.#mayStart(job) && !this.#removedDuringRead.has(job.key)) {
                 this.#start(job);
             } else {
@@ -107,9 +135,13 @@ export class Ledger {
     #onRedelivered(job, name) {
         job.consumer = name;
         job.deliveries++;
+        job.renewedAt = this.#clock();
+        job.attempt = 0;
         if (job.state === 'waiting') {
             this.#waitOrRelease(job);
-        } else if (job.state !== 'running') {
+        } else if (job.state === 'running' || job.state === 'deferred') {
+            job.ownership = 'owned';
+        } else {
             job.ownership = 'redelivered';
         }
     }
@@ -132,6 +164,37 @@ export class Ledger {
         }
     }
 
+    // Isolated jobs.
+
+    /** If it returns true, {@link onIsolatedRead} must follow. */
+    acquirePermit() {
+        const wasFree = this.#permit.isFree;
+        this.#permit.isFree = false;
+        return wasFree;
+    }
+
+    /**
+     * Passes the permit to the job that the read has delivered, if there is one.
+     * @param {HeldJob[]} jobs
+     */
+    onIsolatedRead(jobs) {
+        this.onDelivered(jobs);
+        const job = this.#held.get(jobs[0]?.key);
+        if (!job || job.state === 'deferred' || this.isClosing) {
+            this.#permit.isFree = true;
+        } else {
+            this.#isolated = job;
+        }
+    }
+
+    /** @param {HeldJob} job */
+    #releasePermit(job) {
+        if (job === this.#isolated) {
+            this.#isolated = undefined;
+            this.#permit.isFree = true;
+        }
+    }
+
     // Runs.
 
     /** @param {HeldJob} job */
@@ -148,11 +211,27 @@ export class Ledger {
     }
 
     /**
+     * Frees the slot and the permit of a job whose follow-ups must wait, which can take days.
+     * @param {HeldJob} job
+     * @param {number} bytes
+     */
+    defer(job, bytes) {
+        job.state = 'deferred';
+        if (job.ownership === 'redelivered') {
+            job.ownership = 'owned';
+        }
+        this.#deferredBytes.set(job, bytes);
+        this.#releasePermit(job);
+        this.changed.notify();
+    }
+
+    /**
      * Frees the job's slot.
      * @param {HeldJob} job
      * @param {Report} [report] unless the cluster needs none
      */
     endRun(job, report) {
+        this.#deferredBytes.delete(job);
         if (report) {
             this.#beginReport(job, report);
         } else {
@@ -173,9 +252,7 @@ export class Ledger {
         }
         job.cancellation = cause;
         job.controller?.abort();
-        if (cause === 'lost') {
-            this.#log.warn(`this worker has lost ${job}, and cancels its handler`);
-        }
+        this.#log.warn(`the handler of ${job} is canceled, because ${EXPLANATIONS[cause]}`);
     }
 
     /** @param {number} timeLimit */
@@ -187,9 +264,22 @@ export class Ledger {
                 continue;
             }
             this.#cancel(job, 'time-limit');
+            this.#releasePermit(job);
             if (job.state === 'canceled' && excess > STOP_MS) {
                 job.state = 'hung';
                 this.#log.warn(`the handler of ${job} ignores its time limit, so the job is no longer renewed`);
+            }
+        }
+    }
+
+    /**
+     * Cancels the handlers whose job has gone without a renewal for its expiry time.
+     * @param {(job: HeldJob) => number} expiry
+     */
+    expire(expiry) {
+        for (const job of this.inState('running')) {
+            if (this.#clock() - job.renewedAt >= expiry(job)) {
+                this.#cancel(job, 'expired');
             }
         }
     }
@@ -242,6 +332,7 @@ export class Ledger {
             job.state = 'removed';
             this.#held.delete(job.key);
             this.#removedDuringRead.add(job.key);
+            this.#releasePermit(job);
         }
         this.changed.notify();
     }
@@ -257,7 +348,8 @@ export class Ledger {
     /** @returns {Renewal[]} */
     renewals() {
         const jobs = this.select(job => job.ownership !== 'lost' && job.state !== 'hung');
-        return jobs.map(job => ({job, consumer: job.consumer, deliveries: job.deliveries, state: job.state}));
+        const sentAt = this.#clock();
+        return jobs.map(job => ({job, consumer: job.consumer, deliveries: job.deliveries, state: job.state, sentAt}));
     }
 
     /** @param {Renewal} renewal @param {boolean} isOwned */
@@ -268,7 +360,10 @@ export class Ledger {
         }
         if (!isOwned) {
             this.#onLost(job);
-        } else if (renewal.state === 'waiting' && job.state === 'waiting') {
+            return;
+        }
+        job.renewedAt = renewal.sentAt;
+        if (renewal.state === 'waiting' && job.state === 'waiting') {
             this.#start(job);
         }
     }
@@ -308,5 +403,15 @@ export class Ledger {
 
     cancelAll() {
         this.#held.forEach(job => this.#cancel(job, 'closing'));
+    }
+
+    /** Gives up the jobs that are left at the end of closing. */
+    abandon() {
+        for (const job of this.#held.values()) {
+            this.#releasePermit(job);
+            if (job.isInHandler) {
+                this.#log.warn(`the handler of ${job} has not stopped, so the job times out`);
+            }
+        }
     }
 }

@@ -30,7 +30,7 @@ export function failure(error, cancellation) {
     if (error instanceof Reject) {
         return {error, outcome: 'rejected', report: {kind: 'reject', reason: reasonOf(error)}};
     }
-    if (cancellation === 'closing') {
+    if (cancellation === 'closing' || cancellation === 'expired') {
         return {error, outcome: 'postponed', report: RELEASE};
     }
     const prefix = cancellation ? 'the time limit is over: ' : '';

@@ -2,13 +2,14 @@
 
 /** @import {Policy, Setup} from './setup.js' */
 import {JobsError} from './errors.js';
-import {REFRESH_MS} from './setup.js';
+import {LEVEL_0_8, REFRESH_MS} from './setup.js';
 
 const RENEWAL_MS = 1000;
 const RENEWALS_PER_TIMEOUT = 3;
 
 export class Policies {
     group = '';
+    haveLimits = false;
     renewalInterval = RENEWAL_MS;
     /** @type {Map<string, Policy>} */
     #byQueue = new Map();
@@ -32,6 +33,23 @@ export class Policies {
         return /** @type {Policy} */ (this.#byQueue.get(queue));
     }
 
+    get isolatesJobs() {
+        return this.#setup.knownLevel >= LEVEL_0_8;
+    }
+
+    /**
+     * Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout.
+     * @param {import('./held-job.js').HeldJob} job
+     */
+    expiry(job) {
+        const {isLimited, timeout, backoff} = this.of(job.queue);
+        if (!isLimited) {
+            return Infinity;
+        }
+        const doubled = timeout * 2 ** (job.attempt - 1);
+        return Math.max(timeout, Math.min(doubled, backoff));
+    }
+
     async refresh() {
         if (performance.now() - this.#readAt < REFRESH_MS) {
             return;
@@ -47,6 +65,7 @@ export class Policies {
         this.renewalInterval = Math.min(RENEWAL_MS, shortestTimeout / RENEWALS_PER_TIMEOUT);
         this.group = policies[0].group;
         this.#byQueue = new Map(policies.map(policy => [policy.queue, policy]));
+        this.haveLimits = policies.some(policy => policy.isLimited);
         this.#readAt = performance.now();
     }
 }

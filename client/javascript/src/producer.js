@@ -3,11 +3,13 @@
 /** @import {Command, NewJob} from './fields.js' */
 /** @import {Link} from './link.js' */
 /** @import {Setup} from './setup.js' */
+import {Calls} from './calls.js';
 import {checked} from './connection.js';
 import {hasCode, SendError} from './errors.js';
 import {addCommand, streamOf} from './fields.js';
 import {newName, ProducerNames} from './producer-names.js';
 import {missing} from './setup.js';
+import {Warnings} from './warnings.js';
 
 const BATCH_BYTES = 256 * 1024;
 const LONGEST_REQUEST_MS = 5000;
@@ -84,6 +86,7 @@ class Batch {
 }
 
 export class Producer {
+    calls = new Calls();
     #link;
     #setup;
     #names = new ProducerNames();
@@ -95,6 +98,7 @@ export class Producer {
     constructor(link, setup) {
         this.#link = link;
         this.#setup = setup;
+        this.warnings = new Warnings(link, setup);
     }
 
     /**
@@ -102,7 +106,12 @@ export class Producer {
      * @param {NewJob[]} jobs
      * @param {string} [deduplicationId]
      */
-    async send(jobs, deduplicationId) {
+    send(jobs, deduplicationId) {
+        return this.calls.track(this.#sendBatches(jobs, deduplicationId));
+    }
+
+    /** @param {NewJob[]} jobs @param {string} [deduplicationId] */
+    async #sendBatches(jobs, deduplicationId) {
         /** @type {string[]} */
         const ids = [];
         while (ids.length < jobs.length) {
@@ -123,6 +132,7 @@ export class Producer {
                 this.#names.put(batch.uncertain > 0 ? newName() : pooledName);
             }
         }
+        await this.warnings.onAdded(jobs);
         return ids;
     }
 

@@ -1,11 +1,13 @@
 // Repeats a worker's reads, reports and renewals through outages.
 
+import {DeferredRuns} from './deferred-runs.js';
 import {isRetriable} from './errors.js';
 import {Fetcher} from './fetcher.js';
 import {backOff, Link} from './link.js';
 import {Outages} from './outages.js';
 import {Renewer} from './renewer.js';
 import {Reporter} from './reporter.js';
+import {Watchdog} from './watchdog.js';
 
 /** Closing keeps this much time for deleting the consumers. */
 const DELETION_MS = 500;
@@ -15,14 +17,13 @@ export class Receiver {
     #isReading = false;
     #reads;
     #fetcher;
-    #renewer;
     #onFailure;
 
     /**
      * @param {import('./ledger.js').Ledger} ledger
      * @param {import('./policies.js').Policies} policies
      * @param {import('./settings.js').Settings} settings
-     * @param {{rotate: boolean, timeLimit: number}} options
+     * @param {{rotate: boolean} & import('./watchdog.js').Limits} options
      * @param {(error: Error) => void} onFailure gets each error that is not an outage
      */
     constructor(ledger, policies, settings, options, onFailure) {
@@ -31,11 +32,13 @@ export class Receiver {
         this.policies = policies;
         this.log = settings.log;
         this.outages = new Outages(this.name, this.log);
-        // Neither a blocked read nor a producer's large batch may hold up a report.
+        // No blocked read, large batch or transaction that waits for room may hold up a report or a renewal.
         this.link = new Link(settings);
+        this.transactions = new Link(settings);
         this.#reads = new Link(settings);
         this.#fetcher = new Fetcher(this.#reads, ledger, policies, options.rotate);
-        this.#renewer = new Renewer(this.link, ledger, policies, options.timeLimit);
+        this.watchdog = new Watchdog(ledger, policies, options);
+        this.deferredRuns = new DeferredRuns(ledger, this.log);
         this.#onFailure = onFailure;
     }
 
@@ -49,19 +52,21 @@ export class Receiver {
             }
         }
         void this.#readUntilClosing();
-        void this.repeat(new Reporter(this.link, this.ledger, this.policies));
-        void this.repeat(this.#renewer);
+        void this.#repeat(new Reporter(this.link, this.ledger, this.policies));
+        void this.#repeat(new Renewer(this.link, this.ledger, this.policies));
+        void this.#repeat(this.watchdog);
+        void this.#repeat(this.deferredRuns);
     }
 
     async #readUntilClosing() {
         this.#isReading = true;
-        await this.repeat(this.#fetcher, () => this.ledger.isClosing);
+        await this.#repeat(this.#fetcher, () => this.ledger.isClosing);
         this.#isReading = false;
         this.ledger.changed.notify();
     }
 
     /** @param {{step: (isOver: () => boolean) => Promise<void>}} loop */
-    async repeat(loop, isOver = () => this.hasEnded) {
+    async #repeat(loop, isOver = () => this.hasEnded) {
         let failures = 0;
         let answersAtFailure = -1;
         while (!isOver()) {
@@ -107,7 +112,9 @@ export class Receiver {
             await Promise.race([this.#deleteConsumers(), timeout]);
         }
         this.hasEnded = true;
+        this.ledger.abandon();
         this.link.close();
+        this.transactions.close();
         this.#reads.close();
         changed.notify();
     }

@@ -11,10 +11,13 @@ import {asMap, KEY, scheduledStream, TIME} from './fields.js';
  * @property {string} queue
  * @property {string} group
  * @property {number} timeout
+ * @property {number} backoff
  * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
  */
 
 export const REFRESH_MS = 60_000;
+/** The feature level with isolated jobs, skipped runs and limits without strict order. */
+export const LEVEL_0_8 = 10;
 const LEVEL = 9;
 const MAX_REMEMBERED = 10_000;
 
@@ -25,7 +28,7 @@ export function missing(stream, queue) {
 }
 
 /** @template T @param {import('../api.js').ErrorKind} kind @param {Promise<T>} request */
-async function unless(kind, request) {
+export async function unless(kind, request) {
     try {
         return await request;
     } catch (error) {
@@ -54,6 +57,9 @@ function newGroup(queue, group, options) {
     if (maxInFlight !== undefined) {
         policy.push('MAXPENDING', maxInFlight);
     }
+    if (options.strictOrder === false) {
+        policy.push('UNORDERED');
+    }
     if (orderBy !== undefined) {
         policy.push('ORDERBY', orderBy);
     }
@@ -65,6 +71,8 @@ function newGroup(queue, group, options) {
 }
 
 export class Setup {
+    /** The cluster's feature level as of the last check. */
+    knownLevel = 0;
     #link;
     /**
      * Concurrent sends share one request, and so keep their order.
@@ -113,19 +121,20 @@ export class Setup {
     /** @param {string} queue @param {string} [namedGroup] @returns {Promise<Policy>} */
     async policy(queue, namedGroup) {
         await this.checked(queue, false);
-        const groups = namedGroup ? [namedGroup] : await this.#groups(queue);
+        const groups = namedGroup ? [namedGroup] : await this.groups(queue);
         if (groups.length === 0) {
             throw new JobsError(`the queue '${queue}' has 0 consumer groups; declare it`, {kind: 'missing'});
         }
         if (groups.length > 1) {
             throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
         }
-        const {redeliver, maxdeliver, maxpending} = asMap(await this.#link.call('XINFO', 'CONFIG', queue, groups[0]));
+        const words = await this.#link.call('XINFO', 'CONFIG', queue, groups[0]);
+        const {redeliver, backoff = 0, maxdeliver, maxpending} = asMap(words);
         if (!redeliver || !maxdeliver) {
             const remedy = `queue create ${queue} --group ${groups[0]} --timeout 30s --attempts 5`;
             throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: ${remedy}`);
         }
-        return {queue, group: groups[0], timeout: Number(redeliver), isLimited: maxpending > 0};
+        return {queue, group: groups[0], timeout: Number(redeliver), backoff, isLimited: maxpending > 0};
     }
 
     /**
@@ -137,18 +146,23 @@ export class Setup {
         await this.#checkLevel();
         /** @type {Command[]} */
         const commands = [];
-        const exists = await this.#config(queue);
-        const groups = exists ? await unless('forbidden', this.#groups(queue)) : [];
+        const settings = await this.#config(queue);
+        const groups = settings ? await unless('forbidden', this.groups(queue)) : [];
         const group = options.group ?? groups?.[0] ?? 'workers';
         if (groups && !groups.includes(group)) {
+            if (options.strictOrder === false) {
+                this.#requireNewLevel('a limit without strict order');
+            }
             commands.push(...newGroup(queue, group, options));
         } else if (groups && (options.group || groups.length === 1)) {
             await this.#logDifferences(queue, group, options);
         }
-        if (!exists) {
+        const config = await unless('forbidden', this.#config(scheduledStream(queue)));
+        // After DEL, a scheduled job creates the stream again, but without its settings.
+        const wasDeleted = config && groups?.length === 0 && settings?.trimacked === undefined;
+        if (!settings || wasDeleted) {
             commands.push(['XCFGSET', queue, 'TRIMACKED', 0]);
         }
-        const config = await unless('forbidden', this.#config(scheduledStream(queue)));
         if (config) {
             checkPurpose(queue, config);
         } else if (config === null) {
@@ -168,8 +182,32 @@ export class Setup {
         }
     }
 
+    /**
+     * Chooses the overlap of a rule that may name none.
+     * @param {import('../api.js').Overlap} [chosen]
+     */
+    async overlap(chosen) {
+        await this.#checkLevel();
+        if (chosen === undefined) {
+            return this.knownLevel >= LEVEL_0_8 ? 'skip-if-waiting' : 'allow';
+        }
+        if (chosen !== 'allow') {
+            this.#requireNewLevel('skipping runs');
+        }
+        return chosen;
+    }
+
+    /** @param {string} feature */
+    #requireNewLevel(feature) {
+        if (this.knownLevel < LEVEL_0_8) {
+            const remedy = `upgrade all members to 0.8 or later, and run: level ${LEVEL_0_8}`;
+            throw new JobsError(`${feature} needs feature level ${LEVEL_0_8}; ${remedy}`);
+        }
+    }
+
     async #checkLevel() {
         const [level] = await this.#link.call('LEVEL');
+        this.knownLevel = level;
         if (level < LEVEL) {
             const remedy = `upgrade all members to 0.7 or later, and run: level ${LEVEL}`;
             throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; ${remedy}`);
@@ -186,14 +224,14 @@ export class Setup {
     }
 
     /** @param {string} queue @returns {Promise<string[]>} */
-    async #groups(queue) {
+    async groups(queue) {
         /** @type {any[][]} */
         const groups = await this.#link.call('XINFO', 'GROUPS', queue);
         return groups.map(group => String(asMap(group).name));
     }
 
     /** @param {string} queue @param {string} group @param {QueueOptions} options */
-    async #logDifferences(queue, group, {timeout, backoff, attempts, maxInFlight, orderBy, rate}) {
+    async #logDifferences(queue, group, {timeout, backoff, attempts, maxInFlight, strictOrder, orderBy, rate}) {
         const policy = await this.#link.call('XINFO', 'CONFIG', queue, group);
         const limits = rate ? await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL') : [];
         const actual = asMap([...policy, ...limits]);
@@ -202,6 +240,7 @@ export class Setup {
             backoff,
             maxdeliver: attempts,
             maxpending: maxInFlight,
+            unordered: strictOrder === false ? 1 : undefined,
             orderby: orderBy,
             rate: rate?.jobs,
             'rate-ms': rate?.per,

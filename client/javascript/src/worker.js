@@ -2,7 +2,7 @@
 
 /** @import * as api from '../api.js' */
 import {JobsError, kindOf} from './errors.js';
-import {checkOptions, millis} from './fields.js';
+import {checkOptions, millis, refuseExtra} from './fields.js';
 import {isInHandler, JobRun} from './job-run.js';
 import {Ledger} from './ledger.js';
 import {Policies} from './policies.js';
@@ -10,16 +10,22 @@ import {Receiver} from './receiver.js';
 
 // When the steps of closing end, after the grace period.
 const HANDLERS_END_MS = 2000;
-const CLOSING_END_MS = 4500;
+export const CLOSING_END_MS = 4500;
+
+export const DEFAULT_GRACE_MS = 20_000;
 
 /** @param {api.WorkerOptions} options */
 function withDefaults(options) {
-    checkOptions(options, 'concurrency rotate timeLimit gracePeriod onResult');
-    const {concurrency = 1, rotate = false, timeLimit = Infinity, gracePeriod = 20_000, onResult} = options;
+    checkOptions(options, 'concurrency rotate timeLimit failWhenHung gracePeriod onResult');
+    const {concurrency = 1, rotate = false, timeLimit = Infinity, failWhenHung = false, onResult} = options;
+    const {gracePeriod = DEFAULT_GRACE_MS} = options;
     if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > 10_000 || millis(timeLimit) === 0) {
         throw new RangeError('the concurrency must be a number from 1 to 10,000, and a time limit must be positive');
     }
-    return {concurrency, rotate, timeLimit, gracePeriod: millis(gracePeriod), onResult};
+    if (failWhenHung && timeLimit === Infinity) {
+        throw new RangeError('failWhenHung needs a time limit');
+    }
+    return {concurrency, rotate, timeLimit, failWhenHung, gracePeriod: millis(gracePeriod), onResult};
 }
 
 /** @implements {api.Worker} */
@@ -32,6 +38,7 @@ export class Worker {
     /** @type {Error | undefined} */
     #failure;
     #options;
+    #warnings;
     /** @type {Ledger} */
     #ledger;
     /** @type {Receiver} */
@@ -42,12 +49,18 @@ export class Worker {
      * @param {api.WorkerOptions} options
      * @param {import('./settings.js').Settings} settings
      * @param {import('./setup.js').Setup} setup
+     * @param {import('./warnings.js').Warnings} warnings
      */
-    constructor(queues, options, settings, setup) {
+    constructor(queues, options, settings, setup, warnings) {
+        this.#warnings = warnings;
         this.#options = withDefaults(options);
         this.#ledger = new Ledger(this.#options.concurrency, held => this.#startRun(held), settings.log);
         const policies = new Policies(setup, queues);
         this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, error => this.#fail(error));
+    }
+
+    get gracePeriod() {
+        return this.#options.gracePeriod;
     }
 
     get state() {
@@ -64,11 +77,12 @@ export class Worker {
     }
 
     get problem() {
-        return this.#failure?.message ?? this.#receiver.outages.cause;
+        return this.#failure?.message ?? this.#receiver.outages.cause ?? this.#receiver.deferredRuns.problem;
     }
 
-    /** @param {api.Handler} handler */
-    async start(handler) {
+    /** @param {api.Handler} handler @param {unknown[]} extra */
+    async start(handler, ...extra) {
+        refuseExtra(extra, 'pass the options to worker');
         if (typeof handler !== 'function' || this.#handler) {
             throw new TypeError('a worker needs a function as its handler, and can be started only once');
         }
@@ -82,13 +96,13 @@ export class Worker {
         return this;
     }
 
-    /** @param {api.Handler} handler */
-    async run(handler) {
+    /** @param {api.Handler} handler @param {unknown[]} extra */
+    async run(handler, ...extra) {
         const stop = () => this.stop();
         process.on('SIGTERM', stop);
         process.on('SIGINT', stop);
         try {
-            await this.start(handler);
+            await this.start(handler, ...extra);
             await this.ended;
         } finally {
             process.off('SIGTERM', stop);
@@ -118,7 +132,7 @@ export class Worker {
     /** @param {import('./held-job.js').HeldJob} held */
     #startRun(held) {
         const handler = /** @type {api.Handler} */ (this.#handler);
-        const run = new JobRun(held, this.#receiver, this.#options.onResult);
+        const run = new JobRun(held, this.#receiver, this.#options.onResult, this.#warnings);
         queueMicrotask(() => run.run(handler));
         return run.context.controller;
     }
@@ -132,11 +146,19 @@ export class Worker {
         }
     }
 
+    /** @param {import('./held-job.js').HeldJob} job */
+    #holdsUpClosing(job) {
+        if (job.state === 'hung' && this.#receiver.watchdog.hasGivenUp) {
+            return false;
+        }
+        return job.isActive || job.state === 'deferred';
+    }
+
     async #drain() {
         const ledger = this.#ledger;
         const {gracePeriod} = this.#options;
         const graceEnd = performance.now() + gracePeriod;
-        const isIdle = () => ledger.select(job => job.isActive).length === 0;
+        const isIdle = () => ledger.select(job => this.#holdsUpClosing(job)).length === 0;
         await ledger.changed.wait(isIdle, gracePeriod);
         ledger.cancelAll();
         await ledger.changed.wait(isIdle, graceEnd + HANDLERS_END_MS - performance.now());

@@ -10,6 +10,7 @@ import {Link, requireBefore} from '../src/link.js';
 export const FIELDS = {to: 'ada'};
 export const REPORTS = 'XACK|XNACK|MULTI';
 export const LOST_REPLY = new JobsError('UNCERTAIN no reply');
+export const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
 
 /** @type {api.Handler} */
 export const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});

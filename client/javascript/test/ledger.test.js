@@ -13,8 +13,9 @@ class Scenario {
     names = [];
     sentRenewals = new Map();
     now = 0;
+    permit = {isFree: true};
     /** @type {Ledger} */
-    ledger = new Ledger(2, this.start.bind(this), {warn() {}}, () => this.now);
+    ledger = new Ledger(2, this.start.bind(this), {warn() {}}, () => this.now, this.permit);
 
     /** @param {string[]} words */
     answer(words) {
@@ -25,6 +26,10 @@ class Scenario {
                 return this.ledger.reports().map(each => `${each.job.id}:${each.report.kind}${this.at(each.consumer)}`);
             case 'renewals':
                 return this.ledger.renewals().map(each => each.job.id + this.at(each.consumer));
+            case 'permit':
+                return [this.permit.isFree ? 'free' : 'taken'];
+            case 'blocked':
+                return this.ledger.blockedQueues();
             case 'starts':
                 return this.runs.map(run => run.id);
             case 'signaled':
@@ -46,6 +51,15 @@ class Scenario {
                 return ledger.endRead();
             case 'deliver':
                 return ledger.onDelivered(words.map(id => new HeldJob('mail', id, {}, String(this.names.at(-1)))));
+            case 'isolate':
+                assert.ok(ledger.acquirePermit());
+                return ledger.onIsolatedRead(words.map(id => new HeldJob('mail', id, {}, String(this.names.at(-1)))));
+            case 'defer':
+                return ledger.defer(job, Number(words[1]) << 20);
+            case 'expire':
+                return ledger.expire(() => 30_000);
+            case 'abandon':
+                return ledger.abandon();
             case 'leave':
                 return ledger.leaveHandler(job);
             case 'end':

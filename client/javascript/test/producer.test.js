@@ -100,3 +100,38 @@ test('an error has a kind that decides on retries', async t => {
         assert.equal(result, expected, text);
     }
 });
+
+test('runs are skipped from level 10', async t => {
+    const {link, mail} = scripted(t);
+    await assert.rejects(mail.repeat('k', {every: 1000, overlap: 'skip-if-waiting'}, FIELDS), /run: level 10/);
+    link.always('LEVEL', [10]);
+    await mail.repeat('k', {every: 1000}, FIELDS);
+    await mail.repeat('k', {every: 1000, overlap: 'allow'}, FIELDS);
+    await mail.repeat('k', {cron: '@daily', zone: 'utc', overlap: 'skip-if-unfinished'}, FIELDS);
+    const endings = link.requests('XADD').map(request => words(request).at(-3));
+    assert.deepEqual(endings, ['skip-if-waiting', '1s', 'skip-if-unfinished']);
+});
+
+test('a send succeeds if the policy cannot be read', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XINFO GROUPS|XINFO CONFIG mail workers', new JobsError('NOPERM no right'));
+    assert.deepEqual([await mail.send(FIELDS), await mail.send(FIELDS)], ['1-0', '1-0']);
+    assert.equal(link.requests('XINFO GROUPS').length, 1);
+});
+
+test('an argument that a call does not take is refused', async t => {
+    const {link, jobs, mail} = scripted(t);
+    /** @type {any} */
+    const handler = () => {};
+    await assert.rejects(mail.send(FIELDS, {delay: 5000}), /sendIn/);
+    await assert.rejects(mail.sendAll([FIELDS], 5000), /sendIn/);
+    await assert.rejects(mail.sendIn(5000, FIELDS, {attempts: 3}), /declare/);
+    assert.throws(() => jobs.worker(mail, handler), /start or run/);
+    assert.throws(() => jobs.worker(mail, {}, handler), /start or run/);
+    await assert.rejects(jobs.worker(mail).start(handler, {concurrency: 8}), /options to worker/);
+    assert.deepEqual(link.requests(''), []);
+
+    await Promise.all([FIELDS].map(mail.send, mail));
+    await mail.send(FIELDS, {delay: undefined});
+    assert.equal(link.requests('XADD').length, 2);
+});

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {JobsError, Postpone, Reject, Retry} from '../src/index.js';
-import {FIELDS, LOST_REPLY, REPORTS, scripted, until, wait} from '../test-support/scripted-link.js';
+import {delivery, FIELDS, LOST_REPLY, REPORTS, scripted, until, wait} from '../test-support/scripted-link.js';
 
 test('a success is acknowledged', async t => {
     const {link, reportsOf} = scripted(t);
@@ -13,7 +13,7 @@ test('a success is acknowledged', async t => {
 
 test('under a limit, only the owner acknowledges', async t => {
     const {link, reportsOf} = scripted(t);
-    link.policy('maxpending', 5);
+    link.policy('maxpending', 5, 'redeliver', 60_000);
     assert.deepEqual(await reportsOf(() => {}), ['XACK mail workers IFOWNER c1 1-0']);
 });
 
@@ -97,4 +97,23 @@ test('run ends with the kind of its cause', async t => {
     const {link, newWorker} = scripted(t);
     link.always('XREADGROUP', new JobsError('NOGROUP no such group'));
     await assert.rejects(newWorker().run(wait), {kind: 'missing'});
+});
+
+test('a process runs one isolated job at a time', async t => {
+    const {link, newWorker} = scripted(t);
+    link.always('LEVEL', [10]);
+    link.once('XREADGROUP .* ISOLATED', delivery('mail', '1-0'));
+    const first = await newWorker().start(wait);
+    await link.waitFor('XCLAIM');
+    await newWorker().start(wait);
+    await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >');
+    assert.deepEqual(link.requests('.* ISOLATED'), ['XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >']);
+    await first.close();
+    await link.waitFor('XREADGROUP GROUP workers c2 ISOLATED');
+});
+
+test('below level 10, nothing is isolated', async t => {
+    const {link, reportsOf} = scripted(t);
+    await reportsOf(() => {});
+    assert.deepEqual(link.requests('.*ISOLATED'), []);
 });

@@ -17,6 +17,7 @@ from quorumlog._settings import Settings
 FIELDS = {"to": "ada"}
 REPORTS = "XACK|XNACK|MULTI"
 LOST_REPLY = JobsError("UNCERTAIN no reply")
+RELEASED = "XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0"
 
 
 def until(condition: Callable[[], object]) -> None:

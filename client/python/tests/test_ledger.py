@@ -8,6 +8,7 @@ import shared_cases
 from quorumlog import Job
 from quorumlog._held_job import IN_HANDLER, HeldJob, Renewal
 from quorumlog._ledger import Ledger
+from quorumlog._permit import Permit
 from quorumlog._report import Report
 
 
@@ -17,7 +18,8 @@ class Scenario:
         self.names: list[str] = []
         self.sent_renewals: dict[str, Renewal] = {}
         self.now = 0
-        self.ledger = Ledger(2, self.start, lambda: self.now)
+        self.permit = Permit()
+        self.ledger = Ledger(2, self.start, lambda: self.now, self.permit)
         self.apply(["begin-read"])
 
     def answer(self, words: list[str]) -> list[str]:
@@ -28,6 +30,10 @@ class Scenario:
                 return [f"{job.id}:{report.kind}{self.at(name)}" for job, name, report in self.ledger.reports()]
             case ["renewals"]:
                 return [each.job.id + self.at(each.consumer) for each in self.ledger.renewals()]
+            case ["permit"]:
+                return ["taken" if self.permit.lock.locked() else "free"]
+            case ["blocked"]:
+                return list(self.ledger.blocked_queues())
             case ["starts"]:
                 return [run.id for run in self.runs]
             case ["signaled"]:
@@ -46,6 +52,15 @@ class Scenario:
                 ledger.end_read()
             case ["deliver", *ids]:
                 ledger.on_delivered([HeldJob("mail", job_id, {}, self.names[-1]) for job_id in ids])
+            case ["isolate", *ids]:
+                assert ledger.acquire_permit()
+                ledger.on_isolated_read([HeldJob("mail", job_id, {}, self.names[-1]) for job_id in ids])
+            case ["defer", job_id, mebibytes]:
+                ledger.defer(self.held(job_id), int(mebibytes) << 20)
+            case ["expire"]:
+                ledger.expire(lambda job: 30)
+            case ["abandon"]:
+                ledger.abandon()
             case ["leave", job_id]:
                 ledger.leave_handler(self.held(job_id))
             case ["end", job_id, kind]:

@@ -81,3 +81,16 @@ class ProducerTest(ScriptedTest):
             except SendError as error:
                 result = f"{error.kind} final"
             self.assertEqual(expected, result, text)
+
+    def test_runs_are_skipped_from_level_10(self) -> None:
+        with self.assertRaisesRegex(SendError, "run: level 10"):
+            self.mail.repeat("k", FIELDS, every=1, overlap="skip-if-waiting")
+        self.link.always("LEVEL", [10])
+        for overlap in (None, "allow", "skip-if-unfinished"):
+            self.mail.repeat("k", FIELDS, every=1, overlap=overlap)
+        self.assertEqual(["skip-if-waiting", "1s", "skip-if-unfinished"], [words[-3] for words in self.sent()])
+
+    def test_send_succeeds_if_the_policy_cannot_be_read(self) -> None:
+        self.link.always("XINFO GROUPS|XINFO CONFIG mail workers", JobsError("NOPERM no right"))
+        self.assertEqual(["1-0", "1-0"], [self.mail.send(FIELDS), self.mail.send(FIELDS)])
+        self.assertEqual(1, len(self.link.requests("XINFO GROUPS")))

@@ -1,6 +1,6 @@
 """A worker's reads, reports and renewals."""
 
-from scripted_link import FIELDS, LOST_REPLY, REPORTS, ScriptedTest, raising, until, wait
+from scripted_link import FIELDS, LOST_REPLY, REPORTS, ScriptedTest, delivery, raising, until, wait
 
 from quorumlog import JobsError, Postpone, Reject, Retry
 
@@ -11,7 +11,7 @@ class ReceiverTest(ScriptedTest):
         self.assertEqual(["XGROUP DELCONSUMER mail workers c1"], self.link.requests("XGROUP"))
 
     def test_under_a_limit_only_the_owner_acknowledges(self) -> None:
-        self.link.policy("maxpending", 5)
+        self.link.policy("maxpending", 5, "redeliver", 60_000)
         self.assertEqual(["XACK mail workers IFOWNER c1 1-0"], self.reports_of(lambda job: None))
 
     def test_failure_is_not_acknowledged(self) -> None:
@@ -78,3 +78,17 @@ class ReceiverTest(ScriptedTest):
         with self.assertRaises(JobsError) as caught:
             self.worker().run(wait)
         self.assertEqual("missing", caught.exception.kind)
+
+    def test_process_runs_one_isolated_job_at_a_time(self) -> None:
+        self.link.always("LEVEL", [10])
+        self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "1-0"))
+        with self.worker().start(wait):
+            self.link.wait_for("XCLAIM")
+            self.worker().start(wait)
+            self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >")
+            self.assertEqual(["XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"], self.link.requests(".* ISOLATED"))
+        self.link.wait_for("XREADGROUP GROUP workers c2 ISOLATED")
+
+    def test_below_level_10_nothing_is_isolated(self) -> None:
+        self.reports_of(lambda job: None)
+        self.assertEqual([], self.link.requests(".*ISOLATED"))

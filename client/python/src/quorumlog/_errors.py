@@ -1,7 +1,7 @@
 """The exceptions that the library raises, and those that a handler raises."""
 
 from collections.abc import Sequence
-from typing import Literal
+from typing import Any, Literal
 
 from ._fields import Duration, seconds
 
@@ -59,7 +59,17 @@ class SendError(JobsError):
         self.uncertain = uncertain
 
 
-class Retry(Exception):
+class _Delayed(Exception):
+    def __reduce__(self) -> tuple[Any, ...]:
+        """By default, unpickling calls the constructor with `args`, which need not fit it or that of a subclass."""
+        return _restore, (type(self), self.args), self.__dict__
+
+
+def _restore(error_type: type[Exception], args: tuple[object, ...]) -> Exception:
+    return error_type.__new__(error_type, *args)
+
+
+class Retry(_Delayed):
     """Fails this attempt, and retries after a delay of at most 366 days. A negative one means now."""
 
     def __init__(self, delay: Duration, reason: str = "retry") -> None:
@@ -67,7 +77,7 @@ class Retry(Exception):
         self.delay = seconds(delay)
 
 
-class Postpone(Exception):
+class Postpone(_Delayed):
     """Runs the job again after such a delay without using an attempt, as after an HTTP 429."""
 
     def __init__(self, delay: Duration) -> None:

@@ -3,7 +3,7 @@
 import time
 
 from ._errors import JobsError, has_code
-from ._fields import as_map
+from ._fields import Command, Word, as_map
 from ._held_job import HeldJob
 from ._ledger import Ledger
 from ._link import Link
@@ -11,6 +11,7 @@ from ._policies import Policies
 from ._report import RELEASE
 
 _BLOCK = 1
+_ISOLATED_PAUSE = 0.95  # A little less than that, so that an idle worker asks for an isolated job after each read.
 _GATHER = 0.001  # Jobs that came together often end together, and one read should replace them all.
 _LATE_READ = 3  # After so many seconds, no read under a retired name is still waiting on a node.
 _PAGE = 1000
@@ -24,11 +25,12 @@ class Fetcher:
         self._rotates = rotates
         self._order = policies.queues
         self._next_recovery = 0.0
+        self._next_isolated = 0.0
 
     def step(self) -> None:
         ledger = self._ledger
         self._policies.refresh()
-        ledger.wait(lambda: ledger.free_slots() or ledger.is_closing, _BLOCK)
+        ledger.wait(lambda: (ledger.free_slots() and self._readable_queues()) or ledger.is_closing, _BLOCK)
         if time.monotonic() >= self._next_recovery and not ledger.is_closing:
             self.recover()
             self._next_recovery = time.monotonic() + _BLOCK
@@ -36,14 +38,38 @@ class Fetcher:
         consumer = ledger.begin_read()
         try:
             free = ledger.free_slots()
-            if free:
-                ledger.on_delivered(self._read(consumer, free))
+            queues = self._readable_queues()
+            if not free or not queues:
+                return
+            if self._policies.isolates_jobs and time.monotonic() >= self._next_isolated and ledger.acquire_permit():
+                self._read_isolated(consumer, queues)
+            else:
+                self._read_batch(consumer, queues, free)
         finally:
             ledger.end_read()
 
-    def _read(self, consumer: str, most: int) -> list[HeldJob]:
-        options = ("MAXCOUNT", most, "BLOCK", _BLOCK * 1000)
-        streams = self._order + [">"] * len(self._order)
+    def _readable_queues(self) -> list[str]:
+        blocked = self._ledger.blocked_queues()
+        return [queue for queue in self._order if queue not in blocked]
+
+    def _read_isolated(self, consumer: str, queues: list[str]) -> None:
+        jobs = []
+        try:
+            jobs = self._read(consumer, ["ISOLATED"], queues)
+        finally:
+            self._ledger.on_isolated_read(jobs)
+            # A crash isolates several jobs, so after one of them, the next is asked for without this pause.
+            if not jobs:
+                self._next_isolated = time.monotonic() + _ISOLATED_PAUSE
+
+    def _read_batch(self, consumer: str, queues: list[str], most: int) -> None:
+        options: list[Word] = ["MAXCOUNT", most, "BLOCK", _BLOCK * 1000]
+        if self._policies.isolates_jobs:
+            options.append("SKIPISOLATED")
+        self._ledger.on_delivered(self._read(consumer, options, queues))
+
+    def _read(self, consumer: str, options: Command, queues: list[str]) -> list[HeldJob]:
+        streams = queues + [">"] * len(queues)
         try:
             reply = self._link.call(
                 "XREADGROUP", "GROUP", self._policies.group, consumer, *options, "STREAMS", *streams

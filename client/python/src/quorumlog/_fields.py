@@ -85,6 +85,10 @@ class NewJob:
     def stream(self) -> str:
         return self.queue if self.time is None else scheduled_stream(self.queue)
 
+    def has(self, field: str) -> bool:
+        reserved = {TIME: self.time, KEY: self.key}
+        return field in self.fields or reserved.get(field) is not None
+
     def size(self) -> int:
         """An upper bound on the bytes of its command."""
         return 512 + sum(32 + 4 * len(name) + len(value) for name, value in self.fields.items())

@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 from ._errors import Canceled
 from ._fields import KEY, TIME, Duration, Fields, NewJob, encode, seconds, time_text
+from ._follow_ups import FollowUps
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
 
@@ -18,7 +19,7 @@ class Job:
     """One run of a job.
 
     `fields` has its fields as bytes, and `key` the key under which it was scheduled. `canceled` is set when the handler
-    should stop, because it has lost the job, or its time limit or the grace period is over.
+    should stop, because it has lost the job or can't renew it, or its time limit or the grace period is over.
     """
 
     def __init__(self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int]) -> None:
@@ -29,7 +30,7 @@ class Job:
         self.canceled = threading.Event()
         self._time = stored.get(TIME, b"").decode(errors="replace")
         self._attempt = attempt
-        self._follow_ups: list[NewJob] = []
+        self._follow_ups = FollowUps()
         self._has_ended = False
 
     @staticmethod
@@ -60,17 +61,20 @@ class Job:
             raise Canceled(f"{self} is canceled")
 
     def follow_up(self, queue: str, fields: Fields, *, delay: Duration | None = None) -> None:
-        """Adds a job if the handler returns. That is atomic with finishing this job, so it happens once."""
+        """Adds a job if the handler returns. That is atomic with finishing this job, so it happens once.
+
+        It raises a JobsError beyond 19,999 follow-ups or 10 MiB.
+        """
         if self._has_ended:
             raise RuntimeError(f"the handler of {self} has ended, so it can't add a follow-up job")
         if not isinstance(queue, str):
             raise TypeError("a follow-up job needs the name of its queue")
-        self._follow_ups.append(NewJob(queue, encode(fields), None if delay is None else time_text(delay)))
+        self._follow_ups.add(NewJob(queue, encode(fields), None if delay is None else time_text(delay)))
 
     @property
     def follow_ups(self) -> list["Job"]:
         """The follow-up jobs so far, for a test."""
-        return [Job(job.queue, "0-1", job.fields, lambda: 1) for job in self._follow_ups]
+        return [Job(job.queue, "0-1", job.fields, lambda: 1) for job in self._follow_ups.jobs]
 
     def __repr__(self) -> str:
         return f"job {self.id} of {self.queue!r}"
@@ -92,7 +96,8 @@ class ScheduledJob:
 
     job: Job
     next_run: datetime | None
-    rule: str | None
+    rule: str | None  # This lacks the overlap.
+    skipped_runs: int = 0  # How many runs a recurring job has skipped since it last added one.
 
 
 def utc(unix_ms: int) -> datetime:

@@ -1,6 +1,7 @@
 """The library's entry point."""
 
 import threading
+import time
 import weakref
 from collections.abc import Callable, Sequence
 
@@ -11,7 +12,7 @@ from ._producer import Producer
 from ._queue import Queue
 from ._settings import Settings
 from ._setup import Setup
-from ._worker import Worker, is_in_handler
+from ._worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
 
 
 class Jobs:
@@ -47,6 +48,7 @@ class Jobs:
         backoff: Duration | None = None,
         attempts: int | None = None,
         max_in_flight: int | None = None,
+        strict_order: bool = True,
         order_by: str | None = None,
         rate: tuple[int, Duration] | None = None,
     ) -> Queue:
@@ -56,12 +58,16 @@ class Jobs:
         the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead letter. `max_in_flight` and
         `rate`, a number of jobs and a span, limit all workers together. Jobs with the same value in the field
         `order_by` run one at a time, and in order.
+
+        A `max_in_flight` of 1 means strict order, so a failed or postponed job stops the queue until its next run. With
+        `strict_order=False`, which needs feature level 10, later jobs overtake it.
         """
         given: dict[str, str | int | None] = {
             "redeliver": None if timeout is None else millis(timeout),
             "backoff": None if backoff is None else millis(backoff),
             "maxdeliver": attempts,
             "maxpending": max_in_flight,
+            "unordered": None if strict_order else 1,
             "orderby": order_by,
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
@@ -79,24 +85,36 @@ class Jobs:
         concurrency: int = 1,
         rotate: bool = False,
         time_limit: Duration | None = None,
-        grace_period: Duration = 20,
+        fail_when_hung: bool = False,
+        grace_period: Duration = DEFAULT_GRACE_PERIOD,
         on_result: Callable[[JobResult], object] = lambda result: None,
     ) -> Worker:
         """Prepares a worker. Earlier queues have priority, unless `rotate` makes them take turns.
 
         A handler is canceled after the time limit, and when closing has waited for the grace period. `on_result` hears
-        of each run's end, in the handler's thread.
+        of each run's end, in the handler's thread, unless the job's follow-ups had to wait.
+
+        With `fail_when_hung`, the worker fails once handlers that ignore their time limit have held every slot for a
+        further grace period. `run` then raises, so that the process can exit and be restarted.
         """
         limit = None if time_limit is None else seconds(time_limit)
         if not queues or not 1 <= concurrency <= 10_000 or (limit is not None and limit <= 0):
             raise ValueError("a worker needs a queue, a concurrency from 1 to 10,000, and no time limit below 0")
-        worker = Worker(queues, concurrency, rotate, limit, max(0, seconds(grace_period)), on_result)
+        if fail_when_hung and limit is None:
+            raise ValueError("fail_when_hung needs a time limit")
+        worker = Worker(queues, concurrency, rotate, limit, max(0, seconds(grace_period)), on_result, fail_when_hung)
         self._workers.add(worker)
         return worker
 
     def close(self) -> None:
-        """Closes its workers, and then its connections. In a handler, it does not wait for that."""
+        """Closes its workers, waits for the sends in flight, and closes its connections.
+
+        It returns at most five seconds after the workers' longest grace period, or after the default one if it has no
+        worker. In a handler, it does not wait.
+        """
         workers = list(self._workers)
+        grace_period = max((worker._grace_period for worker in workers), default=DEFAULT_GRACE_PERIOD)
+        deadline = time.monotonic() + grace_period + CLOSING_END
         for worker in workers:
             worker.stop()
         if is_in_handler():
@@ -104,6 +122,7 @@ class Jobs:
             return
         for worker in workers:
             worker.close()
+        self._producer.calls.wait(deadline)
         self._link.close()
 
     def __enter__(self) -> "Jobs":

@@ -5,15 +5,21 @@ import socket
 import threading
 import time
 import uuid
+from collections import defaultdict
 from collections.abc import Callable, Iterable
 
-from ._held_job import IN_HANDLER, WITH_SLOT, Cancellation, HeldJob, PendingReport, Renewal, State
+from ._held_job import EXPLANATIONS, IN_HANDLER, WITH_SLOT, Cancellation, HeldJob, PendingReport, Renewal, State
 from ._job import Job
 from ._link import log
+from ._permit import PROCESS_PERMIT, Permit
 from ._report import RELEASE, Report
 
 _STOP_TIME = 5  # How long a handler may take to stop after its time limit.
 _HELD_PER_SLOT = 4  # This bounds the reports that an outage piles up.
+
+# With so many deferred jobs or bytes, a queue is no longer read.
+_MAX_DEFERRED_JOBS = 1000
+_MAX_DEFERRED_BYTES = 64 << 20
 
 
 def _new_name() -> str:
@@ -23,7 +29,11 @@ def _new_name() -> str:
 
 class Ledger:
     def __init__(
-        self, slots: int, starter: Callable[[HeldJob], Job], clock: Callable[[], float] = time.monotonic
+        self,
+        slots: int,
+        starter: Callable[[HeldJob], Job],
+        clock: Callable[[], float] = time.monotonic,
+        permit: Permit = PROCESS_PERMIT,
     ) -> None:
         """The starter makes another thread run a job."""
         self.slots = slots
@@ -31,6 +41,9 @@ class Ledger:
         self.retired: dict[str, float] = {}  # The names under which it no longer reads, and since when.
         self._starter = starter
         self._clock = clock
+        self._permit = permit
+        self._isolated: HeldJob | None = None  # The job that holds the permit.
+        self._deferred_bytes: dict[HeldJob, int] = {}
         self._changed = threading.Condition()
         self._held: dict[tuple[str, str], HeldJob] = {}
         self._removed_during_read: set[tuple[str, str]] = set()
@@ -57,8 +70,19 @@ class Ledger:
         if self.is_closing or self._has_unconfirmed_reports:
             return 0
         busy = self.select(lambda job: job.state in WITH_SLOT or job.ownership == "redelivered")
-        room = _HELD_PER_SLOT * self.slots - len(self._held)
+        room = _HELD_PER_SLOT * self.slots - len(self._held) + len(self._deferred_bytes)
         return max(0, min(self.slots - len(busy), room))
+
+    def blocked_queues(self) -> set[str]:
+        """Returns the queues that must not be read, because too many of their jobs are deferred."""
+        sizes_by_queue = defaultdict(list)
+        for job, size in self._deferred_bytes.copy().items():
+            sizes_by_queue[job.queue].append(size)
+        return {
+            queue
+            for queue, sizes in sizes_by_queue.items()
+            if len(sizes) >= _MAX_DEFERRED_JOBS or sum(sizes) >= _MAX_DEFERRED_BYTES
+        }
 
     def begin_read(self) -> str:
         """Returns the consumer's name."""
@@ -78,6 +102,7 @@ class Ledger:
             for delivered in jobs:
                 key = (delivered.queue, delivered.id)
                 job = self._held.setdefault(key, delivered)
+                job.renewed_at = self._clock()
                 if job is not delivered:
                     self._on_redelivered(job, delivered.consumer)
                 elif self._may_start(job) and key not in self._removed_during_read:
@@ -89,9 +114,12 @@ class Ledger:
     def _on_redelivered(self, job: HeldJob, name: str) -> None:
         job.consumer = name
         job.deliveries += 1
+        job.attempt = 0
         if job.state == "waiting":
             self._wait_or_release(job)
-        elif job.state != "running":
+        elif job.state in ("running", "deferred"):
+            job.ownership = "owned"
+        else:
             job.ownership = "redelivered"
 
     def _may_start(self, job: HeldJob) -> bool:
@@ -104,6 +132,27 @@ class Ledger:
             job.state = "waiting"
         else:
             self._begin_report(job, RELEASE)
+
+    # Isolated jobs.
+
+    def acquire_permit(self) -> bool:
+        """If it returns True, `on_isolated_read` must follow."""
+        return self._permit.lock.acquire(blocking=False)
+
+    def on_isolated_read(self, jobs: list[HeldJob]) -> None:
+        """Passes the permit to the job that the read has delivered, if there is one."""
+        with self._changed:
+            self.on_delivered(jobs)
+            job = self._held[jobs[0].queue, jobs[0].id] if jobs else None
+            if job is None or job.state == "deferred" or self.is_closing:
+                self._permit.lock.release()
+            else:
+                self._isolated = job
+
+    def _release_permit(self, job: HeldJob) -> None:
+        if job is self._isolated:
+            self._isolated = None
+            self._permit.lock.release()
 
     # Runs.
 
@@ -120,9 +169,20 @@ class Ledger:
             job.run._has_ended = True
             return job.cancellation
 
+    def defer(self, job: HeldJob, size: int) -> None:
+        """Frees the slot and the permit of a job whose follow-ups must wait, which can take days."""
+        with self._changed:
+            job.state = "deferred"
+            if job.ownership == "redelivered":
+                job.ownership = "owned"
+            self._deferred_bytes[job] = size
+            self._release_permit(job)
+            self._changed.notify_all()
+
     def end_run(self, job: HeldJob, report: Report | None) -> None:
         """Frees the job's slot. The report is None if the cluster needs none."""
         with self._changed:
+            self._deferred_bytes.pop(job, None)
             if report is None:
                 self._complete(job)
             else:
@@ -136,18 +196,25 @@ class Ledger:
             return
         job.cancellation = cause
         job.run.canceled.set()
-        if cause == "lost":
-            log.warning("this worker has lost %s, and cancels its handler", job)
+        log.warning("the handler of %s is canceled, because %s", job, EXPLANATIONS[cause])
 
     def enforce(self, time_limit: float) -> None:
         with self._changed:
-            for job in self.in_state("running", "canceled"):
+            for job in self.in_state(*IN_HANDLER):
                 excess = self._clock() - job.started - time_limit
                 if excess >= 0:
                     self._cancel(job, "time-limit")
-                if excess > _STOP_TIME:
+                    self._release_permit(job)
+                if job.state == "canceled" and excess > _STOP_TIME:
                     job.state = "hung"
                     log.warning("the handler of %s ignores its time limit, so the job is no longer renewed", job)
+
+    def expire(self, expiry: Callable[[HeldJob], float]) -> None:
+        """Cancels the handlers whose job has gone without a renewal for its expiry time."""
+        with self._changed:
+            for job in self.in_state("running"):
+                if self._clock() - job.renewed_at >= expiry(job):
+                    self._cancel(job, "expired")
 
     # Reports.
 
@@ -186,6 +253,7 @@ class Ledger:
             key = (job.queue, job.id)
             del self._held[key]
             self._removed_during_read.add(key)
+            self._release_permit(job)
         self._changed.notify_all()
 
     def set_unconfirmed_reports(self, exist: bool) -> None:
@@ -198,7 +266,7 @@ class Ledger:
     def renewals(self) -> list[Renewal]:
         with self._changed:
             jobs = self.select(lambda job: job.ownership != "lost" and job.state != "hung")
-            return [Renewal(job, job.consumer, job.deliveries, job.state) for job in jobs]
+            return [Renewal(job, job.consumer, job.deliveries, job.state, self._clock()) for job in jobs]
 
     def on_renewal(self, renewal: Renewal, is_owned: bool) -> None:
         job = renewal.job
@@ -207,7 +275,9 @@ class Ledger:
                 return
             if not is_owned:
                 self._on_lost(job)
-            elif renewal.state == "waiting" and job.state == "waiting":
+                return
+            job.renewed_at = renewal.sent_at
+            if renewal.state == "waiting" and job.state == "waiting":
                 self._start(job)
 
     def _on_lost(self, job: HeldJob) -> None:
@@ -239,3 +309,11 @@ class Ledger:
         with self._changed:
             for job in self._held.values():
                 self._cancel(job, "closing")
+
+    def abandon(self) -> None:
+        """Gives up the jobs that are left at the end of closing."""
+        with self._changed:
+            for job in self._held.values():
+                self._release_permit(job)
+                if job.state in IN_HANDLER:
+                    log.warning("the handler of %s has not stopped, so the job times out", job)

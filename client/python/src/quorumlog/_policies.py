@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from ._errors import JobsError
 from ._queue import Queue
-from ._setup import REFRESH, Policy
+from ._setup import LEVEL_0_8, REFRESH, Policy
 
 _RENEWALS_PER_TIMEOUT = 3
 
@@ -13,11 +13,17 @@ _RENEWALS_PER_TIMEOUT = 3
 class Policies:
     def __init__(self, queues: Sequence[Queue]) -> None:
         self._queues = {queue.name: queue for queue in queues}
+        self._setup = queues[0]._setup
         self._read_at = 0.0
         self.queues = list(self._queues)
         self.by_queue: dict[str, Policy] = {}
         self.group = ""
         self.renewal_interval = 1.0
+        self.have_limits = False
+
+    @property
+    def isolates_jobs(self) -> bool:
+        return self._setup.known_level >= LEVEL_0_8
 
     def refresh(self) -> None:
         if self.by_queue and time.monotonic() - self._read_at < REFRESH:
@@ -30,4 +36,5 @@ class Policies:
         self.renewal_interval = min(1, shortest_timeout / _RENEWALS_PER_TIMEOUT)
         self.group = policies[0].group
         self.by_queue = {policy.queue: policy for policy in policies}
+        self.have_limits = any(policy.is_limited for policy in policies)
         self._read_at = time.monotonic()

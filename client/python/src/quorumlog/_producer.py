@@ -6,10 +6,12 @@ import time
 import uuid
 from collections.abc import Sequence
 
+from ._calls import Calls
 from ._errors import JobsError, SendError, has_code
 from ._fields import Command, NewJob
 from ._link import Link, checked
 from ._setup import Setup, missing
+from ._warnings import Warnings
 
 _BATCH_BYTES = 256 * 1024
 _LONGEST_REQUEST = 5
@@ -79,11 +81,18 @@ class Producer:
     def __init__(self, link: Link, setup: Setup) -> None:
         self._link = link
         self._setup = setup
+        self.calls = Calls()
+        self.warnings = Warnings(link, setup)
         self._pid = os.getpid()
         self._free_names: list[_Name] = []
 
     def send(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         """The jobs all go to one stream. Only a single job can have a deduplication ID."""
+        ids = self.calls.track(lambda: self._send_batches(jobs, deduplication_id))
+        self.warnings.on_added(jobs)
+        return ids
+
+    def _send_batches(self, jobs: Sequence[NewJob], deduplication_id: str | None) -> list[str]:
         ids: list[str] = []
         while len(ids) < len(jobs):
             # As a producer of its own, a deduplication ID is not displaced by other jobs.
@@ -92,7 +101,7 @@ class Producer:
             try:
                 ids += self._link.retry(batch.attempt)
             except JobsError as error:
-                raise _send_error(error, ids, batch.uncertain) from error
+                raise send_error(error, ids, batch.uncertain) from error
             # A silent node may run the old request later, and the stream must then still know its IDs.
             if not batch.uncertain and not deduplication_id:
                 self._free_names.append(name)
@@ -109,7 +118,7 @@ class Producer:
             return _Name(uuid.uuid4().hex)
 
 
-def _send_error(cause: JobsError, added: list[str], uncertain: int) -> SendError:
+def send_error(cause: JobsError, added: list[str], uncertain: int) -> SendError:
     subject = "a job" if uncertain == 1 else f"{uncertain} jobs"
     result = f"{subject} may or may not have been added" if uncertain else "nothing was added"
     before = f"after the first {len(added)} jobs, " if added else ""

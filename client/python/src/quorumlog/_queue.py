@@ -1,14 +1,16 @@
 """Sends the jobs of one queue."""
 
+import re
 from collections.abc import Iterable
 from datetime import datetime
+from typing import get_args
 
 from ._errors import JobsError, has_code
 from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
 from ._job import Job, ScheduledJob, utc
 from ._link import Link
-from ._producer import Producer
-from ._setup import Setup
+from ._producer import Producer, send_error
+from ._setup import LEVEL_0_8, Overlap, Setup
 
 
 class Queue:
@@ -63,21 +65,42 @@ class Queue:
         cron: str | None = None,
         zone: str | None = None,
         every: Duration | None = None,
+        overlap: Overlap | None = None,
     ) -> None:
-        """Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run."""
+        """Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run.
+
+        By default, a run is skipped while no worker has received the previous one, which is the overlap
+        "skip-if-waiting". "skip-if-unfinished" also skips it while that one runs or waits for a retry, and "allow" adds
+        every run. Below feature level 10, "allow" is the default and the only choice.
+        """
         if (cron is None) != (zone is None) or (cron is None) == (every is None):
             raise ValueError("a recurring job needs either cron and zone, or every")
-        self._add(fields, f"cron {cron} {zone}" if every is None else f"every {with_units(every)}", _required(key))
+        if overlap is not None and overlap not in get_args(Overlap):
+            raise ValueError(f"the overlap must be one of {get_args(Overlap)}, not {overlap!r}")
+        _required(key)
+        rule = f"cron {cron} {zone}" if every is None else f"every {with_units(every)}"
+        self._producer.calls.track(lambda: self._add(fields, self._with_overlap(rule, overlap), key))
+
+    def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
+        try:
+            overlap = self._link.retry(lambda: self._setup.overlap(chosen))
+        except JobsError as error:
+            raise send_error(error, [], 0) from error
+        return rule if overlap == "allow" else f"{rule} {overlap}"
 
     def cancel(self, key: str) -> bool | None:
         """Cancels the scheduled or recurring job with this key, and returns whether there was one.
 
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
         """
+        return self._producer.calls.track(lambda: self._cancel(key))
+
+    def _cancel(self, key: str) -> bool | None:
         failures: list[JobsError] = []
         self._link.retry(lambda: self._setup.checked(self.name, True))
         if self._link.retry(lambda: self._link.call("XCANCEL", scheduled_stream(self.name), key), failures.append):
             return True
+        self._producer.warnings.on_nothing_canceled(self.name, key)
         return None if any(has_code(error, "UNCERTAIN") for error in failures) else False
 
     def scheduled(self, most: int) -> list[ScheduledJob]:
@@ -85,19 +108,27 @@ class Queue:
         self._link.retry(lambda: self._setup.checked(self.name, True))
         stream, cursor = scheduled_stream(self.name), b"0"
         found: dict[bytes, ScheduledJob] = {}
+        options = ["FULL"] if self._setup.known_level >= LEVEL_0_8 else []
         while len(found) < most:
-            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, min(100, most - len(found)), "CURSOR", cursor)
-            for job_id, time in page:
+            count = min(100, most - len(found))
+            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, *options)
+            for job_id, *details in page:
                 for _, words in self._link.ask("XRANGE", stream, job_id, job_id):
                     job = Job(self.name, job_id.decode(), as_map(words), lambda: 0)
-                    rule = job._time if job._time.strip().lower().startswith(("cron", "every")) else None
-                    found[job_id] = ScheduledJob(job, None if time is None else utc(time), rule)
+                    found[job_id] = _describe(job, *details)
             if cursor == b"0":
                 break
         return list(found.values())
 
     def _add(self, fields: Fields, time: str | None = None, key: str | None = None) -> str:
         return self._producer.send([NewJob(self.name, encode(fields), time, key)])[0]
+
+
+def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob:
+    rule = None
+    if job._time.strip().lower().startswith(("cron", "every")):
+        rule = re.sub(r" skip-if-\w+$", "", job._time)
+    return ScheduledJob(job, None if time is None else utc(time), rule, skipped_runs)
 
 
 def _required(key: object) -> str:

@@ -13,6 +13,7 @@ from ._policies import Policies
 from ._queue import Queue
 from ._renewer import Renewer
 from ._reporter import Reporter
+from ._watchdog import Watchdog
 
 
 def spawn(name: str, task: Callable[[], object]) -> threading.Thread:
@@ -22,8 +23,16 @@ def spawn(name: str, task: Callable[[], object]) -> threading.Thread:
 
 
 class Receiver:
-    def __init__(self, queues: Sequence[Queue], ledger: Ledger, rotates: bool, time_limit: float | None = None) -> None:
+    def __init__(
+        self,
+        queues: Sequence[Queue],
+        ledger: Ledger,
+        rotates: bool,
+        time_limit: float | None = None,
+        longest_hang: float | None = None,
+    ) -> None:
         self.link = queues[0]._link
+        self.warnings = queues[0]._producer.warnings
         self.ledger = ledger
         self.policies = Policies(queues)
         self.outages = Outages(repr(self))
@@ -31,7 +40,8 @@ class Receiver:
         self.ended = threading.Event()
         self.fetcher = Fetcher(self.link, ledger, self.policies, rotates)
         self._reporter = Reporter(self.link, ledger, self.policies)
-        self._renewer = Renewer(self.link, ledger, self.policies, time_limit)
+        self._renewer = Renewer(self.link, ledger, self.policies)
+        self.watchdog = Watchdog(ledger, self.policies, time_limit, longest_hang)
 
     def __repr__(self) -> str:
         return f"the worker of {self.policies.queues}"
@@ -44,6 +54,7 @@ class Receiver:
             if not is_retriable(error):
                 raise
         spawn("reporter", lambda: self.repeat(self._reporter.step, self.ended.is_set))
+        spawn("watchdog", lambda: self.repeat(self.watchdog.step, self.ended.is_set))
         spawn("renewer", lambda: self.repeat(self._renewer.step, self.ended.is_set))
 
     def repeat(self, step: Callable[[], object], is_over: Callable[[], bool]) -> None:
@@ -80,6 +91,7 @@ class Receiver:
         elif self.policies.by_queue:
             closer = spawn("closer", self._delete_consumers)
             closer.join(max(0, deadline - time.monotonic()))
+        self.ledger.abandon()
         self.ended.set()
 
     def _delete_consumers(self) -> None:

@@ -15,21 +15,50 @@ from ._receiver import Receiver
 from ._report import COMPLETE, FAIL, RELEASE, Report
 
 _LONGEST_DELAY = 366 * 86_400
+_FATES: dict[Outcome, str] = {
+    "done": "counts as done",
+    "failed": "has used an attempt",
+    "postponed": "is given back without using an attempt",
+    "rejected": "becomes a dead letter",
+    "lost": "is no longer this worker's",
+}
 
 
 class JobRun:
     def __init__(self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object]) -> None:
         # The job does not refer to this object, because a cycle would keep its fields in memory for longer.
         self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id))
+        self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
         self._held = held
         self._receiver = receiver
         self._listener = listener
-        self._outcome: Outcome = "done"
+        self._outcome: Outcome = "failed"
         self._error: BaseException | None = None
         self._report: Report | None = FAIL  # This stays if the process runs out of memory.
+        self._cancellation: Cancellation | None = None
+        self._duration = 0.0
+        self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
 
-    def run(self, handler: Callable[[Job], object]) -> None:
-        """Nothing that a handler raises gets past this method, not even SystemExit."""
+    def run(self, handler: Callable[[Job], object]) -> JobsError | None:
+        """Returns the refusal if the run is deferred. Nothing that a handler raises gets past, not even SystemExit."""
+        refusal = None
+        try:
+            self._call_handler(handler)
+            if self._error is not None:
+                self._fail(self._error, self._cancellation)
+            elif self.job._follow_ups.jobs:
+                refusal = self._finish_with_follow_ups()
+            else:
+                self._outcome = "done"
+                self._report = COMPLETE
+        except BaseException:
+            log.warning("could not process the result of %s", self.job, exc_info=True)
+        finally:
+            if refusal is None:
+                self.end()
+        return refusal
+
+    def _call_handler(self, handler: Callable[[Job], object]) -> None:
         started = time.monotonic()
         try:
             returned = handler(self.job)
@@ -37,16 +66,19 @@ class JobRun:
                 raise TypeError("the handler has returned an awaitable; pass that to asyncio.run")
         except BaseException as error:
             self._error = error
-        duration = time.monotonic() - started
-        cancellation = self._receiver.ledger.leave_handler(self._held)
+        self._duration = time.monotonic() - started
+        self._cancellation = self._receiver.ledger.leave_handler(self._held)
+
+    def release(self) -> None:
+        self._outcome = "postponed"
+        self._report = RELEASE
+
+    def end(self) -> None:
+        """Calls the listener, and passes the report to the ledger."""
         try:
-            if self._error is not None:
-                self._fail(self._error, cancellation)
-            elif self.job._follow_ups:
-                self._finish_with_follow_ups()
-            else:
-                self._report = COMPLETE
-            self._listener(JobResult(self.job, self._outcome, duration, self._error))
+            if self._cancellation:
+                log.warning("the canceled handler of %s has ended, and the job %s", self.job, _FATES[self._outcome])
+            self._listener(JobResult(self.job, self._outcome, self._duration, self._error))
         except BaseException:
             log.warning("could not process the result of %s", self.job, exc_info=True)
         finally:
@@ -58,37 +90,59 @@ class JobRun:
         if self._outcome in ("failed", "rejected"):
             log.warning("%s has failed", self.job, exc_info=error)
 
-    def _finish_with_follow_ups(self) -> None:
-        try:
-            self._outcome = self._store_follow_ups()
-            self._report = None
-        except JobsError as refusal:
-            self._fail(refusal, None)
-        finally:
-            self._receiver.outages.on_success()
-
-    def _store_follow_ups(self) -> Outcome:
-        """With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT."""
-        held = self._held
-        receiver = self._receiver
-        additions = [follow_up.command() for follow_up in self.job._follow_ups]
-        may_have_run = False
+    def _finish_with_follow_ups(self) -> JobsError | None:
+        """Retries through an outage. If the cluster works, but the follow-ups must wait, it returns the refusal."""
+        outages = self._receiver.outages
         failures = 0
-        while not receiver.ended.is_set():
-            acknowledgment = ["XACK", held.queue, receiver.policies.group, "IFOWNER", held.consumer, held.id]
-            try:
-                receiver.link.transaction([acknowledgment, *additions])
-                return "done"
-            except JobsError as error:
-                if has_code(error, "CONFLICT"):
-                    return "done" if may_have_run else "lost"
-                if not is_retriable(error):
-                    raise
-                may_have_run |= has_code(error, "UNCERTAIN")
-                receiver.outages.on_failure(error)
-            back_off(failures)
-            failures += 1
-        return "lost"
+        try:
+            while not self._receiver.ended.is_set():
+                try:
+                    self.store_follow_ups()
+                    return None
+                except JobsError as error:
+                    if error.kind == "full" or has_code(error, "TRYAGAIN"):
+                        self._defer()
+                        return error
+                    outages.on_failure(error)
+                back_off(failures)
+                failures += 1
+        finally:
+            outages.on_success()
+        self._end_without_report("lost")
+        return None
+
+    def _defer(self) -> None:
+        follow_ups = self.job._follow_ups
+        self.targets = frozenset(job.stream for job in follow_ups.jobs)
+        own_size = sum(len(value) for value in self._held.fields.values())
+        self._receiver.ledger.defer(self._held, own_size + follow_ups.size)
+
+    def store_follow_ups(self) -> None:
+        """Sends the transaction once, and raises only if it should be repeated.
+
+        With IFOWNER, it does everything or nothing, and a repeat after its commit gets CONFLICT.
+        """
+        held = self._held
+        follow_ups = self.job._follow_ups.jobs
+        acknowledgment = ["XACK", held.queue, self._receiver.policies.group, "IFOWNER", held.consumer, held.id]
+        additions = [job.command() for job in follow_ups]
+        try:
+            self._receiver.link.transaction([acknowledgment, *additions])
+        except JobsError as error:
+            if is_retriable(error):
+                self._may_be_stored |= has_code(error, "UNCERTAIN")
+                raise
+            if has_code(error, "CONFLICT"):
+                self._end_without_report("done" if self._may_be_stored else "lost")
+            else:
+                self._fail(error, None)
+        else:
+            self._end_without_report("done")
+            self._receiver.warnings.on_added(follow_ups)
+
+    def _end_without_report(self, outcome: Outcome) -> None:
+        self._outcome = outcome
+        self._report = None
 
 
 def _attempt(receiver: Receiver, queue: str, job_id: str) -> int:
@@ -105,7 +159,7 @@ def _failure(error: BaseException, cancellation: Cancellation | None) -> tuple[O
         return "failed", Report("fail", _delay_ms(error), describe(error))
     if isinstance(error, Reject):
         return "rejected", Report("reject", reason=describe(error))
-    if cancellation == "closing":
+    if cancellation in ("closing", "expired"):
         return "postponed", RELEASE
     prefix = "the time limit is over: " if cancellation else ""
     return "failed", Report("fail", reason=prefix + describe(error))

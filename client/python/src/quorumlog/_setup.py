@@ -1,17 +1,21 @@
 """Creates queues, and checks their settings. Each method makes one attempt."""
 
+import math
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
 
 from ._errors import ErrorKind, JobsError, has_code
 from ._fields import KEY, TIME, Command, as_map, scheduled_stream
 from ._link import Link, T, log
 
 REFRESH = 60
+LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
 _MAX_REMEMBERED = 10_000
+
+Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 
 # The values that were given, under the names that the cluster reports them with.
 Options = Mapping[str, str | int]
@@ -22,7 +26,15 @@ class Policy:
     queue: str
     group: str
     timeout: float
+    backoff: float
     is_limited: bool  # It has ORDERBY or MAXPENDING.
+
+    def expiry(self, attempt: int) -> float:
+        """Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout."""
+        if not self.is_limited:
+            return math.inf
+        doubled = math.ldexp(self.timeout, min(attempt, 64) - 1)
+        return max(self.timeout, min(doubled, self.backoff))
 
 
 def missing(stream: str, queue: str) -> JobsError:
@@ -32,7 +44,7 @@ def missing(stream: str, queue: str) -> JobsError:
     )
 
 
-def _unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
+def unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
     try:
         return request()
     except JobsError as error:
@@ -67,6 +79,7 @@ def _new_group(queue: str, group: str, options: Options) -> list[Command]:
 
 class Setup:
     def __init__(self, link: Link) -> None:
+        self.known_level = 0  # The cluster's feature level as of the last check.
         self._link = link
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
 
@@ -89,7 +102,7 @@ class Setup:
 
     def policy(self, queue: str, group: str | None) -> Policy:
         self.checked(queue, False)
-        groups = self._groups(queue) if group is None else [group]
+        groups = self.groups(queue) if group is None else [group]
         if not groups:
             raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
         if len(groups) > 1:
@@ -98,23 +111,29 @@ class Setup:
         if not policy["redeliver"] or not policy["maxdeliver"]:
             remedy = f"queue create {queue} --group {groups[0]} --timeout 30s --attempts 5"
             raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
-        return Policy(queue, groups[0], policy["redeliver"] / 1000, "maxpending" in policy)
+        return Policy(
+            queue, groups[0], policy["redeliver"] / 1000, policy.get("backoff", 0) / 1000, "maxpending" in policy
+        )
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""
         self._check_level()
         commands: list[Command] = []
-        exists = bool(self._config(queue))
-        groups = _unless("forbidden", lambda: self._groups(queue)) if exists else []
+        settings = self._config(queue)
+        groups = unless("forbidden", lambda: self.groups(queue)) if settings else []
         if groups is not None:
             group = named_group or (groups[0] if groups else "workers")
             if group not in groups:
+                if "unordered" in options:
+                    self._require_new_level("a limit without strict order")
                 commands += _new_group(queue, group, options)
             elif named_group or len(groups) == 1:
                 self._log_differences(queue, group, options)
-        if not exists:
+        config = unless("forbidden", lambda: self._config(scheduled_stream(queue)))
+        # After DEL, a scheduled job creates the stream again, but without its settings.
+        was_deleted = config and groups == [] and "trimacked" not in settings
+        if not settings or was_deleted:
             commands.append(["XCFGSET", queue, "TRIMACKED", 0])
-        config = _unless("forbidden", lambda: self._config(scheduled_stream(queue)))
         if config:
             _check_purpose(queue, config)
         elif config is not None:
@@ -129,16 +148,31 @@ class Setup:
                 raise
             self.declare(queue, named_group, options)
 
+    def overlap(self, chosen: Overlap | None) -> Overlap:
+        """Chooses the overlap of a rule that may name none."""
+        self._check_level()
+        if chosen is None:
+            return "skip-if-waiting" if self.known_level >= LEVEL_0_8 else "allow"
+        if chosen != "allow":
+            self._require_new_level("skipping runs")
+        return chosen
+
+    def _require_new_level(self, feature: str) -> None:
+        if self.known_level < LEVEL_0_8:
+            remedy = f"upgrade all members to 0.8 or later, and run: level {LEVEL_0_8}"
+            raise JobsError(f"{feature} needs feature level {LEVEL_0_8}; {remedy}")
+
     def _check_level(self) -> None:
         level = self._link.call("LEVEL")[0]
+        self.known_level = level
         if level < _LEVEL:
             remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
             raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
 
     def _config(self, stream: str) -> dict[str, Any]:
-        return as_map(_unless("missing", lambda: self._link.call("XINFO", "CONFIG", stream)))
+        return as_map(unless("missing", lambda: self._link.call("XINFO", "CONFIG", stream)))
 
-    def _groups(self, queue: str) -> list[str]:
+    def groups(self, queue: str) -> list[str]:
         return [_text(as_map(group)["name"]) for group in self._link.call("XINFO", "GROUPS", queue)]
 
     def _log_differences(self, queue: str, group: str, options: Options) -> None:

@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from queue import SimpleQueue
 from typing import Literal
 
+from ._deferred_runs import DeferredRuns
 from ._errors import JobsError
 from ._held_job import ACTIVE, HeldJob
 from ._job import Job, JobResult
@@ -16,6 +17,9 @@ from ._ledger import Ledger
 from ._queue import Queue
 from ._receiver import Receiver, spawn
 from ._run import JobRun
+
+DEFAULT_GRACE_PERIOD = 20
+CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
 
 _thread = threading.local()
 
@@ -39,9 +43,11 @@ class Worker:
         time_limit: float | None,
         grace_period: float,
         listener: Callable[[JobResult], object],
+        fails_when_hung: bool = False,
     ) -> None:
         self._ledger = Ledger(concurrency, self._start_run)
-        self._receiver = Receiver(queues, self._ledger, rotates, time_limit)
+        self._receiver = Receiver(queues, self._ledger, rotates, time_limit, grace_period if fails_when_hung else None)
+        self._deferred_runs = DeferredRuns(self._ledger)
         self._grace_period = grace_period
         self._listener = listener
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
@@ -58,6 +64,7 @@ class Worker:
         self._pid = os.getpid()
         for _ in range(self._ledger.slots):
             spawn("job", lambda: self._serve(handler))
+        spawn("follow-ups", self._serve_deferred_runs)
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
         return self
@@ -93,20 +100,25 @@ class Worker:
 
     @property
     def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
-        """For a health check. It waits during an outage, and is unhealthy if a handler ignores its time limit."""
+        """The state, for a health check.
+
+        It waits during an outage or while follow-ups must wait, and is unhealthy if a handler ignores its time limit.
+        """
         if self._receiver.failure is not None:
             return "failed"
         if self._is_closing() or self._pid != os.getpid():
             return "stopped"
         if self._ledger.in_state("hung"):
             return "unhealthy"
-        return "waiting" if self._receiver.outages.cause() else "running"
+        return "waiting" if self.problem else "running"
 
     @property
     def problem(self) -> str | None:
         """Why it has failed or waits."""
         failure = self._receiver.failure
-        return self._receiver.outages.cause() if failure is None else str(failure)
+        if failure is not None:
+            return str(failure)
+        return self._receiver.outages.cause() or self._deferred_runs.problem
 
     def stop(self) -> None:
         """Begins to close it, and returns at once. A signal handler may call this."""
@@ -142,17 +154,28 @@ class Worker:
     def _serve(self, handler: Callable[[Job], object]) -> None:
         _thread.runs_handlers = True
         for run in iter(self._runs.get, None):
-            run.run(handler)
+            refusal = run.run(handler)
+            if refusal is not None:
+                self._deferred_runs.on_refused(run, refusal)
         self._runs.put(None)
+
+    def _serve_deferred_runs(self) -> None:
+        _thread.runs_handlers = True  # This thread calls the listener, which may close the worker.
+        self._receiver.repeat(self._deferred_runs.step, self._receiver.ended.is_set)
+
+    def _holds_up_closing(self, job: HeldJob) -> bool:
+        if job.state == "hung" and self._receiver.watchdog.has_given_up:
+            return False
+        return job.state in ACTIVE or job.state == "deferred"
 
     def _drain(self, reader: threading.Thread) -> None:
         ledger = self._ledger
         while not self._is_closing():
             time.sleep(0.05)  # Waiting on the ledger would wake this thread for every job.
         grace_end = time.monotonic() + self._grace_period
-        ledger.wait(lambda: not ledger.in_state(*ACTIVE), self._grace_period)
+        ledger.wait(lambda: not ledger.select(self._holds_up_closing), self._grace_period)
         ledger.cancel_all()
-        ledger.wait(lambda: not ledger.in_state(*ACTIVE), 2)
+        ledger.wait(lambda: not ledger.select(self._holds_up_closing), 2)
         reader.join(max(0, grace_end + 4 - time.monotonic()))
         self._runs.put(None)
-        self._receiver.finish(grace_end + 4.5)
+        self._receiver.finish(grace_end + CLOSING_END)

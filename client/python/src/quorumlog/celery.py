@@ -42,6 +42,7 @@ _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls
 _UNSUPPORTED = "quorumlog has no broadcasts or temporary queues, so remote control, events and rpc:// do not work"
 _UNLIMITED_PREFETCH = 1000
 _POLL = 0.01
+_EXPIRY_CHECK = 0.1
 
 
 @contextlib.contextmanager
@@ -56,11 +57,22 @@ def _celery_errors() -> Iterator[None]:
         raise OperationalError(str(error)) from error
 
 
+def _end_run(ledger: Ledger, held: HeldJob, report: Report) -> None:
+    if held.cancellation == "lost" and report != COMPLETE:
+        log.warning("the canceled task of %s has ended, and the job is no longer this worker's", held)
+        ledger.end_run(held, None)
+        return
+    if held.cancellation:
+        log.warning("the canceled task of %s has ended, and the worker will %s the job", held, report.kind)
+    ledger.end_run(held, report)
+
+
 class _Worker:
     """This process's Celery worker, if the celery command has started one on this transport."""
 
     concurrency: int | None = None
     has_threads = False
+    instance: Any = None
 
     @classmethod
     def adapt(cls, instance: Any, **details: Any) -> None:
@@ -69,6 +81,7 @@ class _Worker:
         if isinstance(instance.app.backend, RPCBackend):
             log.critical(_UNSUPPORTED)
             raise SystemExit(1)  # Celery would only log an Exception.
+        cls.instance = instance
         cls.concurrency = instance.max_concurrency or instance.concurrency
         cls.has_threads = not instance.pool_cls.uses_semaphore
         # Celery defers acknowledgments to its loop, which a solo task or a shutdown stops. Ours are thread-safe.
@@ -81,6 +94,17 @@ class _Worker:
             return True
         is_stopping = state.should_stop is not None or state.should_terminate is not None
         return not is_stopping and len(state.reserved_requests) < cls.concurrency
+
+    @classmethod
+    def terminate_task(cls, tag: str) -> bool:
+        """Returns whether it has ended the task's process. Only the prefork pool has one."""
+        if cls.instance is None or cls.has_threads:
+            return False
+        for request in tuple(state.active_requests):
+            if request.message.delivery_tag == tag:
+                request.cancel(cls.instance.pool, emit_retry=False)
+                return True
+        return False
 
 
 signals.celeryd_after_setup.connect(_Worker.adapt, weak=False)
@@ -175,7 +199,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             self._current = None
             while self._arrived:
                 ledger, held = self._arrived.popleft()
-                ledger.end_run(held, None if held.cancellation else RELEASE)
+                _end_run(ledger, held, RELEASE)
 
     def has_task(self) -> bool:
         """Starts reading if necessary, and raises the error that has ended it."""
@@ -189,6 +213,12 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             raise OperationalError(str(receiver.failure)) from receiver.failure
         return bool(self._arrived) and _Worker.can_start_task()
 
+    def terminate_expired_tasks(self) -> None:
+        """Under a limit, a task must not run on while another worker may have its job."""
+        for tag, (_, held) in self._unacknowledged.copy().items():
+            if held.cancellation == "expired" and _Worker.terminate_task(tag):
+                self._report(tag, RELEASE)
+
     def _slots(self) -> int:
         return self.qos.prefetch_count or _UNLIMITED_PREFETCH
 
@@ -198,7 +228,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             return False
         ledger, held = self._arrived.popleft()
         if held.cancellation:
-            ledger.end_run(held, None)
+            _end_run(ledger, held, RELEASE)
             return False
         try:
             message = json.loads(held.fields["data"])
@@ -254,7 +284,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         if found:
             ledger, held = found
             self.qos.ack(tag)
-            ledger.end_run(held, None if held.cancellation and report != COMPLETE else report)
+            _end_run(ledger, held, report)
 
     def close(self) -> None:
         # A forked child must leave its parent's tasks alone.
@@ -305,8 +335,13 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         loop.on_tick.add(on_tick)
         self._registrations.callback(loop.remove, woken)
         self._registrations.callback(loop.on_tick.discard, on_tick)
+        self._registrations.callback(loop.call_repeatedly(_EXPIRY_CHECK, self._terminate_expired_tasks).cancel)
         if _Worker.has_threads:  # The end of a thread's task does not wake the loop.
             self._registrations.callback(loop.call_repeatedly(_POLL, lambda: None).cancel)
+
+    def _terminate_expired_tasks(self) -> None:
+        for channel in self.channels:
+            channel.terminate_expired_tasks()
 
     def wake(self) -> None:
         if self._waker:

@@ -16,6 +16,9 @@ final class Fetcher {
     /** After this, no read under a retired name is still waiting on a node. */
     private static final Duration LATE_READ = Duration.ofSeconds(3);
 
+    /** A little less than {@link #BLOCK}, so that an idle worker asks for an isolated job after each read. */
+    private static final Duration ISOLATED_PAUSE = Duration.ofMillis(950);
+
     private static final int PAGE = 1000;
 
     private final Link link;
@@ -25,6 +28,10 @@ final class Fetcher {
     private final int slots;
     private final boolean rotates;
     private long nextRecoveryNs = System.nanoTime();
+    private long nextIsolatedNs = System.nanoTime();
+
+    /** The most jobs that one read takes. It is below the number of slots only after a reply was too large for the heap. */
+    private int batchLimit;
 
     Fetcher(final Link link, final Ledger ledger, final Policies policies, final int slots, final boolean rotates) {
         this.link = link;
@@ -32,41 +39,80 @@ final class Fetcher {
         this.policies = policies;
         this.slots = slots;
         this.rotates = rotates;
+        batchLimit = slots;
         order = new ArrayList<>(policies.queues());
     }
 
     void step() {
         policies.refresh();
-        ledger.await(() -> ledger.freeSlots() > 0 || ledger.isClosing(), BLOCK);
+        ledger.await(() -> canRead() || ledger.isClosing(), BLOCK);
         if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {
             recover();
             nextRecoveryNs = System.nanoTime() + BLOCK.toNanos();
         }
         ledger.await(() -> ledger.freeSlots() == slots, GATHER);
         final String consumer = ledger.beginRead();
-        final int free = ledger.freeSlots();
         try {
-            if (free > 0) {
-                ledger.onDelivered(read(consumer, free));
+            final int free = ledger.freeSlots();
+            final List<String> queues = readableQueues();
+            if (free == 0 || queues.isEmpty()) {
+                return;
+            }
+            if (policies.isolatesJobs() && System.nanoTime() - nextIsolatedNs >= 0 && ledger.acquirePermit()) {
+                readIsolated(consumer, queues);
+            } else {
+                readBatch(consumer, queues, Math.min(free, batchLimit));
             }
         } finally {
             ledger.endRead();
         }
     }
 
-    private List<HeldJob> read(final String consumer, final int most) {
-        final List<Object> command = new ArrayList<>(List.of(
-                "XREADGROUP",
-                "GROUP",
-                policies.group(),
-                consumer,
-                "MAXCOUNT",
-                most,
-                "BLOCK",
-                BLOCK.toMillis(),
-                "STREAMS"));
-        command.addAll(order);
-        command.addAll(Collections.nCopies(order.size(), ">"));
+    private boolean canRead() {
+        return ledger.freeSlots() > 0 && ledger.blockedQueues().size() < order.size();
+    }
+
+    private List<String> readableQueues() {
+        final List<String> queues = new ArrayList<>(order);
+        queues.removeAll(ledger.blockedQueues());
+        return queues;
+    }
+
+    private void readIsolated(final String consumer, final List<String> queues) {
+        List<HeldJob> jobs = List.of();
+        try {
+            jobs = read(consumer, List.of("ISOLATED"), queues);
+        } finally {
+            ledger.onIsolatedRead(jobs);
+            // A crash isolates several jobs, so after one of them, the next is asked for without this pause.
+            if (jobs.isEmpty()) {
+                nextIsolatedNs = System.nanoTime() + ISOLATED_PAUSE.toNanos();
+            }
+        }
+    }
+
+    private void readBatch(final String consumer, final List<String> queues, final int most) {
+        final List<Object> options = new ArrayList<>(List.of("MAXCOUNT", most, "BLOCK", BLOCK.toMillis()));
+        if (policies.isolatesJobs()) {
+            options.add("SKIPISOLATED");
+        }
+        try {
+            ledger.onDelivered(read(consumer, options, queues));
+            batchLimit = Math.min(slots, batchLimit + 1);
+        } catch (JobsException e) {
+            if (e.isReplyTooLarge()) {
+                batchLimit = Math.max(1, most / 2);
+            }
+            throw e;
+        }
+    }
+
+    private List<HeldJob> read(final String consumer, final List<Object> options, final List<String> queues) {
+        final List<Object> command = new ArrayList<>(List.of("XREADGROUP", "GROUP", policies.group(), consumer));
+        command.addAll(options);
+        command.add("STREAMS");
+        command.addAll(queues);
+        command.addAll(Collections.nCopies(queues.size(), ">"));
         final Reply reply;
         try {
             reply = link.call(command.toArray());

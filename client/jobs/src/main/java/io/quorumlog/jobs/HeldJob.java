@@ -16,6 +16,8 @@ final class HeldJob {
         HUNG,
         /** Its handler has ended, and the worker stores its follow-ups and calls the listener. */
         FINISHING,
+        /** Its follow-ups must wait, and it has freed its slot. */
+        DEFERRED,
         /** The cluster has yet to confirm its report. */
         REPORTING,
         REMOVED
@@ -29,9 +31,16 @@ final class HeldJob {
     }
 
     enum Cancellation {
-        LOST,
-        TIME_LIMIT,
-        CLOSING
+        LOST("this worker has lost the job"),
+        EXPIRED("the job could not be renewed within its timeout"),
+        TIME_LIMIT("its time limit is over"),
+        CLOSING("the worker is closing, and its grace period is over");
+
+        final String explanation;
+
+        Cancellation(final String explanation) {
+            this.explanation = explanation;
+        }
     }
 
     record Id(String queue, String id) {}
@@ -40,7 +49,7 @@ final class HeldJob {
     record PendingReport(HeldJob job, String consumer, Report report) {}
 
     /** A job as it was when its renewal was sent. */
-    record Renewal(HeldJob job, String consumer, int deliveries, State state) {}
+    record Renewal(HeldJob job, String consumer, int deliveries, State state, long sentNs) {}
 
     final Id id;
     final Map<String, byte[]> fields;
@@ -51,6 +60,9 @@ final class HeldJob {
     /** How often this worker has received it, which identifies an outdated renewal. */
     int deliveries = 1;
 
+    /** When it was delivered, or when its last successful renewal was sent. */
+    long renewedNs;
+
     // These describe its latest run.
 
     @Nullable
@@ -60,6 +72,9 @@ final class HeldJob {
     Thread thread;
 
     long startedNs;
+
+    /** The number of the attempt, or 0 until the renewer has asked for it. */
+    volatile long attempt;
 
     @Nullable
     Cancellation cancellation;

@@ -11,14 +11,16 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
 /** One run of a job. It is thread-safe. */
 public final class Job {
-    final List<NewJob> followUps = new CopyOnWriteArrayList<>();
+    final FollowUps followUps = new FollowUps();
     volatile boolean isCanceled;
     volatile boolean hasEnded;
+
+    /** This is kept here for {@link ScheduledJob}, because a further component would break record patterns. */
+    volatile long skippedRuns;
 
     private final String queue;
     private final String id;
@@ -96,19 +98,23 @@ public final class Job {
     }
 
     /**
-     * Returns whether the handler should stop, because it has lost the job, or its time limit or the grace period is over. Stop by
-     * throwing: a handler that returns has finished its job, which then never runs again.
+     * Returns whether the handler should stop, because it has lost the job or can't renew it, or its time limit or the grace period is
+     * over. Stop by throwing: a handler that clears its interrupt flag and returns has finished its job.
      */
     public boolean isCanceled() {
         return isCanceled;
     }
 
-    /** Adds a job to a queue if the handler returns. That is atomic with finishing this job, so it happens once even if this one runs twice. */
+    /**
+     * Adds a job to a queue if the handler returns. That is atomic with finishing this job, so it happens once even if this one runs twice.
+     *
+     * @throws JobsException beyond 19,999 follow-ups or 10 MiB
+     */
     public void followUp(final String target, final Map<String, ?> fields) {
         add(new NewJob(target, Fields.encode(fields), null, null));
     }
 
-    /** Does the same with a delay. */
+    /** Adds a {@linkplain #followUp follow-up job} that runs after a delay. */
     public void followUpIn(final String target, final Duration delay, final Map<String, ?> fields) {
         add(new NewJob(target, Fields.encode(fields), Fields.time(delay), null));
     }
@@ -123,7 +129,7 @@ public final class Job {
 
     /** Returns the follow-up jobs so far, for a test. */
     public List<Job> followUps() {
-        return followUps.stream()
+        return followUps.jobs().stream()
                 .map(job -> new Job(job.queue(), "0-1", job.fields(), () -> 1))
                 .toList();
     }

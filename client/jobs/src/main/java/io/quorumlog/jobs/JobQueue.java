@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class JobQueue {
 
     /** Adds jobs in their order, which is much faster than one by one. After a failure, the exception tells which were added. */
     public List<String> sendAll(final List<? extends Map<String, ?>> all) {
-        return jobs.producer.send(
+        return store(
                 all.stream()
                         .map(fields -> new NewJob(name, Fields.encode(fields), null, null))
                         .toList(),
@@ -65,11 +66,11 @@ public final class JobQueue {
      * its {@code IDMP-DURATION}, by default 100 seconds, at a cost of 137 bytes of the nodes' {@code table-bytes}.
      */
     public String sendOnce(final String deduplicationId, final Map<String, ?> fields) {
-        return jobs.producer
-                .send(
-                        List.of(new NewJob(name, Fields.encode(fields), null, null)),
-                        Objects.requireNonNull(deduplicationId))
-                .get(0);
+        if (deduplicationId.isEmpty()) {
+            throw new IllegalArgumentException("the deduplication ID is empty, so all such jobs would count as one");
+        }
+        final NewJob job = new NewJob(name, Fields.encode(fields), null, null);
+        return store(List.of(job), deduplicationId).get(0);
     }
 
     /** Adds a job after a delay, by the cluster's clock. It gets another ID then. */
@@ -94,17 +95,35 @@ public final class JobQueue {
 
     /** Makes a job recur until it is canceled. Calling this at every start, in every process, neither adds nor postpones a run. */
     public void repeat(final String key, final Rule rule, final Map<String, ?> fields) {
-        add(fields, rule.toString(), Objects.requireNonNull(key));
+        Objects.requireNonNull(key);
+        jobs.calls.track(() -> add(fields, rule + overlapOf(rule).suffix, key));
+    }
+
+    private Overlap overlapOf(final Rule rule) {
+        try {
+            return jobs.link.retry(() -> jobs.setup.overlap(rule.overlap));
+        } catch (JobsException e) {
+            throw new SendException(e, List.of(), 0);
+        }
     }
 
     private String add(final Map<String, ?> fields, final @Nullable String time, final @Nullable String key) {
-        return jobs.producer
-                .send(List.of(new NewJob(name, Fields.encode(fields), time, key)), null)
-                .get(0);
+        final NewJob job = new NewJob(name, Fields.encode(fields), time, key);
+        return store(List.of(job), null).get(0);
+    }
+
+    private List<String> store(final List<NewJob> all, final @Nullable String deduplicationId) {
+        final List<String> ids = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
+        jobs.warnings.onAdded(all);
+        return ids;
     }
 
     /** Cancels the scheduled or recurring job with this key. After a {@link JobsException}, the job may or may not be canceled. */
     public Cancellation cancel(final String key) {
+        return jobs.calls.track(() -> cancelKey(key));
+    }
+
+    private Cancellation cancelKey(final String key) {
         final boolean[] isUncertain = {false};
         jobs.link.retry(() -> jobs.setup.checked(name, true));
         final Reply count =
@@ -115,6 +134,7 @@ public final class JobQueue {
         if (Replies.number(count) > 0) {
             return Cancellation.CANCELED;
         }
+        jobs.warnings.onNothingCanceled(name, key);
         return isUncertain[0] ? Cancellation.UNKNOWN : Cancellation.NOT_FOUND;
     }
 
@@ -125,27 +145,35 @@ public final class JobQueue {
         final Map<String, ScheduledJob> found = new LinkedHashMap<>();
         String cursor = "0";
         do {
-            final List<Reply> page =
-                    read("XINFO", "SCHEDULED", stream, Math.min(PAGE, most - found.size()), "CURSOR", cursor);
+            final int count = Math.min(PAGE, most - found.size());
+            final List<Object> command =
+                    new ArrayList<>(List.of("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor));
+            if (jobs.setup.knownLevel() >= QueueSetup.LEVEL_0_8) {
+                command.add("FULL");
+            }
+            final List<Reply> page = read(command.toArray());
             for (final Reply entry : Replies.list(page.get(1))) {
                 final String id = Replies.text(Replies.list(entry).get(0));
-                final Optional<Instant> next = Replies.list(entry).get(1) instanceof Reply.Number time
-                        ? Optional.of(Instant.ofEpochMilli(time.value()))
-                        : Optional.empty();
                 for (final Reply message : read("XRANGE", stream, id, id)) {
                     final Job job = new Job(
                             name, id, Fields.decode(Replies.list(message).get(1)), () -> 0);
-                    found.put(
-                            id,
-                            new ScheduledJob(
-                                    job,
-                                    next,
-                                    job.reserved(Fields.TIME).filter(time -> time.matches("(?is)\\s*(cron|every).*"))));
+                    found.put(id, describe(job, Replies.list(entry)));
                 }
             }
             cursor = Replies.text(page.get(0));
         } while (!cursor.equals("0") && found.size() < most);
         return List.copyOf(found.values());
+    }
+
+    private static ScheduledJob describe(final Job job, final List<Reply> entry) {
+        job.skippedRuns = entry.size() > 2 ? Replies.number(entry.get(2)) : 0;
+        final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
+                ? Optional.of(Instant.ofEpochMilli(time.value()))
+                : Optional.empty();
+        final Optional<String> rule = job.reserved(Fields.TIME)
+                .filter(time -> time.matches("(?is)\\s*(cron|every).*"))
+                .map(time -> time.replaceFirst(" skip-if-\\w+$", ""));
+        return new ScheduledJob(job, next, rule);
     }
 
     private List<Reply> read(final Object... command) {

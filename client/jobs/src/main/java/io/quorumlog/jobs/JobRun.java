@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the handler for one job, and decides what the worker reports. Nothing that a handler throws gets past it. */
@@ -17,8 +19,14 @@ final class JobRun implements Runnable {
 
     private final Worker worker;
     private final HeldJob held;
-    private Outcome outcome = Outcome.DONE;
+    private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
+    private HeldJob.@Nullable Cancellation cancellation;
+    private Duration duration = Duration.ZERO;
+    private Set<String> targets = Set.of();
+
+    /** Whether a transaction with its follow-ups got no reply. */
+    private boolean mayBeStored;
 
     /** Until the outcome is known, it is a failure, in case the JVM runs out of memory. */
     private @Nullable Report report = Report.FAIL;
@@ -30,33 +38,57 @@ final class JobRun implements Runnable {
     }
 
     private int attempt() {
-        final List<Reply> found = Replies.list(worker.link.retry(
-                () -> worker.link.call("XPENDING", job.queue(), worker.policies.group(), job.id(), job.id(), 1)));
-        return found.isEmpty()
-                ? 0
-                : (int) Math.min(
-                        Integer.MAX_VALUE,
-                        Replies.number(Replies.list(found.get(0)).get(3)));
+        final Object[] command =
+                Attempts.command(held.id, worker.policies.group()).toArray();
+        final Reply rows = worker.link.retry(() -> worker.link.call(command));
+        return Attempts.parse(Replies.list(rows));
     }
 
     @Override
     public void run() {
-        worker.ledger.enterHandler(held);
-        final long startNs = System.nanoTime();
+        boolean isDeferred = false;
         try {
-            worker.handler.handle(job);
-        } catch (Throwable thrown) {
-            error = thrown;
-        }
-        final HeldJob.Cancellation cancellation = worker.ledger.leaveHandler(held);
-        try {
-            final Duration duration = Link.since(startNs);
+            callHandler();
             if (error != null) {
                 fail(error, cancellation);
             } else if (job.followUps.isEmpty()) {
+                outcome = Outcome.DONE;
                 report = Report.COMPLETE;
             } else {
-                finishWithFollowUps();
+                isDeferred = !finishWithFollowUps();
+            }
+        } catch (Throwable thrown) {
+            Link.LOG.log(WARNING, "could not process the result of " + job, thrown);
+        } finally {
+            if (!isDeferred) {
+                end();
+            }
+        }
+    }
+
+    private void callHandler() {
+        worker.ledger.enterHandler(held);
+        final long startNs = System.nanoTime();
+        boolean hasReturnedInterrupted = false;
+        try {
+            worker.handler.handle(job);
+            hasReturnedInterrupted = Thread.currentThread().isInterrupted();
+        } catch (Throwable thrown) {
+            error = thrown;
+        }
+        cancellation = worker.ledger.leaveHandler(held);
+        duration = Link.since(startNs);
+        // Restoring the flag and returning is a common way to stop, and acknowledging would then lose the job.
+        if (hasReturnedInterrupted && cancellation != null && cancellation != HeldJob.Cancellation.TIME_LIMIT) {
+            error = new InterruptedException("the handler has returned with its interrupt flag set");
+        }
+    }
+
+    /** Calls the listener, and passes the report to the ledger. */
+    void end() {
+        try {
+            if (cancellation != null) {
+                Log.warn("the canceled handler of " + job + " has ended, and the job " + fate());
             }
             worker.listener.accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
         } catch (Throwable thrown) {
@@ -64,6 +96,16 @@ final class JobRun implements Runnable {
         } finally {
             worker.ledger.endRun(held, report);
         }
+    }
+
+    private String fate() {
+        return switch (outcome) {
+            case DONE -> "counts as done";
+            case FAILED -> "has used an attempt";
+            case POSTPONED -> "is given back without using an attempt";
+            case REJECTED -> "becomes a dead letter";
+            case LOST -> "is no longer this worker's";
+        };
     }
 
     private void fail(final Throwable cause, final HeldJob.@Nullable Cancellation cancellation) {
@@ -80,9 +122,8 @@ final class JobRun implements Runnable {
                 case REJECTED -> new Report(Report.Kind.REJECT, null, Reasons.of(chosen));
                 default -> new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen));
             };
-        } else if (cancellation == HeldJob.Cancellation.CLOSING) {
-            outcome = Outcome.POSTPONED;
-            report = Report.RELEASE;
+        } else if (cancellation == HeldJob.Cancellation.CLOSING || cancellation == HeldJob.Cancellation.EXPIRED) {
+            release();
         } else {
             outcome = Outcome.FAILED;
             final String prefix = cancellation == null ? "" : "the time limit is over: ";
@@ -93,33 +134,71 @@ final class JobRun implements Runnable {
         }
     }
 
-    /** With IFOWNER, the transaction does everything or nothing, and a repeat after its commit gets CONFLICT. */
-    private void finishWithFollowUps() {
-        boolean mayHaveRun = false;
+    void release() {
+        outcome = Outcome.POSTPONED;
+        report = Report.RELEASE;
+    }
+
+    /** Retries through an outage. Returns false if the cluster works, but the follow-ups must wait, so that the run is deferred. */
+    private boolean finishWithFollowUps() {
         outcome = Outcome.LOST;
         report = null;
-        for (int failures = 0; !worker.hasEnded(); failures++) {
-            final List<List<Object>> commands = new ArrayList<>();
-            commands.add(List.of("XACK", job.queue(), worker.policies.group(), "IFOWNER", held.consumer, job.id()));
-            job.followUps.forEach(next -> commands.add(next.command()));
-            try {
-                worker.link.transaction(commands);
-                outcome = Outcome.DONE;
-                break;
-            } catch (JobsException e) {
-                if (e.hasCode("CONFLICT")) {
-                    outcome = mayHaveRun ? Outcome.DONE : Outcome.LOST;
-                    break;
+        try {
+            for (int failures = 0; !worker.hasEnded(); failures++) {
+                try {
+                    storeFollowUps();
+                    return true;
+                } catch (JobsException e) {
+                    if (e.kind() == JobsException.Kind.FULL || e.hasCode("TRYAGAIN")) {
+                        defer(e);
+                        return false;
+                    }
+                    worker.outages.onFailure(e);
+                    Link.backOff(failures);
                 }
-                if (!e.isRetriable()) {
-                    fail(e, null);
-                    break;
-                }
-                mayHaveRun |= e.isUncertain();
-                worker.outages.onFailure(e);
-                Link.backOff(failures);
+            }
+            return true;
+        } finally {
+            worker.outages.onSuccess();
+        }
+    }
+
+    private void defer(final JobsException refusal) {
+        targets = job.followUps.jobs().stream().map(NewJob::stream).collect(Collectors.toSet());
+        final long ownBytes =
+                held.fields.values().stream().mapToLong(value -> value.length).sum();
+        worker.ledger.defer(held, ownBytes + job.followUps.bytes());
+        worker.deferredRuns.onRefused(this, refusal);
+    }
+
+    /** Returns the streams that the follow-ups of a deferred run go to. */
+    Set<String> targets() {
+        return targets;
+    }
+
+    /**
+     * Sends the transaction once, and throws only if it should be repeated. With IFOWNER, it does everything or nothing, and a repeat
+     * after its commit gets CONFLICT.
+     */
+    void storeFollowUps() {
+        final List<NewJob> followUps = job.followUps.jobs();
+        final List<List<Object>> commands = new ArrayList<>();
+        commands.add(List.of("XACK", job.queue(), worker.policies.group(), "IFOWNER", held.consumer, job.id()));
+        followUps.forEach(next -> commands.add(next.command()));
+        try {
+            worker.link.transaction(commands);
+            outcome = Outcome.DONE;
+            worker.jobs.warnings.onAdded(followUps);
+        } catch (JobsException e) {
+            if (e.isRetriable()) {
+                mayBeStored |= e.isUncertain();
+                throw e;
+            }
+            if (e.hasCode("CONFLICT")) {
+                outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;
+            } else {
+                fail(e, null);
             }
         }
-        worker.outages.onSuccess();
     }
 }

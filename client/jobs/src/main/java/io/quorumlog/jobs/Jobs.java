@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A connection to a cluster, for sending and running jobs. It is thread-safe, so an application needs only one.
@@ -24,12 +25,15 @@ public final class Jobs implements AutoCloseable {
     final Link link;
     final QueueSetup setup;
     final Producer producer;
+    final Warnings warnings;
+    final Calls calls = new Calls();
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
     Jobs(final Link link) {
         this.link = link;
         setup = new QueueSetup(link);
         producer = new Producer(link, setup);
+        warnings = new Warnings(link, setup);
     }
 
     /** Uses the variables that the CLI reads, such as {@code QUORUMLOG_SERVERS}, or else the local cluster. It connects on first use. */
@@ -87,15 +91,27 @@ public final class Jobs implements AutoCloseable {
         link.call("DBSIZE");
     }
 
-    /** Closes its workers, and then its connections. In a handler, it does not wait for that. */
+    /**
+     * Closes its workers, waits for the sends in flight, and closes its connections. It returns at most five seconds after the workers'
+     * longest grace period, or after the default one if it has no worker. In a handler, it does not wait.
+     */
     @Override
     public void close() {
+        final long startNs = System.nanoTime();
+        final Duration gracePeriod = workers.stream()
+                .map(worker -> worker.gracePeriod)
+                .max(Duration::compareTo)
+                .orElse(Worker.DEFAULT_GRACE_PERIOD);
         workers.forEach(Worker::stop);
         if (Worker.isInHandler()) {
             new Thread(this::close, "quorumlog-close").start();
             return;
         }
         workers.forEach(Worker::close);
+        // The conversion caps a grace period that stands for "forever".
+        final Duration left =
+                Duration.ofNanos(TimeUnit.NANOSECONDS.convert(gracePeriod)).minus(Link.since(startNs));
+        calls.await(left.plus(Worker.CLOSING_END));
         link.close();
     }
 }

@@ -74,6 +74,10 @@ public class JobsException extends RuntimeException {
         return hasCode("UNCERTAIN");
     }
 
+    boolean isReplyTooLarge() {
+        return isUncertain() && text.endsWith("too large for the heap");
+    }
+
     boolean isRetriable() {
         return kind == Kind.UNAVAILABLE || kind == Kind.FULL;
     }

@@ -1,7 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.lang.System.Logger.Level.WARNING;
-
 import io.quorumlog.jobs.HeldJob.Cancellation;
 import io.quorumlog.jobs.HeldJob.Ownership;
 import io.quorumlog.jobs.HeldJob.PendingReport;
@@ -13,9 +11,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -33,9 +33,15 @@ final class Ledger {
 
     private static final int MAX_REPORTS = 500;
 
+    // With so many deferred jobs or bytes, a queue is no longer read.
+    private static final int MAX_DEFERRED_JOBS = 1000;
+    private static final long MAX_DEFERRED_BYTES = 64 << 20;
+
     private final int slots;
     private final Function<HeldJob, Job> starter;
     private final LongSupplier clockNs;
+    private final Semaphore permit;
+    private final Map<HeldJob, Long> deferredBytes = new HashMap<>();
     private final Map<HeldJob.Id, HeldJob> held = new LinkedHashMap<>();
     private final Set<HeldJob.Id> removedDuringRead = new HashSet<>();
 
@@ -47,11 +53,15 @@ final class Ledger {
     /** The name of the outstanding read. */
     private @Nullable String readsAs;
 
+    /** The job that holds the permit. */
+    private @Nullable HeldJob isolated;
+
     private boolean isClosing;
     private boolean hasUnconfirmedReports;
 
-    /** The starter makes another thread run a job. */
-    Ledger(final int slots, final Function<HeldJob, Job> starter, final LongSupplier clockNs) {
+    /** The starter makes another thread run a job. The permit for isolated jobs is shared by the process's workers. */
+    Ledger(final int slots, final Function<HeldJob, Job> starter, final LongSupplier clockNs, final Semaphore permit) {
+        this.permit = permit;
         this.slots = slots;
         this.starter = starter;
         this.clockNs = clockNs;
@@ -99,8 +109,18 @@ final class Ledger {
                 free--;
             }
         }
-        final int room = HELD_PER_SLOT * slots - held.size();
+        final int room = HELD_PER_SLOT * slots - held.size() + deferredBytes.size();
         return Math.max(0, Math.min(free, room));
+    }
+
+    /** Returns the queues that must not be read, because too many of their jobs are deferred. */
+    synchronized Set<String> blockedQueues() {
+        final Map<String, LongSummaryStatistics> totals = new HashMap<>();
+        deferredBytes.forEach(
+                (job, bytes) -> totals.computeIfAbsent(job.id.queue(), unused -> new LongSummaryStatistics())
+                        .accept(bytes));
+        totals.values().removeIf(total -> total.getCount() < MAX_DEFERRED_JOBS && total.getSum() < MAX_DEFERRED_BYTES);
+        return totals.keySet();
     }
 
     /** Returns the consumer's name. */
@@ -119,6 +139,7 @@ final class Ledger {
 
     synchronized void onDelivered(final List<HeldJob> jobs) {
         for (final HeldJob delivered : jobs) {
+            delivered.renewedNs = clockNs.getAsLong();
             final HeldJob known = held.putIfAbsent(delivered.id, delivered);
             if (known != null) {
                 onRedelivered(known, delivered.consumer);
@@ -134,9 +155,13 @@ final class Ledger {
     private void onRedelivered(final HeldJob job, final String name) {
         job.consumer = name;
         job.deliveries++;
+        job.renewedNs = clockNs.getAsLong();
+        job.attempt = 0;
         if (job.state == State.WAITING) {
             waitOrRelease(job);
-        } else if (job.state != State.RUNNING) {
+        } else if (job.state == State.RUNNING || job.state == State.DEFERRED) {
+            job.ownership = Ownership.OWNED;
+        } else {
             job.ownership = Ownership.REDELIVERED;
         }
     }
@@ -152,6 +177,31 @@ final class Ledger {
             job.state = State.WAITING;
         } else {
             beginReport(job, Report.RELEASE);
+        }
+    }
+
+    // Isolated jobs.
+
+    /** If it returns true, {@link #onIsolatedRead} must follow. */
+    boolean acquirePermit() {
+        return permit.tryAcquire();
+    }
+
+    /** Passes the permit to the job that the read has delivered, if there is one. */
+    synchronized void onIsolatedRead(final List<HeldJob> jobs) {
+        onDelivered(jobs);
+        final HeldJob job = jobs.isEmpty() ? null : held.get(jobs.get(0).id);
+        if (job == null || job.state == State.DEFERRED || isClosing) {
+            permit.release();
+        } else {
+            isolated = job;
+        }
+    }
+
+    private void releasePermit(final HeldJob job) {
+        if (job.equals(isolated)) {
+            isolated = null;
+            permit.release();
         }
     }
 
@@ -185,8 +235,22 @@ final class Ledger {
         return job.cancellation;
     }
 
+    /** Frees the slot and the permit of a job whose follow-ups must wait, which can take days. */
+    synchronized void defer(final HeldJob job, final long bytes) {
+        job.state = State.DEFERRED;
+        if (job.ownership == Ownership.REDELIVERED) {
+            job.ownership = Ownership.OWNED;
+        }
+        deferredBytes.put(job, bytes);
+        releasePermit(job);
+        notifyAll();
+    }
+
     /** Frees the job's slot. The report is null if the cluster needs none. */
     synchronized void endRun(final HeldJob job, final @Nullable Report report) {
+        if (job.state == State.DEFERRED) {
+            deferredBytes.remove(job);
+        }
         if (report == null) {
             complete(job);
         } else {
@@ -206,9 +270,7 @@ final class Ledger {
         if (job.thread != null) {
             job.thread.interrupt();
         }
-        if (cause == Cancellation.LOST) {
-            Link.LOG.log(WARNING, "this worker has lost " + job + ", and cancels its handler");
-        }
+        Log.warn("the handler of " + job + " is canceled, because " + cause.explanation);
     }
 
     synchronized void enforce(final Duration timeLimit) {
@@ -218,12 +280,25 @@ final class Ledger {
                 continue;
             }
             cancel(job, Cancellation.TIME_LIMIT);
+            releasePermit(job);
             if (job.state == State.CANCELED && excess.compareTo(STOP_TIME) > 0) {
                 job.state = State.HUNG;
-                Link.LOG.log(
-                        WARNING, "the handler of " + job + " ignores its time limit, so the job is no longer renewed");
+                Log.warn("the handler of " + job + " ignores its time limit, so the job is no longer renewed");
             }
         }
+    }
+
+    /** Cancels the handlers whose job has gone without a renewal for its expiry time. */
+    synchronized void expire(final Function<HeldJob, Duration> expiry) {
+        for (final HeldJob job : held.values()) {
+            if (since(job.renewedNs).compareTo(expiry.apply(job)) >= 0) {
+                cancel(job, Cancellation.EXPIRED);
+            }
+        }
+    }
+
+    boolean areAllSlotsHung() {
+        return select(job -> job.state == State.HUNG).size() >= slots;
     }
 
     private Duration since(final long startNs) {
@@ -273,6 +348,7 @@ final class Ledger {
             job.state = State.REMOVED;
             held.remove(job.id);
             removedDuringRead.add(job.id);
+            releasePermit(job);
         }
         notifyAll();
     }
@@ -289,7 +365,7 @@ final class Ledger {
     synchronized List<Renewal> renewals() {
         return held.values().stream()
                 .filter(job -> job.ownership != Ownership.LOST && job.state != State.HUNG)
-                .map(job -> new Renewal(job, job.consumer, job.deliveries, job.state))
+                .map(job -> new Renewal(job, job.consumer, job.deliveries, job.state, clockNs.getAsLong()))
                 .toList();
     }
 
@@ -300,7 +376,10 @@ final class Ledger {
         }
         if (!isOwned) {
             onLost(job);
-        } else if (renewal.state() == State.WAITING && job.state == State.WAITING) {
+            return;
+        }
+        job.renewedNs = renewal.sentNs();
+        if (renewal.state() == State.WAITING && job.state == State.WAITING) {
             start(job);
         }
     }
@@ -355,5 +434,15 @@ final class Ledger {
 
     synchronized void cancelAll() {
         held.values().forEach(job -> cancel(job, Cancellation.CLOSING));
+    }
+
+    /** Gives up the jobs that are left at the end of closing. */
+    synchronized void abandon() {
+        for (final HeldJob job : held.values()) {
+            releasePermit(job);
+            if (job.isInHandler()) {
+                Log.warn("the handler of " + job + " has not stopped, so the job times out");
+            }
+        }
     }
 }

@@ -56,10 +56,6 @@ class Link {
     }
 
     List<Reply> transaction(final List<List<Object>> commands) {
-        if (commands.size() > QuorumLogClient.MAX_BATCH_ENTRIES) {
-            throw new JobsException(
-                    "a transaction can have at most " + QuorumLogClient.MAX_BATCH_ENTRIES + " commands");
-        }
         return Replies.list(
                 translate(() -> List.of(client.transaction(encode(commands)))).get(0));
     }
@@ -68,14 +64,14 @@ class Link {
         final List<byte[][]> encoded = new ArrayList<>();
         for (final List<Object> words : commands) {
             final byte[][] command = new byte[words.size()][];
-            Arrays.setAll(
-                    command,
-                    i -> words.get(i) instanceof byte[] bytes
-                            ? bytes
-                            : words.get(i).toString().getBytes(UTF_8));
+            Arrays.setAll(command, i -> bytesOf(words.get(i)));
             encoded.add(command);
         }
         return encoded;
+    }
+
+    static byte[] bytesOf(final Object word) {
+        return word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8);
     }
 
     private List<Reply> translate(final Supplier<List<Reply>> request) {

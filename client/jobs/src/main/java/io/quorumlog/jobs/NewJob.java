@@ -29,6 +29,14 @@ record NewJob(
         return time == null ? queue : scheduledStream(queue);
     }
 
+    boolean has(final String field) {
+        return switch (field) {
+            case Fields.KEY -> key != null;
+            case Fields.TIME -> time != null;
+            default -> fields.containsKey(field);
+        };
+    }
+
     long bytes() {
         return COMMAND_BYTES
                 + fields.entrySet().stream()

@@ -6,7 +6,7 @@ public enum Outcome {
     DONE,
     /** The attempt counts. The job is retried, or becomes a dead letter after its last attempt. */
     FAILED,
-    /** The job runs again without using an attempt, because the handler has asked for that or the worker has closed. */
+    /** The job runs again without using an attempt, because the handler has asked for that or the worker has given it back. */
     POSTPONED,
     /** The job becomes a dead letter at once. */
     REJECTED,

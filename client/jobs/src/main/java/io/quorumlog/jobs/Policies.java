@@ -52,6 +52,14 @@ final class Policies {
         return Objects.requireNonNull(byQueue.get(queue));
     }
 
+    boolean haveLimits() {
+        return byQueue.values().stream().anyMatch(QueueSetup.Policy::isLimited);
+    }
+
+    boolean isolatesJobs() {
+        return setup.knownLevel() >= QueueSetup.LEVEL_0_8;
+    }
+
     Duration renewalInterval() {
         return Duration.ofMillis(byQueue.values().stream()
                 .mapToLong(policy -> Math.max(1, policy.timeoutMs() / RENEWALS_PER_TIMEOUT))

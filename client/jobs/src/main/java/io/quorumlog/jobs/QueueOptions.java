@@ -39,9 +39,21 @@ public final class QueueOptions {
         return positive("maxdeliver", "attempts", attempts);
     }
 
-    /** Limits the jobs that all workers together run at once. */
+    /**
+     * Limits the jobs that all workers together run at once. A limit of 1 means strict order, so a failed or postponed job stops the
+     * queue until its next run, unless {@link #strictOrder} is false.
+     */
     public QueueOptions maxInFlight(final int jobs) {
         return positive("maxpending", "maxInFlight", jobs);
+    }
+
+    /** If false, later jobs overtake a failed or postponed one under a {@link #maxInFlight} of 1. That needs feature level 10. */
+    public QueueOptions strictOrder(final boolean isStrict) {
+        final QueueOptions next = with("unordered", "1");
+        if (isStrict) {
+            next.values.remove("unordered");
+        }
+        return next;
     }
 
     /** Runs the jobs with the same value in this field one at a time, and in order. */

@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class QueueSetup {
     static final Duration REFRESH = Duration.ofMinutes(1);
 
+    /** The feature level with isolated jobs, skipped runs and limits without strict order. */
+    static final int LEVEL_0_8 = 10;
+
     private static final int LEVEL = 9;
     private static final int MAX_REMEMBERED = 10_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
@@ -25,10 +29,20 @@ final class QueueSetup {
     record Settings(Duration idmpDuration, long idmpMaxSize, long readNs) {}
 
     /** What a worker must know of a group. {@code isLimited} stands for ORDERBY or MAXPENDING. */
-    record Policy(String queue, String group, long timeoutMs, boolean isLimited) {}
+    record Policy(String queue, String group, long timeoutMs, long backoffMs, boolean isLimited) {
+        /** Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout. */
+        Duration expiry(final long attempt) {
+            if (!isLimited) {
+                return ChronoUnit.FOREVER.getDuration();
+            }
+            final long doubledMs = (long) (timeoutMs * Math.pow(2, attempt - 1.0));
+            return Duration.ofMillis(Math.max(timeoutMs, Math.min(doubledMs, backoffMs)));
+        }
+    }
 
     private final Link link;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
+    private volatile long knownLevel;
 
     QueueSetup(final Link link) {
         this.link = link;
@@ -67,8 +81,33 @@ final class QueueSetup {
         return settings;
     }
 
+    /** Returns the cluster's feature level as of the last check. */
+    long knownLevel() {
+        return knownLevel;
+    }
+
+    /** Chooses the overlap of a rule that may name none. */
+    Overlap overlap(final @Nullable Overlap chosen) {
+        checkLevel();
+        if (chosen == null) {
+            return knownLevel >= LEVEL_0_8 ? Overlap.SKIP_IF_WAITING : Overlap.ALLOW;
+        }
+        if (chosen != Overlap.ALLOW) {
+            requireNewLevel("skipping runs");
+        }
+        return chosen;
+    }
+
+    private void requireNewLevel(final String feature) {
+        if (knownLevel < LEVEL_0_8) {
+            throw new JobsException(feature + " needs feature level " + LEVEL_0_8
+                    + "; upgrade all members to 0.8 or later, and run: level " + LEVEL_0_8);
+        }
+    }
+
     private void checkLevel() {
         final long level = Replies.number(Replies.list(link.call("LEVEL")).get(0));
+        knownLevel = level;
         if (level < LEVEL) {
             throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + level
                     + "; upgrade all members to 0.7 or later, and run: level " + LEVEL);
@@ -81,7 +120,7 @@ final class QueueSetup {
                 .orElse(Map.of());
     }
 
-    private static <T> Optional<T> unless(final JobsException.Kind kind, final Supplier<T> request) {
+    static <T> Optional<T> unless(final JobsException.Kind kind, final Supplier<T> request) {
         try {
             return Optional.of(request.get());
         } catch (JobsException e) {
@@ -103,7 +142,7 @@ final class QueueSetup {
         }
     }
 
-    private List<String> groups(final String queue) {
+    List<String> groups(final String queue) {
         return Replies.list(link.call("XINFO", "GROUPS", queue)).stream()
                 .map(group -> Replies.text(Replies.map(group).get("name")))
                 .toList();
@@ -126,34 +165,45 @@ final class QueueSetup {
             throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
                     + " --group " + group + " --timeout 30s --attempts 5");
         }
-        return new Policy(queue, group, Replies.number(policy.get("redeliver")), policy.containsKey("maxpending"));
+        return new Policy(
+                queue,
+                group,
+                Replies.number(policy.get("redeliver")),
+                Replies.number(policy.get("backoff")),
+                policy.containsKey("maxpending"));
     }
 
     /** Creates what is missing, as far as the user may see that. */
     void declare(final String queue, final Map<String, String> options) {
         checkLevel();
         final String later = NewJob.scheduledStream(queue);
-        final boolean isNew = config(queue).isEmpty();
+        final Map<String, Reply> config = config(queue);
+        final List<String> groups = config.isEmpty()
+                ? List.of()
+                : unless(JobsException.Kind.FORBIDDEN, () -> groups(queue)).orElse(null);
+        final Map<String, Reply> laterConfig =
+                unless(JobsException.Kind.FORBIDDEN, () -> config(later)).orElse(null);
+        final boolean hasSchedule = laterConfig != null && !laterConfig.isEmpty();
         final List<List<Object>> commands = new ArrayList<>();
-        unless(JobsException.Kind.FORBIDDEN, () -> isNew ? List.<String>of() : groups(queue))
-                .ifPresent(groups -> {
-                    final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
-                    if (!groups.contains(group)) {
-                        commands.addAll(newGroup(queue, group, options));
-                    } else if (groups.size() == 1 || options.containsKey("group")) {
-                        logDifferences(queue, group, options);
-                    }
-                });
-        if (isNew) {
+        if (groups != null) {
+            final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
+            if (!groups.contains(group)) {
+                commands.addAll(newGroup(queue, group, options));
+            } else if (groups.size() == 1 || options.containsKey("group")) {
+                logDifferences(queue, group, options);
+            }
+        }
+        // After DEL, a scheduled job creates the stream again, but without its settings.
+        final boolean wasDeleted =
+                hasSchedule && groups != null && groups.isEmpty() && !config.containsKey("trimacked");
+        if (config.isEmpty() || wasDeleted) {
             commands.add(List.of("XCFGSET", queue, "TRIMACKED", 0));
         }
-        unless(JobsException.Kind.FORBIDDEN, () -> config(later)).ifPresent(config -> {
-            if (config.isEmpty()) {
-                commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
-            } else {
-                checkPurpose(queue, config);
-            }
-        });
+        if (laterConfig != null && laterConfig.isEmpty()) {
+            commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
+        } else if (laterConfig != null) {
+            checkPurpose(queue, laterConfig);
+        }
         if (commands.isEmpty()) {
             return;
         }
@@ -169,8 +219,7 @@ final class QueueSetup {
         }
     }
 
-    private static List<List<Object>> newGroup(
-            final String queue, final String group, final Map<String, String> options) {
+    private List<List<Object>> newGroup(final String queue, final String group, final Map<String, String> options) {
         final String timeoutMs = options.getOrDefault("redeliver", "30000");
         final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group, "REDELIVER", timeoutMs));
         policy.addAll(List.of(
@@ -181,6 +230,10 @@ final class QueueSetup {
         Stream.of("maxpending", "orderby")
                 .filter(options::containsKey)
                 .forEach(name -> policy.addAll(List.of(name, options.get(name))));
+        if (options.containsKey("unordered")) {
+            requireNewLevel("a limit without strict order");
+            policy.add("UNORDERED");
+        }
         final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");
         return options.containsKey("rate")
                 ? List.of(

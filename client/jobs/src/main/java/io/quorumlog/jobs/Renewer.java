@@ -1,58 +1,87 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** Keeps a worker's jobs from timing out, finds those that it has lost, and enforces the time limit. */
+/** Keeps a worker's jobs from timing out, and finds those that it has lost. */
 final class Renewer {
-    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Most jobs end sooner, and so cost no request for the number of their attempt. */
+    private static final Duration SHORT_RUN = Duration.ofMillis(50);
 
     private final Link link;
     private final Ledger ledger;
     private final Policies policies;
-    private final @Nullable Duration timeLimit;
     private long renewedNs = System.nanoTime();
 
-    Renewer(final Link link, final Ledger ledger, final Policies policies, final @Nullable Duration timeLimit) {
+    Renewer(final Link link, final Ledger ledger, final Policies policies) {
         this.link = link;
         this.ledger = ledger;
         this.policies = policies;
-        this.timeLimit = timeLimit;
     }
 
     void step() {
         // Waiting on the ledger would wake this thread for every job.
         LockSupport.parkNanos(TICK_NS);
-        if (timeLimit != null) {
-            ledger.enforce(timeLimit);
+        final long nowNs = System.nanoTime();
+        final boolean isDue =
+                nowNs + TICK_NS - renewedNs >= policies.renewalInterval().toNanos();
+        if (isDue || ledger.has(HeldJob.State.WAITING)) {
+            renew();
+            renewedNs = nowNs;
         }
-        if (Link.since(renewedNs - TICK_NS).compareTo(policies.renewalInterval()) < 0
-                && !ledger.has(HeldJob.State.WAITING)) {
-            return;
+        if (policies.haveLimits()) {
+            learnAttempts();
         }
-        final long startNs = System.nanoTime();
-        final List<List<HeldJob.Renewal>> batches = List.copyOf(ledger.renewals().stream()
+    }
+
+    private void renew() {
+        final Collection<List<HeldJob.Renewal>> batches = ledger.renewals().stream()
                 .collect(Collectors.groupingBy(
                         renewal -> List.of(renewal.job().id.queue(), renewal.consumer())))
-                .values());
-        final List<Reply> replies = batches.isEmpty()
-                ? List.of()
-                : link.pipeline(batches.stream().map(this::command).toList());
-        for (int i = 0; i < batches.size(); i++) {
-            final Set<String> owned =
-                    Replies.list(replies.get(i)).stream().map(Replies::text).collect(Collectors.toSet());
-            batches.get(i)
-                    .forEach(renewal -> ledger.onRenewal(
-                            renewal, owned.contains(renewal.job().id.id())));
+                .values();
+        sendEach(List.copyOf(batches), this::command, this::onRenewed);
+    }
+
+    private void onRenewed(final List<HeldJob.Renewal> batch, final List<Reply> ids) {
+        final Set<String> owned = ids.stream().map(Replies::text).collect(Collectors.toSet());
+        for (final HeldJob.Renewal renewal : batch) {
+            ledger.onRenewal(renewal, owned.contains(renewal.job().id.id()));
         }
-        renewedNs = startNs;
+    }
+
+    /** A job's timeout grows with its attempts, and the watchdog must know it before an outage begins. */
+    private void learnAttempts() {
+        final List<HeldJob> jobs = ledger.select(job -> job.state == HeldJob.State.RUNNING
+                && job.attempt == 0
+                && policies.of(job.id.queue()).isLimited()
+                && Link.since(job.startedNs).compareTo(SHORT_RUN) >= 0);
+        sendEach(jobs, job -> Attempts.command(job.id, policies.group()), (job, rows) -> {
+            job.attempt = Math.max(1, Attempts.parse(rows));
+        });
+    }
+
+    private <T> void sendEach(
+            final List<T> items, final Function<T, List<Object>> command, final BiConsumer<T, List<Reply>> onReply) {
+        for (int start = 0; start < items.size(); start += QuorumLogClient.MAX_BATCH_ENTRIES) {
+            final List<T> page =
+                    items.subList(start, Math.min(items.size(), start + QuorumLogClient.MAX_BATCH_ENTRIES));
+            final List<Reply> replies = link.pipeline(page.stream().map(command).toList());
+            for (int i = 0; i < page.size(); i++) {
+                onReply.accept(page.get(i), Replies.list(replies.get(i)));
+            }
+        }
     }
 
     private List<Object> command(final List<HeldJob.Renewal> batch) {

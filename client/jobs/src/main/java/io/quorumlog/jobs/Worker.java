@@ -1,7 +1,6 @@
 package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.ERROR;
-import static java.lang.System.Logger.Level.WARNING;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,7 +31,7 @@ public final class Worker implements AutoCloseable {
     public enum State {
         /** It runs jobs, or waits for one. */
         RUNNING,
-        /** It waits for the end of an outage. */
+        /** It waits for the end of an outage, or some jobs' follow-ups must wait. */
         WAITING,
         /** A handler ignores its time limit, and only a restart frees its thread. */
         UNHEALTHY,
@@ -44,7 +44,12 @@ public final class Worker implements AutoCloseable {
     // When the steps of closing end, after the grace period.
     private static final Duration HANDLERS_END = Duration.ofSeconds(2);
     private static final Duration REPORTS_END = Duration.ofSeconds(4);
-    private static final Duration CLOSING_END = Duration.ofMillis(4500);
+    static final Duration CLOSING_END = Duration.ofMillis(4500);
+
+    static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(20);
+
+    /** A process runs one isolated job at a time, so that a job that crashes it takes no other isolated job along. */
+    private static final Semaphore ISOLATION_PERMIT = new Semaphore(1);
 
     private static final ThreadLocal<Boolean> IS_HANDLER_THREAD = ThreadLocal.withInitial(() -> false);
 
@@ -57,9 +62,11 @@ public final class Worker implements AutoCloseable {
     final Outages outages;
     final JobHandler handler;
     final Consumer<JobResult> listener;
+    final DeferredRuns deferredRuns;
+    final Jobs jobs;
+    final Duration gracePeriod;
 
-    private final Jobs jobs;
-    private final Duration gracePeriod;
+    private final Watchdog watchdog;
     private final Fetcher fetcher;
     private final Thread reader;
     private final ExecutorService handlers = Executors.newCachedThreadPool(task -> thread("job", true, () -> {
@@ -71,19 +78,22 @@ public final class Worker implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private Worker(final Builder options, final JobHandler handler) {
+        Builder.require(!options.failsWhenHung || options.timeLimit != null, "failWhenHung needs a time limit");
         this.handler = Objects.requireNonNull(handler, "handler");
         jobs = options.jobs;
         link = jobs.link;
         listener = options.listener;
         gracePeriod = options.gracePeriod;
-        ledger = new Ledger(options.concurrency, this::startRun, System::nanoTime);
+        ledger = new Ledger(options.concurrency, this::startRun, System::nanoTime, ISOLATION_PERMIT);
+        deferredRuns = new DeferredRuns(ledger);
         policies = new Policies(jobs.setup, options.queues);
         outages = new Outages("the worker of " + policies.queues());
+        watchdog = new Watchdog(ledger, policies, options.timeLimit, options.failsWhenHung ? gracePeriod : null);
         fetcher = new Fetcher(link, ledger, policies, options.concurrency, options.rotates);
         reader = thread("reader", false, () -> repeat(fetcher::step, ledger::isClosing));
     }
 
-    private void start(final @Nullable Duration timeLimit) {
+    private void start() {
         try {
             policies.refresh();
         } catch (JobsException e) {
@@ -93,10 +103,18 @@ public final class Worker implements AutoCloseable {
         }
         jobs.workers.add(this);
         reader.start();
-        thread("reporter", true, () -> repeat(new Reporter(link, ledger, policies)::step, this::hasEnded))
-                .start();
-        thread("renewer", true, () -> repeat(new Renewer(link, ledger, policies, timeLimit)::step, this::hasEnded))
-                .start();
+        startLoop("reporter", new Reporter(link, ledger, policies)::step);
+        startLoop("renewer", new Renewer(link, ledger, policies)::step);
+        startLoop("watchdog", watchdog::step);
+        startLoop("follow-ups", () -> {
+            // This thread calls the listener, which may close the worker.
+            IS_HANDLER_THREAD.set(true);
+            deferredRuns.step();
+        });
+    }
+
+    private void startLoop(final String name, final Runnable step) {
+        thread(name, true, () -> repeat(step, this::hasEnded)).start();
     }
 
     private static Thread thread(final String name, final boolean isDaemon, final Runnable task) {
@@ -161,12 +179,15 @@ public final class Worker implements AutoCloseable {
         if (ledger.has(HeldJob.State.HUNG)) {
             return State.UNHEALTHY;
         }
-        return outages.cause().isPresent() ? State.WAITING : State.RUNNING;
+        return problem().isPresent() ? State.WAITING : State.RUNNING;
     }
 
     /** Returns why it has failed or waits. */
     public Optional<String> problem() {
-        return Optional.ofNullable(failure.get()).map(Throwable::toString).or(outages::cause);
+        return Optional.ofNullable(failure.get())
+                .map(Throwable::toString)
+                .or(outages::cause)
+                .or(deferredRuns::problem);
     }
 
     /** Begins to {@link #close} it, and returns at once. */
@@ -177,6 +198,7 @@ public final class Worker implements AutoCloseable {
                         try {
                             drain();
                         } finally {
+                            ledger.abandon();
                             handlers.shutdown();
                             ended.countDown();
                             jobs.workers.remove(this);
@@ -188,17 +210,24 @@ public final class Worker implements AutoCloseable {
 
     private void drain() {
         final long startNs = System.nanoTime();
-        final BooleanSupplier isIdle = () -> !ledger.any(job -> job.isActive() && !isExiting(job.thread));
+        final BooleanSupplier isIdle = () -> !ledger.any(this::holdsUpClosing);
         poll(isIdle, startNs, Duration.ZERO);
         ledger.cancelAll();
         poll(isIdle, startNs, HANDLERS_END);
         if (!poll(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), startNs, REPORTS_END)) {
-            Link.LOG.log(WARNING, this + " closes without an answer from the cluster, so its last jobs may run again");
+            Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again");
         } else if (policies.areKnown()) {
             final Thread last = thread("closer", true, this::deleteConsumers);
             last.start();
             poll(() -> !last.isAlive(), startNs, CLOSING_END);
         }
+    }
+
+    private boolean holdsUpClosing(final HeldJob job) {
+        if (job.state == HeldJob.State.HUNG && watchdog.hasGivenUp()) {
+            return false;
+        }
+        return job.state == HeldJob.State.DEFERRED || (job.isActive() && !isExiting(job.thread));
     }
 
     private void deleteConsumers() {
@@ -210,7 +239,7 @@ public final class Worker implements AutoCloseable {
                     },
                     unused -> !hasEnded());
         } catch (JobsException e) {
-            Link.LOG.log(WARNING, this + " could not delete its consumer: " + e.getMessage());
+            Log.warn(this + " could not delete its consumer: " + e.getMessage());
         }
     }
 
@@ -283,8 +312,9 @@ public final class Worker implements AutoCloseable {
         private final List<JobQueue> queues;
         private int concurrency = 1;
         private boolean rotates;
+        private boolean failsWhenHung;
         private @Nullable Duration timeLimit;
-        private Duration gracePeriod = Duration.ofSeconds(20);
+        private Duration gracePeriod = DEFAULT_GRACE_PERIOD;
         private Consumer<JobResult> listener = result -> {};
 
         Builder(final Jobs jobs, final List<JobQueue> queues) {
@@ -319,6 +349,15 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Makes the worker fail once handlers that ignore their {@link #timeLimit} have held every slot for a further grace period.
+         * {@link #run} then throws, so that the process can exit and be restarted.
+         */
+        public Builder failWhenHung() {
+            failsWhenHung = true;
+            return this;
+        }
+
         /** Sets how long closing waits for running jobs, by default 20 seconds. */
         public Builder gracePeriod(final Duration period) {
             require(!period.isNegative(), "the grace period is negative: " + period);
@@ -326,7 +365,7 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Sets what hears of each run's end, in the handler's thread. */
+        /** Sets a listener for each run's end. It is called in the handler's thread, unless the job's follow-ups had to wait. */
         public Builder onResult(final Consumer<JobResult> resultListener) {
             listener = Objects.requireNonNull(resultListener);
             return this;
@@ -335,7 +374,7 @@ public final class Worker implements AutoCloseable {
         /** Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. */
         public Worker start(final JobHandler handler) {
             final Worker worker = new Worker(this, handler);
-            worker.start(timeLimit);
+            worker.start();
             return worker;
         }
 
@@ -353,7 +392,7 @@ public final class Worker implements AutoCloseable {
             });
             Runtime.getRuntime().addShutdownHook(hook);
             try {
-                worker.start(timeLimit);
+                worker.start();
                 worker.awaitEnd();
             } finally {
                 try {

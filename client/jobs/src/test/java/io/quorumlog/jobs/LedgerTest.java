@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ class LedgerTest {
                     started.add(held.id.id());
                     return Job.of(Map.of());
                 },
-                System::nanoTime);
+                System::nanoTime,
+                new Semaphore(1));
         final String consumer = ledger.beginRead();
         try {
             ledger.onDelivered(Stream.of("1-0", "2-0")

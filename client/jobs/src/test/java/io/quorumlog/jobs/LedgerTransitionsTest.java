@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import static io.quorumlog.jobs.SharedCases.word;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -21,8 +23,9 @@ class LedgerTransitionsTest {
     private final List<Job> runs = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final Map<String, HeldJob.Renewal> sentRenewals = new HashMap<>();
+    private final Semaphore permit = new Semaphore(1);
     private long nowNs;
-    private final Ledger ledger = new Ledger(2, this::start, () -> nowNs);
+    private final Ledger ledger = new Ledger(2, this::start, () -> nowNs, permit);
 
     static List<Named<List<String>>> cases() throws IOException {
         final List<Named<List<String>>> cases = new ArrayList<>();
@@ -53,6 +56,8 @@ class LedgerTransitionsTest {
             case "reports" -> ledger.reports().stream().map(this::describeReport);
             case "renewals" ->
                 ledger.renewals().stream().map(each -> each.job().id.id() + at(each.consumer()));
+            case "permit" -> Stream.of(List.of("taken", "free").get(permit.availablePermits()));
+            case "blocked" -> ledger.blockedQueues().stream();
             case "starts" -> runs.stream().map(Job::id);
             case "signaled" -> runs.stream().filter(Job::isCanceled).map(Job::id);
             default -> {
@@ -68,6 +73,14 @@ class LedgerTransitionsTest {
             case "end-read" -> ledger.endRead();
             case "deliver" ->
                 ledger.onDelivered(Stream.of(words).skip(1).map(this::delivery).toList());
+            case "isolate" -> {
+                assertTrue(ledger.acquirePermit());
+                ledger.onIsolatedRead(
+                        Stream.of(words).skip(1).map(this::delivery).toList());
+            }
+            case "defer" -> ledger.defer(held(words[1]), Long.parseLong(words[2]) << 20);
+            case "expire" -> ledger.expire(job -> Duration.ofSeconds(30));
+            case "abandon" -> ledger.abandon();
             case "leave" -> ledger.leaveHandler(held(words[1]));
             case "end" -> ledger.endRun(held(words[1]), report(words[2]));
             case "confirm" -> ledger.onConfirmed(List.of(held(words[1])));

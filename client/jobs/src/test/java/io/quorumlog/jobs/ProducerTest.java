@@ -107,4 +107,31 @@ class ProducerTest extends ScriptedTest {
         }
         assertEquals(sides[1], result);
     }
+
+    @Test
+    void runsAreSkippedFromLevel10() {
+        final Rule rule = Rule.every(Duration.ofSeconds(1));
+        final Rule skipping = rule.overlap(Overlap.SKIP_IF_UNFINISHED);
+        assertThrows(SendException.class, () -> mail.repeat("k", skipping, FIELDS));
+        link.always("LEVEL", List.of(10));
+        List.of(rule, rule.overlap(Overlap.ALLOW), skipping).forEach(each -> mail.repeat("k", each, FIELDS));
+        assertEquals(
+                List.of("1s skip-if-waiting", "1s", "1s skip-if-unfinished"),
+                link.requests("XADD").stream()
+                        .map(sent -> sent.replaceAll(".* every | job-key k", ""))
+                        .toList());
+    }
+
+    @Test
+    void aSendSucceedsIfThePolicyCannotBeRead() {
+        link.always("XINFO GROUPS|XINFO CONFIG mail workers", new Reply.Failure("NOPERM no right"));
+        assertEquals(List.of("1-0", "1-0"), List.of(mail.send(FIELDS), mail.send(FIELDS)));
+        assertEquals(1, link.requests("XINFO GROUPS").size());
+    }
+
+    @Test
+    void anEmptyDeduplicationIdIsRefused() {
+        assertThrows(IllegalArgumentException.class, () -> mail.sendOnce("", FIELDS));
+        assertEquals(List.of(), link.requests("XADD"));
+    }
 }

@@ -23,7 +23,7 @@ class ReceiverTest extends ScriptedTest {
 
     @Test
     void underALimitOnlyTheOwnerAcknowledges() {
-        link.policy(List.of("maxpending", 5));
+        link.policy(List.of("maxpending", 5, "redeliver", 60_000));
         assertEquals(List.of("XACK mail workers IFOWNER c1 1-0"), reportsOf(job -> {}));
     }
 
@@ -114,5 +114,24 @@ class ReceiverTest extends ScriptedTest {
         assertEquals(
                 JobsException.Kind.MISSING,
                 assertThrows(JobsException.class, () -> worker.run(WAIT)).kind());
+    }
+
+    @Test
+    void aProcessRunsOneIsolatedJobAtATime() {
+        link.always("LEVEL", List.of(10));
+        link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "1-0"));
+        final Worker first = worker().start(WAIT);
+        link.await("XCLAIM");
+        worker().start(WAIT);
+        link.await("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >");
+        assertEquals(List.of("XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"), link.requests(".* ISOLATED"));
+        first.close();
+        link.await("XREADGROUP GROUP workers c2 ISOLATED");
+    }
+
+    @Test
+    void belowLevel10NothingIsIsolated() {
+        reportsOf(job -> {});
+        assertEquals(List.of(), link.requests(".*ISOLATED"));
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class ScriptedTest {
     static final Map<String, String> FIELDS = Map.of("to", "ada");
     static final String REPORTS = "XACK|XNACK|MULTI";
+    static final String RELEASED = "XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0";
     static final JobHandler WAIT = job -> Thread.sleep(Long.MAX_VALUE);
 
     final ScriptedLink link = new ScriptedLink();

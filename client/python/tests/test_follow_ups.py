@@ -1,0 +1,60 @@
+from scripted_link import FIELDS, RELEASED, ScriptedTest, delivery, until
+
+from quorumlog import Job, JobsError
+
+FULL = JobsError("EXECABORT Transaction discarded because of: OOM no room")
+
+
+class FollowUpsTest(ScriptedTest):
+    runs = 0
+
+    def follow_up(self, job: Job) -> None:
+        self.runs += 1
+        job.follow_up("other" if job.id == "2-0" else "mail", FIELDS)
+
+    def test_waiting_job_frees_its_slot_and_repeats_only_its_transaction(self) -> None:
+        self.link.always("MULTI", JobsError("TRYAGAIN suspended"))
+        self.link.deliver("2-0")
+        self.link.deliver("1-0")
+        with self.worker().start(self.follow_up) as worker:
+            self.link.wait_for("XCLAIM .* 1-0 2-0 ")
+            until(lambda: "TRYAGAIN suspended" in str(worker.problem))
+            self.assertEqual([], self.outcomes)
+            self.link.always("MULTI .* XADD other", [1, "3-0"])
+            until(lambda: self.outcomes == ["done"])
+            self.link.always("MULTI", [1, "3-0"])
+            until(lambda: self.outcomes == ["done", "done"])
+            self.assertIsNone(worker.problem)
+        self.assertEqual(2, self.runs)
+        self.assertEqual([], self.link.requests("XACK|XNACK"))
+
+    def test_closing_gives_a_waiting_job_back(self) -> None:
+        self.link.always("MULTI", FULL)
+        self.link.deliver("1-0")
+        with self.worker().start(self.follow_up):
+            self.link.wait_for("MULTI")
+        self.assertEqual([RELEASED], self.link.requests("XACK|XNACK"))
+        self.assertEqual(["postponed"], self.outcomes)
+
+    def test_final_refusal_fails_a_waiting_job(self) -> None:
+        self.link.always("MULTI", JobsError("too many"))
+        self.link.once("MULTI", FULL)
+        self.assertRegex(self.reports_of(self.follow_up)[2], "XNACK mail workers FAIL REASON .*too many")
+
+    def test_thousand_waiting_jobs_stop_only_their_queue(self) -> None:
+        self.link.always("MULTI", FULL)
+        self.link.always("XCLAIM", [f"{n}-0" for n in range(1000)])
+        self.link.always("XREADGROUP .* STREAMS mail", lambda: delivery("mail", f"{self.runs}-0"))
+        self.jobs.worker(self.mail, self.jobs.queue("other")).start(self.follow_up)
+        self.link.wait_for("XREADGROUP .* STREAMS other >$")
+        self.assertEqual(1000, self.runs)
+
+    def test_only_what_no_node_accepts_is_refused(self) -> None:
+        many = Job.of(FIELDS)
+        for _ in range(19_999):
+            many.follow_up("mail", FIELDS)
+        self.assertRaises(JobsError, many.follow_up, "mail", FIELDS)
+        large = Job.of(FIELDS)
+        large.follow_up("mail", {"a": bytes((10 << 20) - 100)})
+        self.assertRaises(JobsError, large.follow_up, "mail", FIELDS)
+        self.assertEqual(1, len(large.follow_ups))
