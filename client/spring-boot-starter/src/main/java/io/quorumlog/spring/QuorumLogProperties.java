@@ -3,6 +3,7 @@ package io.quorumlog.spring;
 import static java.time.temporal.ChronoUnit.SECONDS;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.Overlap;
 import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Rule;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -54,9 +56,27 @@ public record QuorumLogProperties(
             @Nullable Integer maxInFlight,
             @Nullable String orderBy,
             @Nullable Integer rate,
-            @DurationUnit(SECONDS) @DefaultValue("1s") Duration rateSpan) {
+            @DurationUnit(SECONDS) @DefaultValue("1s") Duration rateSpan,
+            @DefaultValue("true") boolean strictOrder) {
+        /** Binds the properties. */
+        @ConstructorBinding
+        public Queue {}
+
+        /** Creates the options of a queue in which a limit of 1 means strict order. */
+        public Queue(
+                final @Nullable String group,
+                final @Nullable Duration timeout,
+                final @Nullable Duration backoff,
+                final @Nullable Integer attempts,
+                final @Nullable Integer maxInFlight,
+                final @Nullable String orderBy,
+                final @Nullable Integer rate,
+                final Duration rateSpan) {
+            this(group, timeout, backoff, attempts, maxInFlight, orderBy, rate, rateSpan, true);
+        }
+
         QueueOptions options() {
-            QueueOptions options = QueueOptions.defaults();
+            QueueOptions options = QueueOptions.defaults().strictOrder(strictOrder);
             options = group == null ? options : options.group(group);
             options = timeout == null ? options : options.timeout(timeout);
             options = backoff == null ? options : options.backoff(backoff);
@@ -73,8 +93,28 @@ public record QuorumLogProperties(
             @Nullable String cron,
             @Nullable ZoneId zone,
             @DurationUnit(SECONDS) @Nullable Duration every,
-            @DefaultValue Map<String, String> fields) {
+            @DefaultValue Map<String, String> fields,
+            @Nullable Overlap overlap) {
+        /** Binds the properties. */
+        @ConstructorBinding
+        public Recurring {}
+
+        /** Creates a recurring job with the default overlap. */
+        public Recurring(
+                final String queue,
+                final @Nullable String cron,
+                final @Nullable ZoneId zone,
+                final @Nullable Duration every,
+                final Map<String, String> fields) {
+            this(queue, cron, zone, every, fields, null);
+        }
+
         Rule rule(final String key) {
+            final Rule times = times(key);
+            return overlap == null ? times : times.overlap(overlap);
+        }
+
+        private Rule times(final String key) {
             if (!queue.isEmpty() && cron != null && zone != null && every == null) {
                 return Rule.cron(cron, zone);
             }

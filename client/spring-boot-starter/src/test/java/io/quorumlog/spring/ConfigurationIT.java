@@ -109,6 +109,19 @@ class ConfigurationIT extends Applications {
                         .toList());
     }
 
+    @Test
+    void overlapAndStrictOrderAreProperties() {
+        start(
+                Automatic.class,
+                OPTION + "max-in-flight=1",
+                OPTION + "strict-order=false",
+                "quorumlog.recurring.tick.queue=${q}",
+                "quorumlog.recurring.tick.every=3600",
+                "quorumlog.recurring.tick.overlap=skip-if-unfinished");
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "unordered");
+        assertHas(command("XRANGE", queue + ":scheduled", "-", "+"), "every 3600s skip-if-unfinished");
+    }
+
     static class OwnClient {
         @Bean
         Jobs own() {
