@@ -15,13 +15,14 @@ from celery.exceptions import Reject
 
 QUEUE = os.environ["QUEUE"]
 TIMEOUT = int(os.environ["TIMEOUT_MS"]) / 1000
+OPTIONS = ast.literal_eval("{" + os.getenv("QUEUE_OPTIONS", "") + "}")
 
 app = celery.Celery("test")
 app.conf.update(
     broker_transport="quorumlog.celery:Transport",
     broker_transport_options={
         "servers": os.environ["SERVERS"],
-        "queues": {QUEUE: {"timeout": TIMEOUT, "backoff": TIMEOUT, "attempts": 3}},
+        "queues": {QUEUE: {"timeout": TIMEOUT, "backoff": TIMEOUT, "attempts": 3, **OPTIONS}},
     },
     result_backend=f"file://{Path.cwd().parent}",
     task_default_queue=QUEUE,
@@ -40,6 +41,7 @@ def run(task: Any, name: object, step: str = "") -> object:
     say("start", name)
     while step == "wait" and not Path(str(name)).exists():
         time.sleep(0.02)
+    time.sleep({"slow": 1, "crash": 0.3}.get(step, 0))
     say("end", name)
     if step == "retry" and not task.request.retries:
         raise task.retry(countdown=0.5)
@@ -47,7 +49,7 @@ def run(task: Any, name: object, step: str = "") -> object:
         raise Reject(requeue=step == "requeue")
     if step == "fail":
         raise ValueError(name)
-    if step == "die":
+    if step in ("die", "crash"):
         os.kill(os.getpid(), signal.SIGKILL)
     return name
 

@@ -15,7 +15,7 @@ const raise = error => Promise.reject(error);
 
 const options = given => Object.fromEntries(Object.entries(given).map(([name, value]) => [
     {limit: 'timeLimit', grace: 'gracePeriod'}[name] ?? name,
-    {group: value, orderBy: value, rotate: true, rate: {jobs: +value, per: 1000}}[name] ?? +value,
+    {group: value, orderBy: value, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
 ]));
 
 function call(words) {
@@ -37,12 +37,15 @@ function call(words) {
         sendIn: () => queue.sendIn(+first, fields),
         schedule: () => queue.schedule(first, new Date(+second), fields),
         every: () => queue.repeat(first, {every: +second}, fields),
+        everyRun: () => queue.repeat(first, {every: +second, overlap: 'allow'}, fields),
+        skipped: async () => (await queue.scheduled(1)).map(job => `${job.rule} ${job.skippedRuns}`),
         yearly: () => queue.repeat(first, {cron: '0 9 1 7 *', zone: second}, fields),
         cancel: async () => ({true: 'CANCELED', false: 'NOT_FOUND', null: 'UNKNOWN'})[await queue.cancel(first)],
         scheduled: async () => (await queue.scheduled(1000)).map(({job, nextRun}) => `${job.key ?? '-'}@${+nextRun}`).join(' '),
         start: async () => worker = await newWorker().start(handle),
         run: () => newWorker().run(handle),
         state: () => worker.state.toUpperCase(),
+        problem: () => worker.problem,
         stop: () => void worker.close(),
         close: () => worker.close(),
     }[command]();
@@ -92,6 +95,7 @@ async function perform(job, name, steps) {
             bytes: () => say('bytes', Buffer.from(job.fields[argument]).toString('hex')),
             show: () => say('show', Object.keys(job.fields).sort(), job.key ?? '-', +(job.dueAt ?? 0)),
             close: () => jobs.close(),
+            crash: () => process.kill(process.pid, 'SIGKILL'),
             exit: () => process.exit(7),
         }[step]();
     }
@@ -111,7 +115,8 @@ for await (const line of createInterface({input: process.stdin})) {
     try {
         say('reply ok', await call(line.split(' ')));
     } catch (error) {
-        say('reply error', error instanceof SendError ? `added=${error.added.length} uncertain=${error.uncertain}` : '', error.message);
+        const kind = `kind=${error.kind?.toUpperCase()}`;
+        say('reply error', error instanceof SendError ? `added=${error.added.length} uncertain=${error.uncertain}` : '', kind, error.message);
     }
 }
 await jobs.close();

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
 from pathlib import Path
 
-from quorumlog import Jobs, Postpone, Reject, Retry, SendError, as_json
+from quorumlog import Jobs, JobsError, Postpone, Reject, Retry, SendError, as_json
 
 FORK = multiprocessing.get_context("fork")
 
@@ -33,11 +33,13 @@ def options(given):
         "backoff": ("backoff", seconds),
         "attempts": ("attempts", int),
         "maxInFlight": ("max_in_flight", int),
+        "strictOrder": ("strict_order", lambda value: value == "yes"),
         "orderBy": ("order_by", str),
         "rate": ("rate", lambda count: (int(count), 1)),
         "concurrency": ("concurrency", int),
         "rotate": ("rotate", bool),
         "limit": ("time_limit", seconds),
+        "failWhenHung": ("fail_when_hung", bool),
         "grace": ("grace_period", seconds),
     }
     return {known[name][0]: known[name][1](value) for name, value in given.items()}
@@ -77,11 +79,14 @@ def call(words):
         "sendIn": lambda: queue.send_in(seconds(first), fields),
         "schedule": lambda: queue.schedule(first, datetime.fromtimestamp(seconds(second), timezone.utc), fields),
         "every": lambda: queue.repeat(first, fields, every=seconds(second)),
+        "everyRun": lambda: queue.repeat(first, fields, every=seconds(second), overlap="allow"),
+        "skipped": lambda: " ".join(f"{one.rule} {one.skipped_runs}" for one in queue.scheduled(1)),
         "yearly": lambda: queue.repeat(first, fields, cron="0 9 1 7 *", zone=second),
         "cancel": lambda: {True: "CANCELED", False: "NOT_FOUND", None: "UNKNOWN"}[queue.cancel(first)],
         "scheduled": lambda: " ".join(f"{one.job.key or '-'}@{unix_ms(one.next_run)}" for one in queue.scheduled(1000)),
         "run": lambda: new_worker().run(handle),
         "state": lambda: worker.state.upper(),
+        "problem": lambda: worker.problem,
         "stop": lambda: worker.stop(),
         "close": lambda: worker.close(),
     }[command]()
@@ -154,6 +159,8 @@ def perform(job, name, steps):
                 say("child", child.exitcode)
             case ["close"]:
                 jobs.close()
+            case ["crash"]:
+                os._exit(9)
             case ["exit"]:
                 sys.exit(7)
             case _:
@@ -178,7 +185,9 @@ for line in sys.stdin:
     try:
         say("reply ok", call(line.split()) or "")
     except SendError as error:
-        say(f"reply error added={len(error.added)} uncertain={error.uncertain}", error)
+        say(f"reply error added={len(error.added)} uncertain={error.uncertain} kind={error.kind.upper()}", error)
+    except JobsError as error:
+        say(f"reply error kind={error.kind.upper()}", error)
     except Exception as error:
         say("reply error", error)
 jobs.close()

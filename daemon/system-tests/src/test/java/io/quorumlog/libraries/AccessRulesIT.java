@@ -102,8 +102,8 @@ final class AccessRulesIT extends Scenarios {
         sender.call("yearly", queue, "k UTC");
         final Driver reader = as("reader");
         assertFinds("^k@", reader.call("scheduled", queue));
-        reader.fails("uncertain=0.*NOPERM", "send", queue, "n=a");
-        reader.fails("NOPERM", "run", queue);
+        reader.fails("uncertain=0 kind=FORBIDDEN.*NOPERM", "send", queue, "n=a");
+        reader.fails("kind=FORBIDDEN.*NOPERM", "run", queue);
 
         final TestCertificates.Pair pair = certificates.user("worker");
         final Driver worker = with(Map.of("TLS_CERT", pair.cert(), "TLS_KEY", pair.key()));
@@ -117,8 +117,8 @@ final class AccessRulesIT extends Scenarios {
 
     @Test
     void aWrongPasswordOrAnUntrustedNodeIsNoOutage() {
-        with(Map.of("USER", "sender", "PASSWORD", "wrong")).fails("(?i)password", "run", queue);
-        launch(language, "rediss://" + CLUSTER.servers()).fails("(?i)certificate", "run", queue);
+        with(Map.of("USER", "sender", "PASSWORD", "wrong")).fails("(?i)kind=UNAUTHENTICATED.*password", "run", queue);
+        launch(language, "rediss://" + CLUSTER.servers()).fails("(?i)kind=UNAUTHENTICATED.*certificate", "run", queue);
     }
 
     @Test
@@ -145,6 +145,8 @@ final class AccessRulesIT extends Scenarios {
                     "a refusal", () -> app.logged("OOM") > 0 || pending().isEmpty());
 
             assertEquals(1, pending().size());
+            add("b", "return");
+            app.await("result b DONE");
         } finally {
             redis("XTRIM", scheduled, "MAXLEN 0");
         }

@@ -28,6 +28,7 @@ final class CeleryIT extends Scenarios {
 
     private int timeout = HOUR;
     private String settings = "";
+    private String queueOptions = "";
 
     @Override
     ProcessCluster cluster() {
@@ -47,6 +48,8 @@ final class CeleryIT extends Scenarios {
                         queue,
                         "TIMEOUT_MS",
                         "" + timeout,
+                        "QUEUE_OPTIONS",
+                        queueOptions,
                         "SETTINGS",
                         settings));
     }
@@ -152,6 +155,43 @@ final class CeleryIT extends Scenarios {
         awaitPending();
         assertEquals(
                 Stream.concat(numbers(12).stream().sorted(), Stream.of("later")).toList(), started(idle));
+    }
+
+    @Test
+    void aTaskThatCrashesItsWorkerIsTheOnlyDeadLetter() {
+        timeout = 1000;
+        celery().call(
+                        "late.delay('crasher', 'crash'), late.delay('running', 'slow'), late.delay('prefetched', 'slow')");
+        while (!isDrained()) {
+            awaitAllTimedOut();
+            final Driver worker = worker("threads", 2);
+            ProcessCluster.untilTrue("a crash or the last task", () -> !worker.process.isAlive() || isDrained());
+        }
+        assertEquals(1L, redis("XLEN", dead));
+        assertFinds("crasher", values(dead, "data"));
+    }
+
+    @Test
+    void underALimitAnOutageEndsATaskAndGivesItBack() {
+        timeout = 3000;
+        queueOptions = "'max_in_flight': 2";
+        celery().call("late.delay('a', 'wait'), late.delay('prefetched')");
+        final Driver worker = worker("prefork", 1);
+        worker.await("start a");
+        final ProcessHandle child = worker.process.children().findAny().orElseThrow();
+        redis("XGROUP PAUSE", queue, "workers");
+        cluster().killAll();
+        try {
+            awaitEquals(false, child::isAlive);
+        } finally {
+            cluster().startAll();
+        }
+        awaitPending("/0", "/0");
+        assertEquals(List.of("a"), started(worker));
+
+        redis("XACK", queue, "workers", ((List<?>) redis("XPENDING", queue, "workers")).get(1));
+        redis("XGROUP RESUME", queue, "workers");
+        worker.await("end prefetched");
     }
 
     @Test

@@ -39,6 +39,9 @@ final class ClosingRulesIT extends WiredScenarios {
         app.exit();
         assertEquals(List.of("/0", owner), pending());
         assertEquals(1, consumers());
+        assertEquals(2, app.logged("is canceled, because the worker is closing"));
+        assertEquals(1, app.logged("is given back without using an attempt"));
+        assertEquals(1, app.logged("has not stopped"));
     }
 
     @ParameterizedTest

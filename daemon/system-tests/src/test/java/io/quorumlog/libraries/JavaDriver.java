@@ -7,8 +7,11 @@ import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobFailure;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.JobsException;
+import io.quorumlog.jobs.Overlap;
 import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Rule;
+import io.quorumlog.jobs.ScheduledJob;
 import io.quorumlog.jobs.SendException;
 import io.quorumlog.jobs.Worker;
 import java.io.BufferedReader;
@@ -41,12 +44,18 @@ final class JavaDriver {
             try {
                 say("reply ok " + driver.call(line.split(" ", -1)));
             } catch (SendException e) {
-                say("reply error added=" + e.added().size() + " uncertain=" + e.uncertain() + " " + e.getMessage());
+                say("reply error added=" + e.added().size() + " uncertain=" + e.uncertain() + " " + describe(e));
+            } catch (JobsException e) {
+                say("reply error " + describe(e));
             } catch (RuntimeException e) {
                 say("reply error " + e.getMessage());
             }
         });
         driver.jobs.close();
+    }
+
+    private static String describe(final JobsException error) {
+        return "kind=" + error.kind() + " " + error.getMessage();
     }
 
     private static void say(final String line) {
@@ -87,6 +96,11 @@ final class JavaDriver {
             case "sendIn" -> queue.sendIn(ms(words[2]), fields);
             case "schedule" -> queue.schedule(words[2], Instant.ofEpochMilli(Long.parseLong(words[3])), fields);
             case "every" -> queue.repeat(words[2], Rule.every(ms(words[3])), fields);
+            case "everyRun" -> queue.repeat(words[2], Rule.every(ms(words[3])).overlap(Overlap.ALLOW), fields);
+            case "skipped" -> {
+                final ScheduledJob first = queue.scheduled(1).get(0);
+                result = first.rule().orElseThrow() + " " + first.skippedRuns();
+            }
             case "yearly" -> queue.repeat(words[2], Rule.cron("0 9 1 7 *", ZoneId.of(words[3])), fields);
             case "cancel" -> result = queue.cancel(words[2]);
             case "scheduled" ->
@@ -97,6 +111,7 @@ final class JavaDriver {
             case "start" -> worker = worker(words[1], fields).start(this::handle);
             case "run" -> worker(words[1], fields).run(this::handle);
             case "state" -> result = worker.state();
+            case "problem" -> result = worker.problem().orElse("");
             case "stop" -> worker.stop();
             case "close" -> worker.close();
             default -> throw new AssertionError(words[0]);
@@ -114,6 +129,7 @@ final class JavaDriver {
                 case "backoff" -> options.backoff(ms(value));
                 case "attempts" -> options.attempts(Integer.parseInt(value));
                 case "maxInFlight" -> options.maxInFlight(Integer.parseInt(value));
+                case "strictOrder" -> options.strictOrder(value.equals("yes"));
                 case "orderBy" -> options.orderBy(value);
                 case "rate" -> options.rate(Integer.parseInt(value), Duration.ofSeconds(1));
                 default -> throw new AssertionError(option);
@@ -130,6 +146,7 @@ final class JavaDriver {
                 case "concurrency" -> builder.concurrency(Integer.parseInt((String) value));
                 case "rotate" -> builder.rotate();
                 case "limit" -> builder.timeLimit(ms((String) value));
+                case "failWhenHung" -> builder.failWhenHung();
                 case "grace" -> builder.gracePeriod(ms((String) value));
                 default -> throw new AssertionError(name);
             }
@@ -191,6 +208,7 @@ final class JavaDriver {
                             + job.key().orElse("-") + " "
                             + job.dueAt().map(Instant::toEpochMilli).orElse(0L));
                 case "close" -> jobs.close();
+                case "crash" -> Runtime.getRuntime().halt(9);
                 case "exit" -> System.exit(7);
                 default -> throw new AssertionError(step);
             }

@@ -1,6 +1,7 @@
 package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
@@ -80,7 +81,7 @@ final class ProducerRulesIT extends WiredScenarios {
         wire.once("LEVEL", node -> node.call().replaceAll(":\\d+", ":8"));
         app.fails("run: level 9", "declare", queue);
         app.fails("uncertain=0.*queue create", "send", queue, "n=a");
-        app.fails("queue create", "start", queue);
+        app.fails("kind=MISSING.*queue create", "start", queue);
         assertEquals(0L, redis("EXISTS", queue));
         add("a", "return");
         app.call("send", queue, "n=b");
@@ -145,7 +146,7 @@ final class ProducerRulesIT extends WiredScenarios {
         app.call("send", queue, "n=a");
         app.call("connect", 2000);
         wire.always("XADD", node -> "-OOM the table is full\r\n");
-        app.fails("added=0 uncertain=0.*the table is full", "send", queue, "n=b");
+        app.fails("added=0 uncertain=0 kind=FULL.*the table is full", "send", queue, "n=b");
         wire.heal();
         wire.always("EXEC", node -> wire.requests("EXEC").size() <= 2 ? node.call() : Wire.LOSE_REPLY.reply(node));
         app.fails("added=100 uncertain=100", "sendAll", queue, 250, 0);
@@ -199,7 +200,7 @@ final class ProducerRulesIT extends WiredScenarios {
     void registeringARecurringJobAgainIsHarmless() {
         declare("");
         ProcessCluster.untilTrue("three runs", () -> {
-            app.call("every", queue, "tick 1000");
+            app.call("everyRun", queue, "tick 1000");
             return (Long) redis("XLEN", queue) >= 3;
         });
         assertEquals("CANCELED", app.call("cancel", queue, "tick"));
@@ -210,5 +211,53 @@ final class ProducerRulesIT extends WiredScenarios {
         assertFinds(
                 "07-01T07:00",
                 Instant.ofEpochMilli(Long.parseLong(app.call("scheduled", queue).replace("report@", ""))));
+    }
+
+    @Test
+    void byDefaultRecurringRunsDoNotPileUp() {
+        declare("");
+        app.call("every", queue, "tick 1000 n=tick");
+        awaitEquals(true, () -> app.call("skipped", queue).matches("every 1s [1-9]\\d*"));
+        assertEquals(1L, redis("XLEN", queue));
+        app.call("start", queue);
+        app.await("result tick DONE", 2);
+        assertEquals("CANCELED", app.call("cancel", queue, "tick"));
+    }
+
+    @Test
+    void aQueueThatItsScheduleHasCreatedAgainIsTrimmed() {
+        declare("");
+        final String complete = settings(queue);
+        redis("DEL", queue);
+        app.call("sendIn", queue, 0, "n=a");
+        awaitEquals(1L, () -> redis("XLEN", queue));
+        declare("");
+        assertEquals(complete, settings(queue));
+
+        redis("XCFGSET", queue, "TRIMACKED 50");
+        redis("XGROUP DESTROY", queue, "workers");
+        declare("");
+        assertFinds("trimacked, 50", settings(queue));
+
+        redis("XADD", other, "* n history");
+        app.call("declare", other);
+        app.call("declare", other, "group=second");
+        assertFalse(settings(other).contains("trimacked"));
+    }
+
+    @Test
+    void warnsOnceOfAMissingOrderFieldAndOfCancelingAnId() {
+        declare("orderBy=user");
+        app.call("declare", other);
+        final String id = app.call("sendIn", queue, HOUR, "user=ada");
+        app.call("send", other, "n=a");
+        app.call("cancel", queue, "2027-1");
+        assertEquals(0, app.logged("lacks the field") + app.logged("looks like a job's ID"));
+        for (int i = 0; i < 2; i++) {
+            app.call("send", queue, "n=a");
+            assertEquals("NOT_FOUND", app.call("cancel", queue, id));
+        }
+        assertEquals(1, app.logged("lacks the field 'user'"));
+        assertEquals(1, app.logged("looks like a job's ID"));
     }
 }

@@ -102,6 +102,16 @@ abstract class Scenarios {
         awaitEquals(List.of(expected), this::pending);
     }
 
+    /** Returns whether all jobs have been delivered and have ended. */
+    boolean isDrained() {
+        final String group = redis("XINFO GROUPS", queue).toString();
+        return group.contains("pending, 0,") && group.contains("lag, 0");
+    }
+
+    void awaitAllTimedOut() {
+        awaitEquals(List.of(), () -> redis("XINFO PENDING", queue, "workers - 1 in-flight"));
+    }
+
     int consumers() {
         return ((List<?>) redis("XINFO CONSUMERS", queue, "workers")).size();
     }

@@ -22,7 +22,9 @@ final class WorkerRulesIT extends WiredScenarios {
         app.call("start", queue, "concurrency=3");
         app.await("start", 3);
         wire.awaitMore("XCLAIM", 1);
-        assertEquals(1, wire.requests("XREADGROUP").size());
+        final List<String> reads = wire.requests("XREADGROUP");
+        assertEquals(2, reads.size());
+        assertFinds(" ISOLATED .* MAXCOUNT 3 ", reads);
         assertEquals(3, pending().size());
         assertFinds(".-" + app.process.pid() + "-.", pending().get(0));
         assertFinds(String.join(" ", ids.subList(0, 3)) + " JUSTID IFOWNER", wire.requests("XCLAIM"));
@@ -30,7 +32,7 @@ final class WorkerRulesIT extends WiredScenarios {
         // Neither the other jobs nor a read without a reply delay an acknowledgment.
         wire.always("XREADGROUP", node -> "");
         app.tell("0", "return");
-        awaitEquals(true, () -> wire.requests("XREADGROUP").size() > 1);
+        awaitEquals(true, () -> wire.requests("XREADGROUP").size() > 2);
         app.tell("1", "return");
         awaitEquals(1, () -> pending().size());
     }
@@ -50,7 +52,9 @@ final class WorkerRulesIT extends WiredScenarios {
         wire.awaitMore("XREADGROUP", 1);
         final int before = wire.requests("X").size();
         wire.awaitMore("XREADGROUP", 2);
-        wire.requests("X").stream().skip(before).forEach(request -> assertFinds("MAXCOUNT 16 BLOCK 1000", request));
+        wire.requests("X").stream()
+                .skip(before)
+                .forEach(request -> assertFinds("MAXCOUNT 16 BLOCK 1000| ISOLATED ", request));
     }
 
     @ParameterizedTest
@@ -139,7 +143,7 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
-    void aHandlerThatIgnoresItsTimeLimitKeepsItsPlaceButNotItsJob() {
+    void aHandlerThatIgnoresItsTimeLimitKeepsItsSlotButNotItsJob() {
         work("timeout=1000", "limit=100");
         running("a", "deaf");
         app.awaitState("UNHEALTHY");

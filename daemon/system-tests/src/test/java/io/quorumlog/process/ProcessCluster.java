@@ -207,7 +207,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Starts a node with more in its environment. */
-    NodeProcess start(final int id, final Map<String, String> environment) {
+    public NodeProcess start(final int id, final Map<String, String> environment) {
         final ProcessBuilder builder = builder(id);
         builder.environment().putAll(environment);
         return start(id, builder);
