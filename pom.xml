@@ -644,7 +644,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/aa89b9e/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/6f96e1b/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -662,6 +662,20 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+            </execution>
+            <execution>
+              <id>api-of-aa89b9e</id>
+              <phase>${lint.phase}</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/aa89b9e/api.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
             <execution>
               <id>api-of-46b5767</id>
