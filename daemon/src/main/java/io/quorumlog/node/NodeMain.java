@@ -11,6 +11,7 @@ import io.quorumlog.node.process.StandardError;
 import io.quorumlog.node.process.StandardOutput;
 import io.quorumlog.node.security.CertificateWatcher;
 import io.quorumlog.node.security.UsersWatcher;
+import io.quorumlog.status.ZoneData;
 import io.quorumlog.store.ChronicleFlags;
 import java.security.Security;
 import java.util.Locale;
@@ -58,6 +59,8 @@ public final class NodeMain {
         final NodeConfig config = parsed.config();
         final UsersWatcher users = orExit(() -> UsersWatcher.begin(config.clients()), exit);
         final TlsSettings tls = orExit(() -> CertificateWatcher.begin(config.tls(), config.self()), exit);
+        // Otherwise the first STATUS would make the event loop read a file.
+        ZoneData.version();
         final Node node = new Node(config, users, tls, version(), exit);
         stopSignal.setNode(node);
         node.start();

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  'k' | stream number (8)                          field
- *  'K' | stream number (8) | hash of the key (16)   time (8) | ID (16) [| when the time was computed (8) | hash of the rule (8)]
+ *  'K' | stream number (8) | hash of the key (16)   time (8) | ID (16) [| when the time was computed (8) | hash of the rule (8) [| last run]]
  * </pre>
+ *
+ * The last run needs level 10. It is the number of its stream (8), its ID (16), and how many runs were skipped since (8).
  */
 public final class ScheduleKeys {
     static final byte TYPE = RowKind.SCHEDULE_KEY.type;
@@ -30,10 +32,11 @@ public final class ScheduleKeys {
     private static final int KEY_LENGTH = PREFIX_LENGTH + ScheduleKey.LENGTH;
     private static final int ONCE_LENGTH = 3 * Long.BYTES;
     private static final int RECURRING_LENGTH = 5 * Long.BYTES;
+    private static final int WITH_LAST_RUN_LENGTH = 9 * Long.BYTES;
 
     static final int ROW_BYTES = RowMap.ROW_OVERHEAD + KEY_LENGTH + ONCE_LENGTH;
     static final int CLEAR_BYTES = TableEntry.EFFECT_HEADER_LENGTH + PREFIX_LENGTH;
-    static final int EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + RECURRING_LENGTH;
+    static final int EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + WITH_LAST_RUN_LENGTH;
 
     private final RowMap rows;
     private final Proposer proposer;
@@ -110,7 +113,15 @@ public final class ScheduleKeys {
                 ScheduleKey.read(found.buffer(), found.keyOffset() + PREFIX_LENGTH),
                 found.valueLength() == ONCE_LENGTH
                         ? null
-                        : new ScheduleRows.Series(number(found, 3), number(found, 4)));
+                        : new ScheduleRows.Series(number(found, 3), number(found, 4), decodeLastRun(found)));
+    }
+
+    private static ScheduleRows.@Nullable LastRun decodeLastRun(final Row found) {
+        if (found.valueLength() < WITH_LAST_RUN_LENGTH) {
+            return null;
+        }
+        final StreamId id = new StreamId().set(number(found, 6), number(found, 7));
+        return new ScheduleRows.LastRun(number(found, 5), id, number(found, 8));
     }
 
     private static long number(final Row found, final int position) {
@@ -119,14 +130,24 @@ public final class ScheduleKeys {
 
     void put(final ScheduleKey key, final ScheduleRows.Entry entry) {
         final ScheduleRows.Series series = entry.series();
+        final ScheduleRows.LastRun lastRun = entry.lastRun();
+        int length = ONCE_LENGTH;
         setNumber(0, entry.timeMs());
         setNumber(1, entry.id().ms());
         setNumber(2, entry.id().sequence());
         if (series != null) {
             setNumber(3, series.computedMs());
             setNumber(4, series.ruleHash());
+            length = RECURRING_LENGTH;
         }
-        proposer.put(rowKey(key), KEY_LENGTH, series == null ? ONCE_LENGTH : RECURRING_LENGTH);
+        if (lastRun != null) {
+            setNumber(5, lastRun.streamNumber());
+            setNumber(6, lastRun.id().ms());
+            setNumber(7, lastRun.id().sequence());
+            setNumber(8, lastRun.skipped());
+            length = WITH_LAST_RUN_LENGTH;
+        }
+        proposer.put(rowKey(key), KEY_LENGTH, length);
     }
 
     private void setNumber(final int position, final long value) {

@@ -59,8 +59,26 @@ public final class ScheduleRows {
     /** The rows may take the table's size divided by this. */
     private static final int TABLE_SHARE = 4;
 
-    /** When a recurring message's next time was computed, and by which rule. */
-    public record Series(long computedMs, long ruleHash) {}
+    /**
+     * When a recurring message's next time was computed, and by which rule.
+     *
+     * @param lastRun null if the row has the format of level 9
+     */
+    public record Series(
+            long computedMs, long ruleHash, @Nullable LastRun lastRun) {}
+
+    /**
+     * The newest run that was added, and how many were skipped since.
+     *
+     * @param streamNumber tells the run from a message with the same ID in a target that has been changed or created again
+     */
+    public record LastRun(long streamNumber, StreamId id, long skipped) {
+        public static final LastRun NONE = new LastRun(0, new StreamId(), 0);
+
+        public LastRun afterSkip() {
+            return new LastRun(streamNumber, id, skipped + 1);
+        }
+    }
 
     /** A message's rows. */
     public record Entry(
@@ -77,6 +95,18 @@ public final class ScheduleRows {
 
         public Entry at(final long newTimeMs) {
             return new Entry(newTimeMs, id, key, series);
+        }
+
+        public @Nullable LastRun lastRun() {
+            return series == null ? null : series.lastRun();
+        }
+
+        /** Null changes nothing. */
+        public Entry withLastRun(final @Nullable LastRun run) {
+            if (series == null || run == null) {
+                return this;
+            }
+            return new Entry(timeMs, id, key, new Series(series.computedMs(), series.ruleHash(), run));
         }
 
         public boolean isHeld() {
@@ -103,7 +133,7 @@ public final class ScheduleRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
-    // A stream that had no schedule at this version of the table.
+    // A stream that had neither SCHEDULE nor REPLACEBY at this version of the table.
     private long ordinaryNumber;
     private long ordinaryVersion = -1;
 
@@ -124,12 +154,19 @@ public final class ScheduleRows {
     }
 
     public boolean isOn() {
-        return rows.count(TYPE) > 0
-                && (rows.version() != ordinaryVersion || streams.row().number != ordinaryNumber)
-                && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
+        return rows.count(TYPE) > 0 && !isKnownAsOrdinary() && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
     }
 
-    /** Spares the next XADD of a pipeline the search, if the selected stream is known to have no schedule. */
+    /** Whether the stream has REPLACEBY while its SCHEDULE is off. */
+    public boolean areKeysSuspended() {
+        return !isKnownAsOrdinary() && keys.hasField() && !isOn();
+    }
+
+    private boolean isKnownAsOrdinary() {
+        return rows.version() == ordinaryVersion && streams.row().number == ordinaryNumber;
+    }
+
+    /** Spares the next XADD of a pipeline the searches, if the selected stream is known to have neither SCHEDULE nor REPLACEBY. */
     public void rememberOff() {
         ordinaryNumber = streams.row().number;
         ordinaryVersion = rows.version();

@@ -193,6 +193,11 @@ public final class Streams {
         return room;
     }
 
+    /** The cluster's feature level. */
+    public int featureLevel() {
+        return log.level();
+    }
+
     public boolean allowsLargeGroups() {
         return log.level() >= Level.VERSION_0_4;
     }

@@ -3,11 +3,13 @@ package io.quorumlog.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.status.NodeStatus;
+import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
-    private static final String NODE = """
+    private static final String NODE =
+            """
             # Node
             version:0.1
             node_id:1
@@ -28,7 +30,8 @@ class StatusReportTest {
             election_timeout_ms:300
             users_file:
             users_differ_from:
-            """;
+            tzdb_version:%s
+            """.formatted(ZoneRulesProvider.getVersions("Europe/Berlin").lastKey());
     private static final String LOG = """
             # Log
             first_index:1

@@ -222,8 +222,8 @@ class ScheduleKeyTest {
         accept("XCFGSET later SCHEDULE OFF");
         assertHas("replaceby $1 k", member.ask("XINFO CONFIG later"));
         assertHas("its keys are read again", member.notices);
-        member.assertError("ERR", "XCANCEL later a");
-        member.assertError("ERR", "XINFO SCHEDULED later KEY a");
+        member.assertError("TRYAGAIN", "XCANCEL later a");
+        member.assertError("TRYAGAIN", "XINFO SCHEDULED later KEY a");
         accept("XCFGSET later SCHEDULE at jobs");
         member.idle(1);
         assertEquals(":1 :0", member.ask("XCANCEL later a", "XLEN later"));

@@ -203,7 +203,7 @@ public enum Command {
             .subcommand("PENDING", 4, ANY)
             .subcommand("FAILURES", 2, 2)
             .subcommand("ACTIVITY", 2, 2)
-            .subcommand("SCHEDULED", 2, 4)
+            .subcommand("SCHEDULED", 2, 5)
             .subcommand("LAG", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),

@@ -7,6 +7,7 @@ import io.quorumlog.connection.CommandContext;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.ZoneData;
 import io.quorumlog.stream.Streams;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -148,6 +149,7 @@ final class StatusReport {
                 .append(status.users().differingMembers().stream()
                         .map(String::valueOf)
                         .collect(Collectors.joining(",")));
+        key("tzdb_version").append(ZoneData.version());
     }
 
     private void log() {

@@ -24,11 +24,13 @@ import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.StreamId;
+import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XADD. It allocates only for an error, a duplicate or a {@link ScheduledMessage}. */
+/** XADD. It allocates only for an error, a duplicate, a suspended schedule or a {@link ScheduledMessage}. */
 public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     private static final String NOT_RISING =
@@ -55,6 +57,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     // What prefetch has found.
     private boolean isExisting;
+    private boolean areKeysSuspended;
     private @Nullable ScheduledMessage planned;
 
     /** The position of IDMP or IDMPAUTO; 0 if there is none. */
@@ -163,6 +166,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         final Streams streams = call.streams();
         isExisting = Lookups.select(request, 1, streams);
         final Schedule schedule = isExisting ? streams.schedules().settings() : null;
+        areKeysSuspended = isExisting && schedule == null && streams.schedules().areKeysSuspended();
         planned = schedule == null
                 ? null
                 : ScheduledMessage.of(request, firstField, schedule, streams.nowMs())
@@ -235,8 +239,23 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (keyOption != null && hasTwoKeyOptions) {
             return CommandError.aborting("ERR XADD takes only one of EARLIEST and NOKEY");
         }
+        // An import names its IDs, and must be able to fill a suspended schedule.
+        if (areKeysSuspended && generated != Generated.NOTHING && hasKey(call.streams())) {
+            return Replacement.KEYS_SUSPENDED;
+        }
         final CommandError withoutKeys = keyOption == null ? null : Replacement.withoutKeys(keyOption.name(), call);
-        return withoutKeys == null && scheduled != null ? scheduled.refusal() : withoutKeys;
+        return withoutKeys == null && scheduled != null ? scheduled.refusal(call) : withoutKeys;
+    }
+
+    private boolean hasKey(final Streams streams) {
+        final byte[] keyField =
+                Objects.requireNonNull(streams.schedules().keys().field()).byteArray();
+        for (int at = firstField; at < request.argumentCount(); at += 2) {
+            if (Arrays.equals(request.argumentBytes(at), keyField)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Result addAndTrim(
@@ -254,7 +273,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             trim.include(id, removal, streams.row());
         }
         final boolean isAdded = streams.operations().add(id, length, this, token, removal);
-        streams.schedules().rememberOff();
+        if (!areKeysSuspended) {
+            streams.schedules().rememberOff();
+        }
         return result.of(Value.ADDED_ID, id.ms(), id.sequence()).changed(isAdded);
     }
 

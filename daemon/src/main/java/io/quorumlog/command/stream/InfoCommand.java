@@ -53,8 +53,8 @@ public final class InfoCommand implements Handler {
                 Lists the latest reasons of XNACK. Only the leader has them, so a failover loses them.
             XINFO ACTIVITY key group
                 Counts added, finished and failed messages. The leader counts the last two from the first such request on.
-            XINFO SCHEDULED key count [CURSOR cursor] | KEY value
-                Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move, or finds one by its key.
+            XINFO SCHEDULED key count [CURSOR cursor] [FULL] | KEY value [FULL]
+                Lists the IDs and times of the next scheduled messages, up to 100, in the order in which they move, or finds one by its key. FULL adds the skipped runs.
             """;
 
     /** The reply of XINFO WAITING. It is made while reads may wait, because they can evict each other from the caches. */

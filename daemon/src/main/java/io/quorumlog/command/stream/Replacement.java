@@ -17,6 +17,9 @@ final class Replacement {
     static final CommandError KEYS_UNKNOWN =
             CommandError.aborting("TRYAGAIN the leader is still reading the keys of this stream's messages");
 
+    static final CommandError KEYS_SUSPENDED = CommandError.aborting(
+            "TRYAGAIN SCHEDULE OFF has suspended this stream's keys; resume them with XCFGSET key SCHEDULE field target, or end them with XCFGSET key REPLACEBY OFF");
+
     final ScheduleKey key;
 
     // Both are null if no message has the key.
@@ -39,6 +42,9 @@ final class Replacement {
         final ScheduleRows schedule = call.streams().schedules();
         if (schedule.isOn() && schedule.keys().field() != null) {
             return null;
+        }
+        if (schedule.areKeysSuspended()) {
+            return KEYS_SUSPENDED;
         }
         return CommandError.aborting(Objects.requireNonNullElse(
                 call.levelError(feature, Level.VERSION_0_7),

@@ -28,6 +28,7 @@ final class ScheduledInfo {
     private static final String START = "0";
 
     private final List<ScheduleRows.Entry> found = new ArrayList<>();
+    private final boolean isFull;
     private long count;
     private @Nullable ScheduleKey key;
     private ScheduleRows.Entry after = ScheduleRows.Entry.LOWEST;
@@ -45,6 +46,7 @@ final class ScheduledInfo {
         if (hasCursor) {
             parseCursor(arguments.request().echo(arguments.skip()), arguments);
         }
+        isFull = arguments.accept(Keyword.FULL);
         arguments.require(!arguments.hasNext(), Subcommands.wrongOptions(arguments.request()));
     }
 
@@ -92,12 +94,16 @@ final class ScheduledInfo {
         }
         plan.replies.arrayHeader(found.size());
         for (final ScheduleRows.Entry entry : found) {
-            plan.replies.arrayHeader(2);
+            plan.replies.arrayHeader(isFull ? 3 : 2);
             plan.replies.id(entry.id());
             if (entry.isHeld()) {
                 plan.replies.nullBulk();
             } else {
                 plan.replies.integer(entry.timeMs());
+            }
+            if (isFull) {
+                final ScheduleRows.LastRun last = entry.lastRun();
+                plan.replies.integer(last == null ? 0 : last.skipped());
             }
         }
         return result.plan(plan);

@@ -2,8 +2,10 @@ package io.quorumlog.command.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.stream.Schedule;
@@ -11,6 +13,7 @@ import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.Rule;
 import io.quorumlog.stream.queue.ScheduledTime;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
@@ -114,8 +117,17 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
 
     /** It aborts a transaction, whose XACK would otherwise lose the job. Null if the message is valid. */
     @Nullable
-    CommandError refusal() {
-        return refusal;
+    CommandError refusal(final Call call) {
+        final Rule rule = time.rule();
+        if (rule == null || refusal != null) {
+            return refusal;
+        }
+        return rule.text()
+                .partOfLevel10()
+                .map(part ->
+                        call.levelError(part + " in the rule " + rule.text().quoted(), Level.VERSION_0_8))
+                .map(CommandError::aborting)
+                .orElse(null);
     }
 
     /** If so, it needs no room. */
@@ -180,18 +192,21 @@ final class ScheduledMessage implements StreamOperations.NewMessage {
         return isAdded;
     }
 
-    /** The same rule keeps its next time, so that registering it again neither adds nor postpones a run. */
+    /** The same rule keeps its next time, so that registering it again neither adds nor postpones a run. Any rule keeps the last run. */
     private ScheduleRows.Entry entry(final StreamId id, final long nowMs) {
-        final ScheduleRows.Entry next = time.entry(id, replacement == null ? null : replacement.key, nowMs);
+        final ScheduleRows.Entry fresh = time.entry(id, replacement == null ? null : replacement.key, nowMs);
         final ScheduleRows.Entry old = replacement == null ? null : replacement.old;
-        if (old == null
-                || old.isHeld()
+        if (old == null) {
+            return fresh;
+        }
+        final ScheduleRows.Entry next = fresh.withLastRun(old.lastRun());
+        if (old.isHeld()
                 || old.series() == null
                 || next.series() == null
                 || old.series().ruleHash() != next.series().ruleHash()) {
             return next;
         }
-        return new ScheduleRows.Entry(old.timeMs(), id, next.key(), old.series());
+        return new ScheduleRows.Entry(old.timeMs(), id, next.key(), old.series()).withLastRun(next.lastRun());
     }
 
     @Override

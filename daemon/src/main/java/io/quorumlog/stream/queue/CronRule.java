@@ -1,6 +1,7 @@
 package io.quorumlog.stream.queue;
 
-import java.time.DateTimeException;
+import static io.quorumlog.codec.text.RuleText.quote;
+
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -44,6 +45,9 @@ final class CronRule implements Recurrence {
 
         /** Returns a bit for each value. */
         long parse(final String text) {
+            if (text.equals("?") && (this == DAY || this == WEEKDAY)) {
+                return parseRange("*");
+            }
             long bits = 0;
             for (final String item : text.toUpperCase(Locale.ROOT).split(",", -1)) {
                 bits |= this == DAY && item.equals("L") ? 1L << LAST_DAY : parseRange(item);
@@ -55,16 +59,18 @@ final class CronRule implements Recurrence {
             final String[] rangeAndStep = item.split("/", 2);
             final String[] ends = rangeAndStep[0].split("-", 2);
             final boolean isAll = rangeAndStep[0].equals("*");
-            final int first = isAll ? min : value(ends[0]);
+            final int first = isAll ? min : value(ends[0], item);
             int last = isAll || rangeAndStep.length == 2 ? (this == WEEKDAY ? SUNDAY - 1 : max) : first;
             if (ends.length == 2) {
-                last = this == WEEKDAY && first > 0 && value(ends[1]) == 0 ? SUNDAY : value(ends[1]);
+                last = this == WEEKDAY && first > 0 && value(ends[1], item) == 0 ? SUNDAY : value(ends[1], item);
             }
-            require(first <= last, "has a reversed range for the " + label + "; use a list, such as 22-23,0-2");
+            if (first > last) {
+                throw fault(item, "a reversed range is not supported; use a list, such as 22-23,0-2");
+            }
             final int step = rangeAndStep.length == 2 ? number(rangeAndStep[1]) : 1;
-            require(
-                    step >= 1 && step <= Math.max(1, last - first),
-                    "has a step that does not fit the range of the " + label + "; for a longer period, use every");
+            if (step < 1 || step > Math.max(1, last - first)) {
+                throw fault(item, "a step must fit the range; for a longer period, use every");
+            }
             long bits = 0;
             for (int value = first; value <= last; value += step) {
                 bits |= 1L << (this == WEEKDAY ? value % SUNDAY : value);
@@ -72,12 +78,18 @@ final class CronRule implements Recurrence {
             return bits;
         }
 
-        private int value(final String text) {
+        private int value(final String text, final String item) {
             final int named =
                     names.isEmpty() ? -1 : List.of(names.split(" ", -1)).indexOf(text);
             final int value = named < 0 ? number(text) : min + named;
-            require(value >= min && value <= max, "needs * or values from " + min + " to " + max + " for the " + label);
+            if (value < min || value > max) {
+                throw fault(item, "needs * or values from " + min + " to " + max);
+            }
             return value;
+        }
+
+        private IllegalArgumentException fault(final String item, final String reason) {
+            return new IllegalArgumentException("has " + quote(item) + " for the " + label + ", but " + reason);
         }
 
         private static int number(final String text) {
@@ -93,26 +105,37 @@ final class CronRule implements Recurrence {
     private final ZoneId zone;
 
     CronRule(final List<String> words) {
-        require(words.size() == 6, "needs five fields, without seconds or a year, and a time zone");
-        try {
-            zone = ZoneId.of(words.get(5));
-        } catch (final DateTimeException e) {
-            throw new IllegalArgumentException(
-                    "needs a time zone that the leader knows, such as UTC, after its five fields", e);
+        require(!words.isEmpty(), "needs five fields and a time zone");
+        zone = CronForms.zone(words.get(words.size() - 1));
+        final List<String> fields = CronForms.fiveFields(words.subList(0, words.size() - 1));
+        final String day = fields.get(2);
+        final String weekday = fields.get(4);
+        minutes = Field.MINUTE.parse(fields.get(0));
+        hours = Field.HOUR.parse(fields.get(1));
+        days = Field.DAY.parse(day);
+        months = Field.MONTH.parse(fields.get(3));
+        weekdays = Field.WEEKDAY.parse(weekday);
+        if (day.equals("?") && !isAnyDay(weekday) && !hasOnlyNames(weekday)) {
+            throw Field.WEEKDAY.fault(
+                    weekday, "needs names such as MON beside ?, because Quartz numbers the days differently");
         }
-        minutes = Field.MINUTE.parse(words.get(0));
-        hours = Field.HOUR.parse(words.get(1));
-        days = Field.DAY.parse(words.get(2));
-        months = Field.MONTH.parse(words.get(3));
-        weekdays = Field.WEEKDAY.parse(words.get(4));
         require(
-                words.get(2).equals("*") || words.get(4).equals("*"),
+                isAnyDay(day) || isAnyDay(weekday),
                 "restricts both kinds of day, which other programs read in two ways; make one of them *");
         require(
                 Arrays.stream(Month.values())
                         .anyMatch(month ->
                                 has(months, month.getValue()) && Long.numberOfTrailingZeros(days) <= month.maxLength()),
                 "names a date that never comes");
+    }
+
+    private static boolean isAnyDay(final String field) {
+        return field.equals("*") || field.equals("?");
+    }
+
+    private static boolean hasOnlyNames(final String field) {
+        final String withoutSteps = field.replaceAll("/[0-9]+", "");
+        return withoutSteps.matches("[A-Za-z,-]+");
     }
 
     private static void require(final boolean holds, final String fault) {

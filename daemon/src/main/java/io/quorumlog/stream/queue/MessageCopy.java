@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.stream.Schedule;
+import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MessageFields;
@@ -36,6 +37,8 @@ public final class MessageCopy {
     private final DirectBuffer target;
     private byte[] added = {};
     private int addedWords;
+    private final StreamId newId = new StreamId();
+    private long targetNumber;
 
     /** The field whose value the added bytes replace; null if they come at the end. */
     private @Nullable DirectBuffer replaced;
@@ -74,7 +77,7 @@ public final class MessageCopy {
                 && streams.schedules().isAtLimit()) {
             return Obstacle.SCHEDULE_FULL;
         }
-        final StreamId newId = new StreamId().set(streams.nowMs(), 0);
+        newId.set(streams.nowMs(), 0);
         if (newId.compare(streams.row().lastId()) <= 0
                 && !newId.set(streams.row().lastId()).increment()) {
             return Obstacle.NO_ID;
@@ -102,7 +105,13 @@ public final class MessageCopy {
         }
         writer.add(newId, length);
         writer.store();
+        targetNumber = streams.row().number;
         return null;
+    }
+
+    /** Names the copy, once it has been added. */
+    ScheduleRows.LastRun asLastRun() {
+        return new ScheduleRows.LastRun(targetNumber, newId, 0);
     }
 
     /** Whether dead letters and scheduled messages of one stream can reach another, or it is the same. Changes the selection. */

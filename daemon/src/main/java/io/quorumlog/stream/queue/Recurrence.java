@@ -1,10 +1,11 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.codec.text.TimeText;
 import java.time.Duration;
 import java.util.List;
 
-/** The rule in a recurring message's time field. */
+/** The times that a {@link Rule} names. */
 public interface Recurrence {
     /** The first time of a run after this one. */
     long nextAfter(long timeMs);
@@ -12,23 +13,19 @@ public interface Recurrence {
     /** It is equal for all spellings of a rule. Its hash is stored, so it must never change. */
     String identity();
 
-    /** Whether a text is meant as a rule, although it may be invalid. */
-    static boolean isMeant(final String text) {
-        return text.regionMatches(true, 0, "cron", 0, 4) || text.regionMatches(true, 0, "every", 0, 5);
-    }
-
     /** Throws an {@link IllegalArgumentException} whose message completes "the rule ...". */
-    static Recurrence parse(final String text) {
-        final List<String> words = List.of(text.split("\\s+", -1));
+    static Recurrence parse(final List<String> words) {
         if (words.get(0).equalsIgnoreCase("cron")) {
             return new CronRule(words.subList(1, words.size()));
         }
         if (!words.get(0).equalsIgnoreCase("every")) {
             throw new IllegalArgumentException("does not start with the word cron or every");
         }
-        final Duration period = words.size() == 2 ? TimeText.duration(words.get(1)) : null;
+        final String text = String.join(" ", words.subList(1, words.size()));
+        final Duration period = words.size() == 2 ? TimeText.duration(text) : null;
         if (period == null || period.toSeconds() < 1 || period.compareTo(Duration.ofDays(366)) > 0) {
-            throw new IllegalArgumentException("needs a period from 1s to 366d, with a unit");
+            throw new IllegalArgumentException(
+                    "needs a period from 1s to 366d, with a unit, but has " + RuleText.quote(text));
         }
         return new Every(period.toMillis());
     }

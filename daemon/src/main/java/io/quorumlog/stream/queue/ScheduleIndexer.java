@@ -114,14 +114,20 @@ final class ScheduleIndexer {
     /** The row that a message gets if it is scheduled now. */
     ScheduleRows.Entry read(
             final long index, final StreamId id, final @Nullable ScheduleKey key, final Schedule settings) {
-        final ScheduledTime time =
-                ScheduledTime.stored(slice.fields(index, id), settings.field()).requiringKey(key != null);
+        return readTime(index, id, key != null, settings)
+                .entry(id, key, streams.dueClock().nowMs());
+    }
+
+    ScheduledTime readTime(final long index, final StreamId id, final boolean hasKey, final Schedule settings) {
+        final ScheduledTime time = ScheduledTime.stored(slice.fields(index, id), settings.field())
+                .requiringKey(hasKey)
+                .atLevel(streams.featureLevel());
         if (time.fault() != null) {
             warnings.onUnreadable(id, settings.field(), time.fault());
         } else if (time.isDistant(streams.nowMs())) {
             warnings.onDistantTime(time.ms());
         }
-        return time.entry(id, key, streams.dueClock().nowMs());
+        return time;
     }
 
     /** Keeps the rows of canceled messages from using up the limit until their time comes. Returns whether to hurry on. */

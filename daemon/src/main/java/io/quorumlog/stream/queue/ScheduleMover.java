@@ -1,5 +1,7 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.DueClock;
@@ -8,6 +10,7 @@ import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.ScheduleWarnings;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.IdList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,6 +25,7 @@ final class ScheduleMover {
     private final ScheduleIndexer indexer;
     private final ScheduleSlice slice;
     private final MoveRoom room;
+    private final RunOverlap overlap;
 
     ScheduleMover(
             final Streams streams, final ScheduleIndexer indexer, final ScheduleSlice slice, final MoveRoom room) {
@@ -29,6 +33,7 @@ final class ScheduleMover {
         this.indexer = indexer;
         this.slice = slice;
         this.room = room;
+        overlap = new RunOverlap(streams, slice);
         schedule = streams.schedules();
         warnings = streams.scheduleWarnings();
         clock = streams.dueClock();
@@ -88,15 +93,38 @@ final class ScheduleMover {
             return false;
         }
         final long index = streams.tree().indexOf(entry.id());
-        if (entry.series() == null && entry.timeMs() != 0) {
+        if (entry.series() != null) {
+            return recur(entry, index, settings);
+        }
+        if (entry.timeMs() != 0) {
             return moveOnce(entry, index, settings);
         }
+        // Version 0.5 has given the time 0 also to the messages whose field it could not read.
         final ScheduleRows.Entry next = indexer.read(index, entry.id(), entry.key(), settings);
-        if (entry.series() == null) {
-            // Version 0.5 has given the time 0 also to the messages whose field it could not read.
-            return next.timeMs() == 0 ? moveOnce(entry, index, settings) : schedule.replace(entry, next);
+        return next.timeMs() == 0 ? moveOnce(entry, index, settings) : schedule.replace(entry, next);
+    }
+
+    private boolean recur(final ScheduleRows.Entry entry, final long index, final Schedule settings) {
+        final ScheduledTime time = indexer.readTime(index, entry.id(), true, settings);
+        final ScheduleRows.LastRun last = entry.lastRun();
+        final ScheduleRows.Entry next =
+                time.entry(entry.id(), entry.key(), clock.nowMs()).withLastRun(last);
+        if (entry.isHeld() || next.isHeld()) {
+            return schedule.replace(entry, next);
         }
-        return (entry.isHeld() || next.isHeld()) ? schedule.replace(entry, next) : addRun(entry, next, index, settings);
+        if (last != null && skips(time.mode(), last, settings)) {
+            return schedule.replace(entry, next.withLastRun(last.afterSkip()));
+        }
+        return addRun(entry, next, index, settings);
+    }
+
+    private boolean skips(final RuleText.Mode mode, final ScheduleRows.LastRun last, final Schedule settings) {
+        final UnsafeBuffer source = new UnsafeBuffer(streams.row().name());
+        try {
+            return overlap.skips(mode, last, settings.target());
+        } finally {
+            selectAgain(source);
+        }
     }
 
     /** Adds the message to the target and deletes it, in one atomic batch. */
@@ -123,9 +151,17 @@ final class ScheduleMover {
         if (obstacle != null) {
             return onObstacle(entry, obstacle);
         }
-        schedule.add(next);
+        final ScheduleRows.Entry afterRun = hasRoomForLastRun(next) ? next.withLastRun(copy.asLastRun()) : next;
+        schedule.add(afterRun);
         schedule.store();
         return true;
+    }
+
+    /** A rule without a mode keeps its last run in case it gets one, but does not fill the table for that. */
+    private boolean hasRoomForLastRun(final ScheduleRows.Entry entry) {
+        return entry.lastRun() != null
+                || (streams.featureLevel() >= Level.VERSION_0_8
+                        && streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE));
     }
 
     private MessageCopy.@Nullable Obstacle add(
@@ -134,9 +170,13 @@ final class ScheduleMover {
         try {
             return copy.add(entry.id(), index, otherBytes);
         } finally {
-            streams.find(source);
-            schedule.load();
+            selectAgain(source);
         }
+    }
+
+    private void selectAgain(final UnsafeBuffer source) {
+        streams.find(source);
+        schedule.load();
     }
 
     private boolean onObstacle(final ScheduleRows.Entry entry, final MessageCopy.Obstacle obstacle) {

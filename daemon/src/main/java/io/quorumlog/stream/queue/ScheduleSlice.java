@@ -10,6 +10,7 @@ final class ScheduleSlice {
     static final int ROWS_PER_STEP = 256;
 
     private static final int BYTES_PER_ITERATION = 256 * 1024;
+    private static final int GROUPS_PER_ITERATION = 4096;
 
     long nowNs;
 
@@ -17,6 +18,7 @@ final class ScheduleSlice {
     private final Streams streams;
     private long appendedAtStart;
     private long bytesRead;
+    private int groupsExamined;
 
     ScheduleSlice(final Raft raft, final Streams streams) {
         this.raft = raft;
@@ -27,6 +29,11 @@ final class ScheduleSlice {
         nowNs = iterationNs;
         appendedAtStart = raft.appendedBytes();
         bytesRead = 0;
+        groupsExamined = 0;
+    }
+
+    void onGroupExamined() {
+        groupsExamined++;
     }
 
     long bytesWritten() {
@@ -35,6 +42,7 @@ final class ScheduleSlice {
 
     boolean hasBudget() {
         return bytesWritten() + bytesRead < BYTES_PER_ITERATION
+                && groupsExamined < GROUPS_PER_ITERATION
                 && streams.work().mayRead();
     }
 

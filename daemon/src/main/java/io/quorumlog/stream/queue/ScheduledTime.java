@@ -1,7 +1,7 @@
 package io.quorumlog.stream.queue;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.ScheduleKey;
@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ public record ScheduledTime(
         boolean isConverted,
         @Nullable String fault,
         boolean isRule,
-        @Nullable Recurrence rule) {
+        @Nullable Rule rule) {
     public static final ScheduledTime MISSING = unreadable("is missing");
     public static final ScheduledTime REPEATED = unreadable("occurs more than once");
 
@@ -85,7 +84,7 @@ public record ScheduledTime(
     /** Of a value that a producer sends at this time. */
     public static ScheduledTime sent(final DirectBuffer value, final long nowMs) {
         final String whole = text(value);
-        if (Recurrence.isMeant(whole)) {
+        if (RuleText.isMeant(whole)) {
             return ofRule(whole);
         }
         final String text = value.capacity() > MAX_LENGTH ? "" : whole;
@@ -103,19 +102,38 @@ public record ScheduledTime(
 
     private static ScheduledTime ofRule(final String text) {
         try {
-            return new ScheduledTime(0, false, null, true, Recurrence.parse(text));
+            return new ScheduledTime(0, false, null, true, Rule.parse(text));
         } catch (final IllegalArgumentException e) {
-            return faultyRule(String.valueOf(e.getMessage()));
+            return faultyRule(RuleText.quote(text) + ", which " + e.getMessage());
         }
     }
 
-    private static ScheduledTime faultyRule(final String fault) {
-        return new ScheduledTime(ScheduleRows.NEVER, false, "is a rule that " + fault, true, null);
+    private static ScheduledTime faultyRule(final String description) {
+        return new ScheduledTime(ScheduleRows.NEVER, false, "is the rule " + description, true, null);
     }
 
     /** Without a key, each registration of a rule would add another series. */
     public ScheduledTime requiringKey(final boolean hasKey) {
-        return isRule && !hasKey ? faultyRule("needs REPLACEBY on the stream, and a key of its own") : this;
+        if (rule == null || hasKey) {
+            return this;
+        }
+        return faultyRule(rule.text().quoted() + ", which needs REPLACEBY on the stream, and a key of its own");
+    }
+
+    /** An import can bring a rule that the cluster's level lacks. Every leader then holds it, as one of version 0.7 does. */
+    ScheduledTime atLevel(final int level) {
+        if (rule == null || level >= Level.VERSION_0_8) {
+            return this;
+        }
+        final RuleText text = rule.text();
+        return text.partOfLevel10()
+                .map(part -> faultyRule(
+                        text.quoted() + ", which starts once the cluster has feature level 10, because of " + part))
+                .orElse(this);
+    }
+
+    RuleText.Mode mode() {
+        return rule == null ? RuleText.Mode.EVERY_RUN : rule.text().mode();
     }
 
     /** Unix seconds before 2020 are more likely a delay of 12 to 18 days in milliseconds. */
@@ -140,11 +158,10 @@ public record ScheduledTime(
             return new ScheduleRows.Entry(ms, id, key, null);
         }
         if (rule == null) {
-            return new ScheduleRows.Entry(ScheduleRows.heldFrom(nowMs), id, key, new ScheduleRows.Series(nowMs, 0));
+            return new ScheduleRows.Entry(
+                    ScheduleRows.heldFrom(nowMs), id, key, new ScheduleRows.Series(nowMs, 0, null));
         }
-        final long hash = ScheduleKey.of(new UnsafeBuffer(rule.identity().getBytes(US_ASCII)))
-                .high();
-        return new ScheduleRows.Entry(rule.nextAfter(nowMs), id, key, new ScheduleRows.Series(nowMs, hash));
+        return new ScheduleRows.Entry(rule.times().nextAfter(nowMs), id, key, rule.seriesFrom(nowMs));
     }
 
     private static ScheduledTime ofNumber(final String text) {

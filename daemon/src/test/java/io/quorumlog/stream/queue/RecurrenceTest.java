@@ -3,8 +3,10 @@ package io.quorumlog.stream.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -42,6 +44,10 @@ class RecurrenceTest {
         return ScheduledTime.sent(new UnsafeBuffer(text.getBytes(UTF_8)), 0);
     }
 
+    private static Recurrence times(final String rule) {
+        return Rule.parse(rule).times();
+    }
+
     /** They change at midnight, by half an hour, by two hours, for Ramadan, and by a whole day. */
     @ParameterizedTest
     @CsvSource({
@@ -68,7 +74,7 @@ class RecurrenceTest {
     }
 
     private static void compare(final String fields, final ZoneId zone, final long changeMs) {
-        final Recurrence rule = Recurrence.parse("cron " + fields + " " + zone);
+        final Recurrence rule = times("cron " + fields + " " + zone);
         final long endMs = changeMs + SPAN_MS;
         final NavigableSet<Long> runs = watchClock(fields, zone, changeMs - SPAN_MS, endMs);
         runs.add(endMs);
@@ -117,18 +123,18 @@ class RecurrenceTest {
                 .mapToLong(time -> OffsetDateTime.parse(time).toInstant().toEpochMilli())
                 .toArray();
         for (int i = 1; i < ms.length; i++) {
-            assertEquals(ms[i], Recurrence.parse(rule).nextAfter(ms[i - 1]));
+            assertEquals(ms[i], times(rule).nextAfter(ms[i - 1]));
         }
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            time zone   | cron; cron 0 9 * * *; cron 0 0 9 * * *; cron 0 0 9 * * * UTC; cron 0 9 * * * Berlin; cron 0 9 * * * Zürich
+            time zone   | cron; cron 0 9 * * *; cron 0 0 9 * * *; cron @daily; cron 0 9 * * * skip-if-waiting; cron 0 9 * * * Berlin; cron 0 9 * * * Zürich
             both kinds  | cron 0 9 1 * MON UTC; cron 0 9 */2 * MON UTC
             reversed    | cron 0 22-2 * * * UTC; cron 0 0 * * FRI-MON UTC
             a step      | cron */60 * * * * UTC; cron */0 * * * * UTC; cron 0 1-3/5 * * * UTC; cron */ * * * * UTC
             never comes | cron 0 0 30 2 * UTC; cron 0 0 31 4,6 * UTC
-            values from | cron 60 * * * * UTC; cron 0 0 0 * * UTC; cron 1, * * * * UTC; cron 0 0 ? * 1 UTC; cron 0 0 * * L UTC; cron *-5 * * * * UTC
+            values from | cron 60 * * * * UTC; cron 0 0 0 * * UTC; cron 1, * * * * UTC; cron ? 0 * * * UTC; cron 0 0 * * L UTC; cron *-5 * * * * UTC
             1s to 366d  | every; every 5; every 999ms; every 367d; every 5 m; every -5s; every 999999999999999999d; every 99999999999999999999d
             the word    | everyday; crontab 0 9 * * * UTC
             """)
@@ -138,13 +144,73 @@ class RecurrenceTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cron @yearly UTC                   | cron 0 0 1 1 * UTC
+            cron @annually UTC                 | cron 0 0 1 1 * UTC
+            cron @monthly UTC                  | cron 0 0 1 * * UTC
+            cron @weekly UTC                   | cron 0 0 * * 0 UTC
+            cron @daily utc skip-if-waiting    | cron 0 0 * * * UTC
+            CRON @Midnight Asia/Tokyo          | cron 0 0 * * * Asia/Tokyo
+            cron @hourly UTC                   | cron 0 * * * * UTC
+            cron 0 9 * * * utc                 | cron 0 9 * * * UTC
+            cron 19 14 * * ? UTC               | cron 19 14 * * * UTC
+            cron 0 9 ? * mon-FRI/2,SUN UTC     | cron 0 9 * * 0,1,3,5 UTC
+            cron 0 0 9 * * 1 UTC               | cron 0 9 * * MON UTC
+            cron 0 0 4 ? * * UTC               | cron 0 4 * * * UTC
+            cron 0 0/3 * 1/1 * ? UTC           | cron */3 * * * * UTC
+            cron 0 15 10 L * ? UTC             | cron 15 10 L * * UTC
+            every 60s SKIP-IF-UNFINISHED       | every 1m
+            """)
+    void formOfLevel10HasTheTimesOfAnOlderOne(final String rule, final String older) {
+        assertEquals(times(older).identity(), times(rule).identity());
+        assertNull(sent(rule).atLevel(Level.VERSION_0_8).fault());
+        assertNotNull(sent(rule).atLevel(Level.VERSION_0_7).fault());
+        assertNull(sent(older).atLevel(Level.VERSION_0_7).fault());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            cron */5 * * * * * UTC        | '*/5' for the second
+            cron 0 12 * * ? * UTC         | '*' in the place of a year
+            cron 0 12 ? * MON 2027 UTC    | '2027' in the place of a year
+            cron 0 0 4 ? * * * UTC        | '*' in the place of a year
+            cron 0 0 9 ? * 2 UTC          | '2' for the day of the week, but needs names
+            cron 0 9 ? * MON-5 UTC        | 'MON-5' for the day of the week, but needs names
+            cron 0 9 ? * */2 UTC          | '*/2' for the day of the week, but needs names
+            cron 0 30 17 ? * 2#3 UTC      | '2#3' for the day of the week
+            cron 0 15 10 ? * 6L UTC       | '6L' for the day of the week
+            cron 0 0 12 1W * ? UTC        | '1W' for the day of the month
+            cron 0 0 L-3 * * UTC          | 'L-3' for the day of the month
+            cron 0 0 * ? * UTC            | '?' for the month
+            cron 0 0 0 31 2 ? UTC         | never comes
+            cron 0 9 * * UTC              | but has 4
+            cron @reboot UTC              | '@reboot', but only
+            cron @every 5m UTC            | '@every 5m', but only
+            cron @daily europe/berlin     | has 'europe/berlin'
+            every 5 m                     | has '5 m'
+            every 5m skip-if-busy         | 'skip-if-busy', but only
+            every skip-if-waiting 5m      | only its last word
+            """)
+    void errorQuotesTheRuleAndNamesThePart(final String rule, final String part) {
+        final String fault = String.valueOf(sent(rule).fault());
+        assertTrue(fault.startsWith("is the rule '" + rule + "', which ") && fault.contains(part), fault);
+    }
+
+    @Test
+    void errorIsOneShortLine() {
+        final String fault = String.valueOf(
+                sent("cron\r\n\0" + "1".repeat(900) + " * * * * UTC").fault());
+        assertTrue(fault.matches("\\p{Print}{1,300}"), fault);
+    }
+
     /** Their hashes are stored. */
     @Test
     void identitiesNeverChange() {
-        assertEquals("300000", Recurrence.parse("every 5m").identity());
+        assertEquals("300000", times("every 5m").identity());
         assertEquals(
                 "1 512 4294967294 8190 62 Europe/Berlin",
-                Recurrence.parse("cron 0 9 * * MON-FRI Europe/Berlin").identity());
+                times("cron 0 9 * * MON-FRI Europe/Berlin").identity());
     }
 
     @Test
