@@ -211,6 +211,8 @@ interface ScheduledMessage extends Message {
     /** Null if it cannot move. */
     dueMs?: number | null;
     key?: Bytes;
+    /** The runs that were skipped since the last one that was added. */
+    skipped?: number;
     /** Null unless it recurs. */
     rule?: string | null;
 }

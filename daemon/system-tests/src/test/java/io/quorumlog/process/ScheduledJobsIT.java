@@ -83,6 +83,66 @@ final class ScheduledJobsIT {
         assertEquals(List.of("[]", "2"), List.of(call(cluster, LISTING), call(cluster, "XLEN q")));
     }
 
+    /** Returns once the rule has skipped a run. */
+    private void addSkippingRule() {
+        call(cluster, "XADD q:scheduled 4 job-key tick job-at every\t1s\tskip-if-waiting");
+        ProcessCluster.untilTrue("a skipped run", () -> skipped(cluster) > 0);
+    }
+
+    private static long skipped(final ProcessCluster nodes) {
+        final String listing = call(nodes, "XINFO SCHEDULED q:scheduled KEY tick FULL");
+        return Long.parseLong(listing.replaceFirst(".* (\\d+)]]", "$1"));
+    }
+
+    @Test
+    void skippedRunsAreListedAndOutlastARestore() throws IOException {
+        addSkippingRule();
+        final ToolRun listing = run("queue scheduled q", "queue scheduled q --json", "queue run q --key tick");
+        listing.expect(0, "\ttick\tevery 1s skip-if-waiting\n");
+        listing.expect(0, "'tick' has skipped its last ");
+        listing.expect(0, "skip-if-waiting\",\"skipped\":");
+        restore().expect(0, "");
+        final long before = skipped(cluster);
+        spare.startAll();
+        spare.awaitLevel(Level.NEWEST);
+        ProcessCluster.untilTrue("further skipped runs", () -> skipped(spare) > before);
+        assertEquals("2", call(spare, "XLEN q"));
+    }
+
+    @Test
+    void exportToLevel9IsRefusedOnlyForNewerRules() throws IOException {
+        addSkippingRule();
+        call(cluster, "XCFGSET q:scheduled SCHEDULE OFF");
+        spare.setting("max-level", Level.VERSION_0_7).startAll();
+        spare.awaitLevel(Level.VERSION_0_7);
+        copy("export", "r:").expect(1, "'every 1s skip-if-waiting' that need LEVEL 10");
+        call(cluster, "XDEL q:scheduled 4");
+        copy("export", "r:").expect(0, "");
+    }
+
+    @Test
+    void onlyAQueueThatItsScheduleCreatedAgainGetsTrimAcked() throws IOException {
+        call(cluster, "DEL q");
+        run("queue run q --key report", "queue create q").expect(0, "XCFGSET q TRIMACKED 0");
+        run(
+                        "xcfgset q trimacked off",
+                        "queue create q --group second",
+                        "xadd log 1 f v",
+                        "queue create log --scheduled",
+                        "xadd other 1 f v",
+                        "xcfgset other:scheduled schedule at q",
+                        "queue create other",
+                        "xadd kept 1 f v",
+                        "xcfgset kept trimacked 7",
+                        "xcfgset kept:scheduled schedule at kept",
+                        "queue create kept")
+                .expect(0, "");
+        for (final String stream : List.of("q", "log", "other")) {
+            assertFalse(call(cluster, "XINFO CONFIG " + stream).contains("trimacked"), stream);
+        }
+        assertMatches("trimacked, 7", call(cluster, "XINFO CONFIG kept"));
+    }
+
     @Test
     void refusalsChangeNothing() throws IOException {
         call(cluster, "XCFGSET old:scheduled SCHEDULE at old");
@@ -115,6 +175,8 @@ final class ScheduledJobsIT {
             assertEquals(List.of(series, "2"), List.of(call(cluster, LISTING), call(cluster, "XLEN q")));
             assertMatches("^200", page.send("POST", "/cancel-scheduled?id=1-0&"));
             assertEquals("0", call(cluster, "XCANCEL q:scheduled report"));
+            addSkippingRule();
+            assertMatches("\"skipped\":[1-9]", page.send("GET", "/scheduled?"));
         }
     }
 

@@ -24,13 +24,15 @@ public final class ScheduledJobs {
      *
      * @param dueMs null if it can't move
      * @param rule null unless it recurs
+     * @param skipped the runs that its rule's mode has skipped since the last one that was added
      */
     @SuppressWarnings("ArrayRecordComponent") // Keys are binary, and records are never compared.
     public record Job(
             Message message,
             @Nullable Long dueMs,
             byte @Nullable [] key,
-            @Nullable String rule) {}
+            @Nullable String rule,
+            long skipped) {}
 
     public final byte[] stream;
     public final StreamSettings settings;
@@ -45,7 +47,7 @@ public final class ScheduledJobs {
 
     /** In the order of moving. */
     public List<Job> next(final int count) {
-        return jobs(client.command(words("XINFO", "SCHEDULED", stream, count)));
+        return jobs(list(count));
     }
 
     /** Visits all in that order. A job whose time changes meanwhile is visited at most once. */
@@ -53,8 +55,7 @@ public final class ScheduledJobs {
         final Set<MessageId> recurring = new HashSet<>();
         String cursor = StreamNames.START;
         do {
-            final List<Reply> page =
-                    array(current(client.command(words("XINFO", "SCHEDULED", stream, PAGE, "CURSOR", cursor))), 2);
+            final List<Reply> page = array(current(list(PAGE, "CURSOR", cursor)), 2);
             jobs(page.get(1)).stream()
                     .filter(job ->
                             job.rule() == null || recurring.add(job.message().id()))
@@ -66,22 +67,32 @@ public final class ScheduledJobs {
     public Optional<Job> withKey(final byte[] key) {
         return settings.keyField() == null
                 ? Optional.empty()
-                : jobs(client.command(words("XINFO", "SCHEDULED", stream, "KEY", key))).stream()
-                        .findFirst();
+                : jobs(list("KEY", key)).stream().findFirst();
+    }
+
+    /** Version 0.7 refuses FULL, and skips no runs. */
+    private Reply list(final Object... selection) {
+        final List<Object> request = new ArrayList<>(List.of("XINFO", "SCHEDULED", stream));
+        request.addAll(List.of(selection));
+        final byte[][] withoutFull = words(request.toArray());
+        request.add("FULL");
+        final Reply reply = client.command(words(request.toArray()));
+        return GroupCounts.isRefused(reply) ? client.command(withoutFull) : reply;
     }
 
     private List<Job> jobs(final Reply entries) {
         final List<Job> jobs = new ArrayList<>();
         for (final Reply entry : array(entries, 0)) {
-            final List<Reply> idAndTime = array(entry, 2);
-            final Message message = new StreamReader(client, stream).message(StreamReplies.id(idAndTime.get(0)));
+            final List<Reply> parts = array(entry, 2);
+            final Message message = new StreamReader(client, stream).message(StreamReplies.id(parts.get(0)));
             if (message != null) {
                 final int keyAt = valueAt(message, settings.keyField());
                 jobs.add(new Job(
                         message,
-                        idAndTime.get(1) instanceof Reply.Number time ? time.value() : null,
+                        parts.get(1) instanceof Reply.Number time ? time.value() : null,
                         keyAt < 0 ? null : message.fields().get(keyAt),
-                        rule(message)));
+                        rule(message),
+                        parts.size() > 2 ? StreamReplies.number(parts.get(2)) : 0));
             }
         }
         return jobs;

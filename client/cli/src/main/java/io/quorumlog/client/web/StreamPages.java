@@ -149,6 +149,7 @@ final class StreamPages {
                         StreamJson.message(json, job.message(), rights);
                         json.writeObjectField("dueMs", job.dueMs());
                         json.writeStringField("rule", job.rule());
+                        json.writeNumberField("skipped", job.skipped());
                         if (job.key() != null) {
                             StreamJson.name(json, "key", job.key());
                         }

@@ -174,7 +174,8 @@ export class StreamView {
     #scheduledRow(message) {
         return messageRow(message.id, message, [make('span', {}, message.dueMs === null ? "Can't move, because of an invalid time or its size"
             : `Due at ${dateAndTime(message.dueMs ?? 0)}`, ...message.key ? [', with the key ', named(message.key)] : [],
-        ...message.rule ? [', and recurs: ', make('code', {}, message.rule)] : []), ...this.#scheduleButtons(message)]);
+        ...message.rule ? [', and recurs: ', make('code', {}, message.rule)] : [],
+        message.skipped ? `. It has skipped ${counted(message.skipped, 'run')} since it last added one.` : ''), ...this.#scheduleButtons(message)]);
     }
 
     /** @param {Message} message */
@@ -183,7 +184,7 @@ export class StreamView {
         const schedule = this.#settings?.schedule;
         return !schedule || !this.#may('trim') ? [] : [...schedule.rightsOnTarget.includes('add') ? [this.#button({
             verb: 'Run now', subject: id, run: () => this.#source.change('run-scheduled', target),
-            consequence: 'The target stream gets it now. A recurring job also keeps its next time, and any other job does not run again.',
+            consequence: 'The target stream gets it now, even if an earlier run is unfinished. A recurring job also keeps its next time, and any other job does not run again.',
         })] : [], this.#button({
             verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
             consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.',

@@ -184,7 +184,7 @@ public final class Migration {
         state.addSource(source);
         for (String name : some) {
             StreamCopy stream = copier(name);
-            if (!preflight.check(stream.source(), prefix + name)) {
+            if (!preflight.check(stream.source(), prefix + name, maxCount)) {
                 continue;
             }
             MessageId after = ownLastId(name, state);

@@ -37,12 +37,16 @@ final class Preflight {
     }
 
     /** Returns false if not even the stream's messages can be copied. */
-    boolean check(final RemoteStream source, final String key) throws IOException {
+    boolean check(final RemoteStream source, final String key, final int maxCount) throws IOException {
         final String stream = "stream " + Server.shown(source.key());
         if (source.server().clusterId != null) {
             final List<Reply> settings = PolicyCopy.settings(source);
             findLosses(source, stream, settings);
             findObstacles(source, stream, settings);
+            NewerRules.findFirst(source, settings, target, maxCount)
+                    .ifPresent(rule -> obstacles.add(
+                            stream + " has rules such as " + rule.quoted() + " that need LEVEL " + Level.VERSION_0_8
+                                    + " on " + target.name + "; raise its level, or change those rules"));
         }
         if (target.clusterId == null) {
             return true;

@@ -101,7 +101,9 @@ final class QueueCreation {
                         group,
                         rate(Words.text(word)),
                         existing.map(reader::counts).orElse(GroupCounts.NONE).rate()));
-        final boolean trims = settings.trimsAcknowledged() || groups == null || options.has(TRIM_ACKED);
+        // After DEL, a scheduled job creates the stream again, but without its settings.
+        final boolean isNew = groups == null || (groups.isEmpty() && isTargetOfItsSchedule());
+        final boolean trims = settings.trimsAcknowledged() || isNew || options.has(TRIM_ACKED);
         if (trims && !settings.trimsAcknowledged()) {
             commands.add(words("XCFGSET", stream, "TRIMACKED", 0));
         }
@@ -120,6 +122,11 @@ final class QueueCreation {
             session.errors().line("the stream existed, so it keeps finished jobs; to remove them, add " + TRIM_ACKED);
         }
         RetentionWarning.check(stream, session);
+    }
+
+    private boolean isTargetOfItsSchedule() {
+        final StreamSettings scheduled = StreamSettings.of(client, withSuffix(":scheduled"));
+        return Arrays.equals(scheduled.scheduleTarget(), stream);
     }
 
     /** A group without a policy gets the defaults, and another one keeps what is not named. */

@@ -139,6 +139,9 @@ final class ScheduledCommand {
                             JsonLine.bytes(json, "key", job.key());
                         }
                         json.writeStringField("rule", job.rule());
+                        if (job.skipped() > 0) {
+                            json.writeNumberField("skipped", job.skipped());
+                        }
                         JsonLine.fields(json, job.message());
                     }),
                     StandardCharsets.UTF_8));
@@ -146,10 +149,18 @@ final class ScheduledCommand {
             if (!hasPrinted) {
                 printer.line(COLUMNS.formatted("stream", "ID", "next time", "key", "rule"));
             }
-            printer.line(COLUMNS.formatted(columns));
+            printer.line(COLUMNS.formatted(columns) + (job.skipped() == 0 ? "" : " (" + skippedRuns(job) + ")"));
         } else {
             printer.line(Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
+            // Scripts rely on the five columns.
+            if (job.skipped() > 0 && job.key() != null) {
+                session.errors().line("'" + escaped(job.key()) + "' has " + skippedRuns(job));
+            }
         }
         hasPrinted = true;
+    }
+
+    private static String skippedRuns(final ScheduledJobs.Job job) {
+        return job.skipped() == 1 ? "skipped its last run" : "skipped its last " + job.skipped() + " runs";
     }
 }
