@@ -39,6 +39,8 @@ enum Feature {
     WORKERS(40),
     /** REPLACEBY, XCANCEL and recurring messages. See {@link SimKeyClient}. */
     KEYED_JOBS(40),
+    /** Rules that skip runs. See {@link SimRuleClient}. */
+    RECURRING_MODES(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

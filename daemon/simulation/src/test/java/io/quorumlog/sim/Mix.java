@@ -25,6 +25,7 @@ record Mix(Set<Feature> features) {
             Feature.GROUPS,
             Feature.TRANSACTIONS,
             Feature.PIPELINES,
+            Feature.RECURRING_MODES,
             Feature.QUEUES,
             Feature.BACKLOGS,
             Feature.WORKERS,
@@ -122,6 +123,7 @@ record Mix(Set<Feature> features) {
                         Feature.TRANSACTIONS,
                         Feature.PIPELINES,
                         Feature.FINITE_DISKS,
+                        Feature.RECURRING_MODES,
                         Feature.QUEUES,
                         Feature.WORKERS)
                 .anyMatch(this::has);

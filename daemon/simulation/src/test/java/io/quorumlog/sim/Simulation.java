@@ -69,6 +69,7 @@ final class Simulation {
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimQueueClient> queueClients = new ArrayList<>();
     private final List<SimKeyClient> keyClients = new ArrayList<>();
+    private final List<SimRuleClient> ruleClients = new ArrayList<>();
     private final List<SimWorker> workers = new ArrayList<>();
     private final List<SimBacklogClient> backlogClients = new ArrayList<>();
     private final List<SimScheduleClient> scheduleClients = new ArrayList<>();
@@ -172,6 +173,9 @@ final class Simulation {
         if (has(Feature.KEYED_JOBS)) {
             keyClients.add(new SimKeyClient(this, ++id, random.split()));
         }
+        if (has(Feature.RECURRING_MODES)) {
+            ruleClients.add(new SimRuleClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -205,6 +209,7 @@ final class Simulation {
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
             queueClients.forEach(client -> queue.at(0, client::step));
+            ruleClients.forEach(client -> queue.at(0, client::step));
             keyClients.forEach(client -> queue.at(0, client::step));
             workers.forEach(worker -> queue.at(0, worker::step));
             backlogClients.forEach(client -> queue.at(0, client::step));
@@ -244,6 +249,7 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
+            ruleClients.forEach(SimRuleClient::finish);
             keyClients.forEach(SimKeyClient::checkLiveness);
             if (has(Feature.QUEUES)) {
                 ScheduleLiveness.check(this);
@@ -618,6 +624,7 @@ final class Simulation {
             return "a consumer is not answered";
         }
         if (!scheduleClients.stream().allMatch(SimScheduleClient::isAnswered)
+                || !ruleClients.stream().allMatch(SimRuleClient::isAnswered)
                 || !keyClients.stream().allMatch(SimKeyClient::isAnswered)) {
             return "a producer of scheduled messages is not answered";
         }

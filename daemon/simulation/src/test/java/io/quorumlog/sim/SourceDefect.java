@@ -16,6 +16,7 @@ import static io.quorumlog.sim.Feature.PIPELINES;
 import static io.quorumlog.sim.Feature.PLAIN_ENTRIES;
 import static io.quorumlog.sim.Feature.POLICIES;
 import static io.quorumlog.sim.Feature.QUEUES;
+import static io.quorumlog.sim.Feature.RECURRING_MODES;
 import static io.quorumlog.sim.Feature.STREAMS;
 import static io.quorumlog.sim.Feature.TRANSACTIONS;
 import static io.quorumlog.sim.Feature.UPGRADES;
@@ -1165,8 +1166,32 @@ enum SourceDefect implements KnownMistake {
             Mix.of(KEYED_JOBS),
             Set.of("KeysNameOneJob"),
             "stream/queue/ScheduleMover.java",
-            "schedule.add(next);",
-            "streams.writer().endBatch(); schedule.reserve(2); schedule.add(next);"),
+            "schedule.add(afterRun);",
+            "streams.writer().endBatch(); schedule.reserve(2); schedule.add(afterRun);"),
+    REGISTRATION_THAT_FORGETS_THE_LAST_RUN(
+            "70",
+            "runs pile up if their rule is sent again",
+            Mix.of(RECURRING_MODES),
+            Set.of("RunsFollowTheirMode"),
+            "command/stream/ScheduledMessage.java",
+            "fresh.withLastRun(old.lastRun())",
+            "fresh"),
+    SKIP_FOR_ONE_SLOW_GROUP(
+            "70",
+            "only the first group decides whether a run is skipped",
+            Mix.of(RECURRING_MODES),
+            Set.of("RunsFollowTheirMode"),
+            "stream/queue/RunOverlap.java",
+            "has = groups.next()",
+            "has = false"),
+    SKIP_FOR_A_DELETED_RUN(
+            "70",
+            "a run that was deleted still makes its rule skip",
+            Mix.of(RECURRING_MODES),
+            Set.of("RunsFollowTheirMode"),
+            "stream/queue/RunOverlap.java",
+            "streams.tree().contains(last.id())",
+            "true"),
     RULE_THAT_A_CLOCK_SILENCES(
             "70",
             "a time that a wrong clock has computed stays",

@@ -40,6 +40,7 @@ public final class Invariants {
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
+    private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -99,6 +100,7 @@ public final class Invariants {
             backlogs,
             schedules,
             keys,
+            modes,
             messages,
         };
     }
@@ -125,6 +127,10 @@ public final class Invariants {
 
     public KeysNameOneJob keys() {
         return keys;
+    }
+
+    public RunsFollowTheirMode modes() {
+        return modes;
     }
 
     public SchedulesKeepTheirTimes schedules() {

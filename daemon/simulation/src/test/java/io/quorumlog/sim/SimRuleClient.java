@@ -1,0 +1,114 @@
+package io.quorumlog.sim;
+
+import static io.quorumlog.sim.invariant.RunsFollowTheirMode.GROUPS;
+import static io.quorumlog.sim.invariant.RunsFollowTheirMode.SOURCE;
+import static io.quorumlog.sim.invariant.RunsFollowTheirMode.TARGET;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.sim.invariant.ObservedStream.Message;
+import io.quorumlog.sim.invariant.RunsFollowTheirMode;
+import java.util.List;
+
+/** Registers rules with changing modes, while two groups slowly work on their runs. */
+final class SimRuleClient {
+    private static final int PIPELINE = 8;
+    private static final int KEYS = 8;
+    private static final List<String> MODES = List.of("", "\tskip-if-waiting", "\tskip-if-unfinished");
+
+    private final Simulation simulation;
+    private final SimRandom random;
+    private final SimCaller caller;
+    private final RunsFollowTheirMode invariant;
+    private int registrations;
+
+    SimRuleClient(final Simulation simulation, final int id, final SimRandom random) {
+        this.simulation = simulation;
+        this.random = random;
+        caller = new SimCaller(simulation, id, random);
+        invariant = simulation.invariants().modes();
+        invariant.use();
+    }
+
+    /** Takes a step, and schedules the next one. */
+    void step() {
+        // Runs would keep a finite disk from coming to rest.
+        if (simulation.isHealed() || simulation.plan().disks.isFinite()) {
+            return;
+        }
+        simulation.queue().after(random.waitNs(simulation.plan().requestMeanNs), this::step);
+        if (!caller.checkConnection() && !caller.connectToLeader()) {
+            return;
+        }
+        if (simulation.node(caller.member()).runsFirstRelease()) {
+            caller.tryAnotherMember();
+        } else if (caller.inFlight() < PIPELINE) {
+            sendAny(pick(GROUPS));
+        }
+    }
+
+    boolean isAnswered() {
+        return caller.isIdle();
+    }
+
+    private <T> T pick(final List<T> choices) {
+        return choices.get(random.below(choices.size()));
+    }
+
+    private void sendAny(final char group) {
+        if (!invariant.hasSource()) {
+            call("XCFGSET " + SOURCE + " SCHEDULE at " + TARGET + " REPLACEBY k");
+        }
+        final List<Message> runs = invariant.runs();
+        final String run = runs.isEmpty() ? "1-0" : pick(runs).id();
+        final String inGroup = TARGET + " " + group;
+        final int choice = random.below(100);
+        if (choice < 45) {
+            register();
+        } else if (choice < 55) {
+            call("XGROUP CREATE " + inGroup + " 0 MKSTREAM");
+        } else if (choice < 70) {
+            call("XREADGROUP GROUP " + group + " c COUNT 1 STREAMS " + TARGET + " >");
+        } else if (choice < 83) {
+            call("XACK " + inGroup + " " + run);
+        } else if (choice < 93) {
+            call("XNACK " + inGroup + " " + pick(List.of("SILENT", "FAIL")) + " IDS 1 " + run);
+        } else if (choice < 97) {
+            call("XDEL " + TARGET + " " + run);
+        } else if (choice < 99) {
+            call("XGROUP POLICY " + inGroup + " REDELIVER 700 ORDERBY k");
+        } else {
+            call(pick(List.of("XGROUP DESTROY " + inGroup, "DEL " + TARGET)));
+        }
+    }
+
+    private void register() {
+        registrations++;
+        final String rule = "every\t1s" + pick(MODES);
+        call("XADD " + SOURCE + " NOMKSTREAM * 999 rule" + registrations + " k " + random.below(KEYS) + " at " + rule);
+    }
+
+    private void call(final String request) {
+        if (!caller.checkConnection()) {
+            return;
+        }
+        caller.send(request, RequestWording.words(request, null), reply -> {
+            if (reply instanceof Reply.Failure failure
+                    && !SimGroupClient.isExpected(failure)
+                    && !caller.redirect(failure)) {
+                throw new AssertionError(request + " is told " + failure.text());
+            }
+        });
+    }
+
+    /** Ends the rules, because the later checks need a cluster that is idle. */
+    void finish() {
+        for (int i = 0; i < invariant.skips(); i++) {
+            simulation.reached(Outcome.RECURRING_RUN_SKIPPED);
+        }
+        if (invariant.hasSource()) {
+            final SimStreamClient client = simulation.streamClientAt(simulation.leader());
+            ScheduleLiveness.call("DEL " + SOURCE + " " + TARGET, client, simulation);
+            simulation.comeToRest();
+        }
+    }
+}
