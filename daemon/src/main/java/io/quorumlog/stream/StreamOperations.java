@@ -66,10 +66,11 @@ public final class StreamOperations {
         }
         message.writeFields(writer.message(), writer.fieldsOffset());
         if (removal != null || message.mayTrim(streams) || !writer.addImplyingRow(id, length)) {
-            writer.add(id, length);
             if (removal == null) {
+                writer.add(id, length);
                 writer.trim(message.excess(streams));
             } else {
+                writer.addBeforeRemoval(id, length);
                 removal.applyReserved();
             }
             writer.store();

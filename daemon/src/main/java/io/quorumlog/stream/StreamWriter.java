@@ -162,7 +162,13 @@ public final class StreamWriter {
     /** Appends {@link #message()} with an ID above the last one. May create the stream. */
     public void add(final StreamId id, final int payloadLength) {
         append(id, payloadLength, false);
-        index.closeFullLevels(stream);
+        index.closeFullLevels(stream, false);
+    }
+
+    /** The same, for a change that then searches the index for a message to remove. */
+    void addBeforeRemoval(final StreamId id, final int payloadLength) {
+        append(id, payloadLength, false);
+        index.closeFullLevels(stream, true);
     }
 
     /** Takes the place of {@link #add} and {@link #store}, and logs only the message. Returns false if the row must be logged. */

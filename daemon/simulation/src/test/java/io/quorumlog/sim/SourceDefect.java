@@ -1336,6 +1336,14 @@ enum SourceDefect implements KnownMistake {
             "stream/Removal.java",
             "has = groups.next()) { delivered",
             "has = false) { delivered"),
+    REPLACEMENT_THAT_WAITS_FOR_THE_DISK(
+            "62",
+            "XADD searches the log for the index node that it has just written",
+            Mix.of(RECURRING_MODES, DEFERRED_READS),
+            Set.of("LoopNeverWaits"),
+            "stream/StreamOperations.java",
+            "writer.addBeforeRemoval(id, length);",
+            "writer.add(id, length);"),
     CATCH_UP_THAT_WAITS_FOR_THE_DISK(
             "62",
             "a leader reads old entries for a follower on the event loop",

@@ -84,8 +84,12 @@ public final class StreamIndex {
         root.addAll(stream.newest.list());
     }
 
-    /** Turns the levels that the last message has filled into nodes. */
-    public void closeFullLevels(final StreamRow stream) {
+    /**
+     * Turns the levels that the last message has filled into nodes.
+     *
+     * @param cachesNodes whether the same change may read them, for which it could not wait
+     */
+    public void closeFullLevels(final StreamRow stream, final boolean cachesNodes) {
         if (stream.newest.size() < fanOut) {
             return;
         }
@@ -95,7 +99,7 @@ public final class StreamIndex {
         while (list.size() >= fanOut) {
             final long count = list.total();
             final long oldest = list.oldest();
-            final long nodeIndex = appendNode(list);
+            final long nodeIndex = cachesNodes && !proposer.staged().isOpen() ? appendAndCache(list) : appendNode(list);
             store(stream, level, list.clear());
             list = addLevel(stream, ++level, edge.clear());
             list.add(id.ms(), id.sequence(), nodeIndex, count, oldest);
