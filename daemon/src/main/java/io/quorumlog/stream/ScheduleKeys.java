@@ -10,6 +10,7 @@ import io.quorumlog.table.Row;
 import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class ScheduleKeys {
     private static final int ONCE_LENGTH = 3 * Long.BYTES;
     private static final int RECURRING_LENGTH = 5 * Long.BYTES;
     private static final int WITH_LAST_RUN_LENGTH = 9 * Long.BYTES;
+    private static final int CACHE_SLOTS = 1024;
 
     static final int ROW_BYTES = RowMap.ROW_OVERHEAD + KEY_LENGTH + ONCE_LENGTH;
     static final int CLEAR_BYTES = TableEntry.EFFECT_HEADER_LENGTH + PREFIX_LENGTH;
@@ -43,6 +45,10 @@ public final class ScheduleKeys {
     private final StreamRow stream;
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
+
+    // Every XADD asks for the field. These streams had none at these versions of the fields' rows.
+    private final long[] streamsWithoutField = new long[CACHE_SLOTS];
+    private final long[] checkedVersions = new long[CACHE_SLOTS];
 
     ScheduleKeys(final RowMap rows, final Proposer proposer, final StreamRow stream) {
         this.rows = rows;
@@ -63,7 +69,20 @@ public final class ScheduleKeys {
 
     boolean hasField() {
         prefix(stream.number, buffer).putByte(0, FIELD_TYPE);
-        return rows.count(FIELD_TYPE) > 0 && rows.find(buffer, 0, PREFIX_LENGTH, row);
+        if (rows.count(FIELD_TYPE) == 0) {
+            return false;
+        }
+        final int slot = Hashing.hash(stream.number, CACHE_SLOTS - 1);
+        final long version = rows.version(FIELD_TYPE);
+        if (streamsWithoutField[slot] == stream.number && checkedVersions[slot] == version) {
+            return false;
+        }
+        if (rows.find(buffer, 0, PREFIX_LENGTH, row)) {
+            return true;
+        }
+        streamsWithoutField[slot] = stream.number;
+        checkedVersions[slot] = version;
+        return false;
     }
 
     /** Null if REPLACEBY is off. */

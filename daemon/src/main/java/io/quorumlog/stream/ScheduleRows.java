@@ -133,7 +133,7 @@ public final class ScheduleRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
-    // A stream that had neither SCHEDULE nor REPLACEBY at this version of the table.
+    // A stream that had no schedule at this version of the table.
     private long ordinaryNumber;
     private long ordinaryVersion = -1;
 
@@ -154,19 +154,17 @@ public final class ScheduleRows {
     }
 
     public boolean isOn() {
-        return rows.count(TYPE) > 0 && !isKnownAsOrdinary() && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
+        return rows.count(TYPE) > 0
+                && (rows.version() != ordinaryVersion || streams.row().number != ordinaryNumber)
+                && rows.find(key(), 0, SETTINGS_KEY_LENGTH, row);
     }
 
     /** Whether the stream has REPLACEBY while its SCHEDULE is off. */
     public boolean areKeysSuspended() {
-        return !isKnownAsOrdinary() && keys.hasField() && !isOn();
+        return keys.hasField() && !isOn();
     }
 
-    private boolean isKnownAsOrdinary() {
-        return rows.version() == ordinaryVersion && streams.row().number == ordinaryNumber;
-    }
-
-    /** Spares the next XADD of a pipeline the searches, if the selected stream is known to have neither SCHEDULE nor REPLACEBY. */
+    /** Spares the next XADD of a pipeline the search, if the selected stream is known to have no schedule. */
     public void rememberOff() {
         ordinaryNumber = streams.row().number;
         ordinaryVersion = rows.version();

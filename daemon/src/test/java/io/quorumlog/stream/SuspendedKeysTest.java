@@ -64,6 +64,13 @@ class SuspendedKeysTest {
     }
 
     @Test
+    void endOfAnImportSuspendsAStreamThatHadNoKeys() {
+        final String request = "XADD copy * k a at 0";
+        member.ask(request, request, "XCFGSET copy SCHEDULE OFF REPLACEBY k");
+        member.assertError(SUSPENDED, request);
+    }
+
+    @Test
     void streamCanBeUsedAsAnOrdinaryOne() {
         member.ask("XADD later * f k n #2", "XCFGSET later REPLACEBY OFF", add("a", "+1s", 3));
         assertEquals(List.of(1, 2, 3), numbers(member.client, "later"));

@@ -57,7 +57,6 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     // What prefetch has found.
     private boolean isExisting;
-    private boolean areKeysSuspended;
     private @Nullable ScheduledMessage planned;
 
     /** The position of IDMP or IDMPAUTO; 0 if there is none. */
@@ -166,7 +165,6 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         final Streams streams = call.streams();
         isExisting = Lookups.select(request, 1, streams);
         final Schedule schedule = isExisting ? streams.schedules().settings() : null;
-        areKeysSuspended = isExisting && schedule == null && streams.schedules().areKeysSuspended();
         planned = schedule == null
                 ? null
                 : ScheduledMessage.of(request, firstField, schedule, streams.nowMs())
@@ -240,7 +238,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return CommandError.aborting("ERR XADD takes only one of EARLIEST and NOKEY");
         }
         // An import names its IDs, and must be able to fill a suspended schedule.
-        if (areKeysSuspended && generated != Generated.NOTHING && hasKey(call.streams())) {
+        if (generated != Generated.NOTHING && call.streams().schedules().areKeysSuspended() && hasKey(call.streams())) {
             return Replacement.KEYS_SUSPENDED;
         }
         final CommandError withoutKeys = keyOption == null ? null : Replacement.withoutKeys(keyOption.name(), call);
@@ -273,9 +271,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             trim.include(id, removal, streams.row());
         }
         final boolean isAdded = streams.operations().add(id, length, this, token, removal);
-        if (!areKeysSuspended) {
-            streams.schedules().rememberOff();
-        }
+        streams.schedules().rememberOff();
         return result.of(Value.ADDED_ID, id.ms(), id.sequence()).changed(isAdded);
     }
 
