@@ -131,6 +131,26 @@ class WorkerOptionsTest {
     }
 
     @Test
+    @Tag("slow")
+    void forwardedIsolatedReadTakesOneJobThroughAFailover() {
+        final String take = "XREADGROUP GROUP g x ISOLATED STREAMS s t > >";
+        final String policy = " g REDELIVER 60000 MAXDELIVER 3 DEADLETTER dead";
+        for (int ms = 0; ms < 7; ms++) {
+            final ScriptedCluster cluster = newCluster();
+            final Member leader = cluster.awaitAllFollow();
+            final Member follower = cluster.except(leader).get(0);
+            follower.ask("XGROUP POLICY s" + policy, "XGROUP POLICY t" + policy, READ);
+            final long lastIndex = leader.log.lastIndex();
+            assertEquals("*-1", follower.ask(take));
+            assertEquals(lastIndex, leader.log.lastIndex());
+            leader.ask("XCLAIM s g c 0 1 2 IDLE 99000 JUSTID", "XCLAIM t g c 0 11 IDLE 99000 JUSTID");
+            final ReplicaClient client = failOver(cluster, ms, take);
+            assertEquals(List.of(1), ids(client.ask()));
+            assertEquals(List.of(2, 11), ids(client.ask(take, take, take)));
+        }
+    }
+
+    @Test
     void onlyMaxCountWorksAtLevelEight() {
         final SingleMember member = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_6);
         addJobs(member.client);

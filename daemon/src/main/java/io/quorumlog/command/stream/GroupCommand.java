@@ -39,7 +39,7 @@ public final class GroupCommand implements Handler {
                 Adds a consumer, as its first read would.
             XGROUP DELCONSUMER key group consumer
                 Deletes a consumer. Its pending messages are delivered again only under a policy with REDELIVER.
-            XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n] [ORDERBY field]] [MAXDELIVER n DEADLETTER key]]
+            XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n [UNORDERED]] [ORDERBY field]] [MAXDELIVER n DEADLETTER key]]
                 Returns or replaces the policy for messages that are not acknowledged.
             XGROUP PAUSE key group
                 Stops deliveries and claims. Consumers can still finish their pending messages.

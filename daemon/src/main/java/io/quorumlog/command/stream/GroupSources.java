@@ -1,11 +1,13 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -66,6 +68,9 @@ final class GroupSources {
         final StreamId after = id.accept('>') ? null : new StreamId();
         final String error =
                 after == null || id.acceptId(after) ? null : id.accept('$') ? MEANINGLESS_ID : Errors.INVALID_ID;
+        id.require(
+                after == null || !read.hasIsolationOption(),
+                "ERR ISOLATED and SKIPISOLATED need the ID > for every stream");
         all.add(new Source(name, after, error));
         bytes += StreamsRead.SOURCE_BYTES + name.capacity();
     }
@@ -90,7 +95,7 @@ final class GroupSources {
 
     /** For the selected stream. */
     Delivery newDelivery() {
-        return new Delivery(streams, read.claimMs, !read.isNoAck);
+        return new Delivery(streams, read.redelivery, read.claimMs, !read.isNoAck);
     }
 
     /** Whether another attempt may find a new message or an error. */
@@ -105,6 +110,10 @@ final class GroupSources {
     CommandError check() {
         answering = 0;
         planBytes = ReplyPlan.PART_BYTES;
+        final String tooLow = levelError();
+        if (tooLow != null) {
+            return CommandError.of(tooLow);
+        }
         for (final Source source : all) {
             final CommandError error = check(source);
             if (error != null) {
@@ -129,6 +138,14 @@ final class GroupSources {
         return read.call.memoryError(planBytes);
     }
 
+    private @Nullable String levelError() {
+        if (!read.hasIsolationOption()) {
+            return null;
+        }
+        final String option = read.redelivery == DueOrder.ISOLATED ? "ISOLATED" : "SKIPISOLATED";
+        return read.call.levelError(option, Level.VERSION_0_8);
+    }
+
     private @Nullable CommandError check(final Source source) {
         if (!streams.select(source.name(), 0, source.name().capacity()) || !groups.select(group)) {
             return CommandError.of(Lookups.noStreamOrGroup(source.name().byteArray(), group.byteArray())
@@ -140,6 +157,9 @@ final class GroupSources {
         if (read.isNoAck && source.after() == null && !Delivery.allowsNoAck(groups)) {
             return CommandError.of(
                     "ERR NOACK can't be used with ORDERBY, because only XACK frees a key for its next message");
+        }
+        if (read.redelivery == DueOrder.ISOLATED) {
+            return null; // It takes no new message, and a group with pending ones has room for a consumer.
         }
         if (!streams.room().has(TableRoom.Use.CONSUMER) && !consumer.select()) {
             return Lookups.tableError(streams, TableRoom.Use.CONSUMER);

@@ -145,7 +145,7 @@ public final class NackCommand implements Handler {
         return isFatal
                         && deliveries < 0
                         && policy.maxDeliveries() == 0
-                        && (policy.isOrdered() || policy.maxPending() == 1)
+                        && (policy.isOrdered() || policy.hasStrictOrder())
                 ? "ERR FATAL would hold up later messages for good, because the group's policy has no DEADLETTER; add one, or"
                         + " acknowledge the message"
                 : null;

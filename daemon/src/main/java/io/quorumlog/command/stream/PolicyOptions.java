@@ -37,6 +37,7 @@ final class PolicyOptions {
         long backoffMs = 0;
         long maxDeliveries = 0;
         long maxPending = 0;
+        boolean allowsOvertaking = false;
         if (arguments.at(FIRST).remaining() == 1) {
             arguments.accept(Keyword.OFF);
         }
@@ -52,12 +53,15 @@ final class PolicyOptions {
                 target = arguments.request().argumentBytes(arguments.skip());
             } else if (maxPending == 0 && arguments.accept(Keyword.MAXPENDING, 1)) {
                 maxPending = arguments.number("MAXPENDING", 1, Integer.MAX_VALUE);
+            } else if (!allowsOvertaking && arguments.accept(Keyword.UNORDERED)) {
+                allowsOvertaking = true;
+                arguments.accept('1'); // An import sends the pairs of XINFO CONFIG as options.
             } else if (orderField == null && arguments.accept(Keyword.ORDERBY, 1)) {
                 arguments.checkName("field", arguments.position(), MessageFields.MAX_NAME_LENGTH);
                 orderField = arguments.request().argumentBytes(arguments.skip());
             } else {
                 arguments.fail(
-                        "ERR syntax error, expected OFF or [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n] [ORDERBY field]]"
+                        "ERR syntax error, expected OFF or [REDELIVER ms [BACKOFF max-ms] [MAXPENDING n [UNORDERED]] [ORDERBY field]]"
                                 + " [MAXDELIVER n DEADLETTER key]");
             }
         }
@@ -72,7 +76,10 @@ final class PolicyOptions {
                 backoffMs,
                 maxDeliveries,
                 maxPending == 0 && isOrdered ? DEFAULT_ORDERED_PENDING : maxPending,
-                isOrdered);
+                isOrdered,
+                allowsOvertaking);
+        arguments.require(!allowsOvertaking || !isOrdered, "ERR UNORDERED can't be used with ORDERBY");
+        arguments.require(!allowsOvertaking || maxPending > 0, "ERR UNORDERED needs MAXPENDING");
         arguments.require(
                 redeliverMs > 0 || !policy.isLimited(),
                 "ERR MAXPENDING and ORDERBY need REDELIVER, or a consumer that dies would stop the group");
@@ -113,9 +120,7 @@ final class PolicyOptions {
         if (request.argumentCount() == FIRST) {
             return describe(streams.groups(), result);
         }
-        final String tooLow = policy.isLimited()
-                ? call.levelError(policy.isOrdered() ? "ORDERBY" : "MAXPENDING", Level.VERSION_0_5)
-                : call.levelError("XGROUP POLICY", Level.VERSION_0_4);
+        final String tooLow = levelError(call);
         if (tooLow != null) {
             return result.error(tooLow);
         }
@@ -150,13 +155,23 @@ final class PolicyOptions {
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
     }
 
+    private @Nullable String levelError(final Call call) {
+        if (policy.allowsOvertaking()) {
+            return call.levelError("UNORDERED", Level.VERSION_0_8);
+        }
+        return policy.isLimited()
+                ? call.levelError(policy.isOrdered() ? "ORDERBY" : "MAXPENDING", Level.VERSION_0_5)
+                : call.levelError("XGROUP POLICY", Level.VERSION_0_4);
+    }
+
     static Result describe(final Groups groups, final Result result) {
         final Policy current = groups.row().policy();
         final byte[] name = groups.deadLetterStream();
         final byte[] field = groups.orderField();
         return result.reply(replies -> {
             // Options that 0.4 lacks appear only if they are set, so its programs get the replies that they know.
-            replies.mapHeader(4 + (current.isLimited() ? 1 : 0) + (field == null ? 0 : 1));
+            replies.mapHeader(
+                    4 + (current.isLimited() ? 1 : 0) + (current.allowsOvertaking() ? 1 : 0) + (field == null ? 0 : 1));
             replies.field("redeliver", current.redeliverMs());
             replies.field("backoff", current.backoffMs());
             replies.field("maxdeliver", current.maxDeliveries());
@@ -168,6 +183,9 @@ final class PolicyOptions {
             }
             if (current.isLimited()) {
                 replies.field("maxpending", current.maxPending());
+            }
+            if (current.allowsOvertaking()) {
+                replies.field("unordered", 1);
             }
             if (field != null) {
                 replies.bulk("orderby");

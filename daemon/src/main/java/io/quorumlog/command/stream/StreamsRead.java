@@ -14,6 +14,7 @@ import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.queue.Delivery;
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ abstract class StreamsRead implements Handler, LongRequest {
 
     boolean isNoAck;
     long claimMs = Delivery.NO_CLAIM;
+
+    /** Which of the due messages it takes. */
+    DueOrder redelivery = DueOrder.REDELIVERY;
 
     /** The position of the group's name, which the consumer's follows; 0 if there is none. */
     int groupAt;
@@ -82,6 +86,16 @@ abstract class StreamsRead implements Handler, LongRequest {
             arguments.checkName("consumer", groupAt + 1, Groups.MAX_NAME_LENGTH);
         }
         arguments.require(maxCount >= count, "ERR MAXCOUNT must be greater than or equal to COUNT");
+        if (hasIsolationOption()) {
+            arguments.require(
+                    !isNoAck && claimMs == Delivery.NO_CLAIM,
+                    "ERR ISOLATED and SKIPISOLATED can't be used with NOACK or CLAIM");
+        }
+        if (redelivery == DueOrder.ISOLATED) {
+            arguments.require(
+                    !hasBlockOption(), "ERR ISOLATED can't be used with BLOCK; repeat the read once per second");
+            maxCount = 1;
+        }
         for (int key = arguments.position(); arguments.at(key + sources).hasNext(); key++) {
             final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(key));
             names.add(name);
@@ -113,9 +127,22 @@ abstract class StreamsRead implements Handler, LongRequest {
                     hasGroup, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
             groupAt = arguments.skip();
             arguments.skip();
+        } else if (hasGroup && arguments.accept(Keyword.SKIPISOLATED)) {
+            chooseRedelivery(DueOrder.NOT_ISOLATED, arguments);
+        } else if (hasGroup && arguments.accept(Keyword.ISOLATED)) {
+            chooseRedelivery(DueOrder.ISOLATED, arguments);
         } else {
             arguments.fail(Errors.SYNTAX);
         }
+    }
+
+    private void chooseRedelivery(final DueOrder chosen, final ArgumentCursor arguments) {
+        arguments.require(!hasIsolationOption(), "ERR XREADGROUP takes only one of ISOLATED and SKIPISOLATED");
+        redelivery = chosen;
+    }
+
+    boolean hasIsolationOption() {
+        return redelivery != DueOrder.REDELIVERY;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.reply.MessageList;
 import io.quorumlog.request.reply.MessageRange;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
@@ -75,7 +76,8 @@ public final class XReadGroup extends StreamsRead {
 
     @Override
     public byte[] group() {
-        return ByteBuffer.allocate(Long.BYTES + sources.group.capacity())
+        return ByteBuffer.allocate(1 + Long.BYTES + sources.group.capacity())
+                .put((byte) (hasIsolationOption() ? 1 : 0))
                 .putLong(claimMs)
                 .put(sources.group.byteArray())
                 .array();
@@ -200,7 +202,8 @@ public final class XReadGroup extends StreamsRead {
         if (!sources.select(source)) {
             return Outcome.TAKEN;
         }
-        final boolean isSeenDue = consumer.selectForRead();
+        // Every worker polls with ISOLATED, which must not fill the log.
+        final boolean isSeenDue = consumer.selectForRead() && redelivery != DueOrder.ISOLATED;
         final Delivery delivery = sources.newDelivery();
         final int wanted = hasPriorities()
                 ? (int) Math.max(0, Math.min(share, Math.min(maxCount, Lookups.MAX_MESSAGES) - replied))

@@ -107,12 +107,26 @@ public final class DueIndex {
         return byBound.first().boundMs;
     }
 
-    void onRun(final StreamId lastId, final long deliveredMs, final long deliveries, final boolean isAlone) {
-        lowerBound(
-                Objects.requireNonNull(ranges.floorEntry(lastId)).getValue(), dueMs(deliveredMs, deliveries, isAlone));
+    void onRun(
+            final StreamId lastId,
+            final long consumer,
+            final long deliveredMs,
+            final long deliveries,
+            final boolean isAlone) {
+        final long dueMs = dueMs(consumer, deliveredMs, deliveries, isAlone);
+        if (dueMs != Policy.NEVER) {
+            lowerBound(Objects.requireNonNull(ranges.floorEntry(lastId)).getValue(), dueMs);
+        }
     }
 
-    private long dueMs(final long deliveredMs, final long deliveries, final boolean isAlone) {
+    private long dueMs(final PendingCursor run) {
+        return dueMs(run.consumer(), run.deliveredMs(), run.deliveries(), run.isAlone());
+    }
+
+    private long dueMs(final long consumer, final long deliveredMs, final long deliveries, final boolean isAlone) {
+        if (!order.includes(groups.row().policy(), consumer, deliveries)) {
+            return Policy.NEVER;
+        }
         return onlyAlone && !isAlone ? Policy.NEVER : order.timeMs(groups, deliveredMs, deliveries);
     }
 
@@ -133,7 +147,7 @@ public final class DueIndex {
         for (boolean has = pending.seekRun(all.start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
                 has && earliestMs > nowMs;
                 has = pending.nextRun()) {
-            earliestMs = Math.min(earliestMs, dueMs(pending.deliveredMs(), pending.deliveries(), pending.isAlone()));
+            earliestMs = Math.min(earliestMs, dueMs(pending));
         }
         all.boundMs = earliestMs > nowMs ? earliestMs : all.boundMs;
         return this;
@@ -207,7 +221,7 @@ public final class DueIndex {
         }
 
         private long readRun() {
-            final long dueMs = dueMs(pending.deliveredMs(), pending.deliveries(), pending.isAlone());
+            final long dueMs = dueMs(pending);
             boolean hasWanted = false;
             do {
                 if (!fits(dueMs, pending.id())) {

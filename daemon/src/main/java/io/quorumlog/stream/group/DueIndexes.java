@@ -91,12 +91,17 @@ public final class DueIndexes {
     }
 
     void onRun(
-            final long ms, final long sequence, final long deliveredMs, final long deliveries, final boolean isAlone) {
+            final long ms,
+            final long sequence,
+            final long consumer,
+            final long deliveredMs,
+            final long deliveries,
+            final boolean isAlone) {
         final @Nullable DueIndex[] indexes = byGroup.get(groups.row().number);
         for (int i = 0; indexes != null && i < indexes.length; i++) {
             final DueIndex index = indexes[i];
             if (index != null) {
-                index.onRun(lastId.set(ms, sequence), deliveredMs, deliveries, isAlone);
+                index.onRun(lastId.set(ms, sequence), consumer, deliveredMs, deliveries, isAlone);
             }
         }
     }

@@ -5,7 +5,20 @@ public enum DueOrder {
     /** The last delivery, for XREADGROUP CLAIM. */
     IDLE,
     REDELIVERY,
+    /** Redelivery without the isolated messages, for XREADGROUP SKIPISOLATED. */
+    NOT_ISOLATED,
+    /** Redelivery of only those, for XREADGROUP ISOLATED. */
+    ISOLATED,
     DEAD_LETTER;
+
+    /** Whether it covers a pending message. One that still has its consumer when it is due has timed out. */
+    public boolean includes(final Policy policy, final long consumer, final long deliveries) {
+        if (this != ISOLATED && this != NOT_ISOLATED) {
+            return true;
+        }
+        final boolean isIsolated = consumer != PendingCursor.RELEASED && policy.isolatesAfterTimeout(deliveries);
+        return isIsolated == (this == ISOLATED);
+    }
 
     /** For a pending message of the selected group. */
     public long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
@@ -17,7 +30,7 @@ public enum DueOrder {
         return switch (this) {
             case IDLE ->
                 isExhausted && PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : idleSinceMs(groups, deliveredMs);
-            case REDELIVERY ->
+            case REDELIVERY, NOT_ISOLATED, ISOLATED ->
                 policy.redelivers(deliveredMs, deliveries) ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
 
             // During a pause, only a consumer's XNACK ends a last delivery.

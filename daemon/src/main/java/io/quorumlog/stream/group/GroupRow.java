@@ -15,6 +15,10 @@ import java.util.Arrays;
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
 
+    // The values of the field for a policy's order, which is 0 otherwise. The second needs level 10.
+    private static final long ORDERBY = 1;
+    private static final long UNORDERED = 2;
+
     private static final int PENDING_FIELD = 4;
     private static final int VALUE_LENGTH = 17 * Long.BYTES;
     /** With MAXPENDING, which needs level 7. */
@@ -162,11 +166,24 @@ public final class GroupRow {
                 || policy.backoffMs() != optional(11)
                 || policy.maxDeliveries() != optional(12)
                 || policy.maxPending() != optional(17)
-                || policy.isOrdered() != (optional(18) != 0)) {
+                || encodedOrder() != optional(18)) {
             policy = optional(10) + optional(12) == 0
                     ? Policy.OFF
-                    : new Policy(optional(10), optional(11), optional(12), optional(17), optional(18) != 0);
+                    : new Policy(
+                            optional(10),
+                            optional(11),
+                            optional(12),
+                            optional(17),
+                            optional(18) == ORDERBY,
+                            optional(18) == UNORDERED);
         }
+    }
+
+    private long encodedOrder() {
+        if (policy.isOrdered()) {
+            return ORDERBY;
+        }
+        return policy.allowsOvertaking() ? UNORDERED : 0;
     }
 
     /** Under MAXPENDING, the pending messages that have a consumer, whether or not their delivery has timed out. */
@@ -306,7 +323,7 @@ public final class GroupRow {
         key.setField(16, (hasRate ? Long.MIN_VALUE : 0) | pausedSinceMs << 1 | (prefersNew ? 1 : 0));
         if (policy.isLimited() || undelivered > 0) {
             key.setField(17, policy.maxPending());
-            key.setField(18, policy.isOrdered() ? 1 : 0);
+            key.setField(18, encodedOrder());
             key.setField(19, queued);
             key.setField(20, waiting);
             key.setField(21, unqueuedFrom.ms());

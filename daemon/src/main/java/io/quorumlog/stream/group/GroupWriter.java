@@ -461,6 +461,7 @@ public final class GroupWriter {
     public void yieldToEarlier(final StreamId head) {
         Invariant.check(queues.contains(head), "a head is in no queue (group, ms)", group.number, head.ms());
         final long hash = queues.foundHash();
+        hasMadeRoom = true; // A reader that skips isolated messages has no timer for the old head.
         makeWait(head);
         promoteFirst(hash);
     }

@@ -35,6 +35,7 @@ public final class Groups {
     private final GroupKey probe;
     private final DueIndexes due;
     private final Outages outages = new Outages();
+    private final KeptPlaces keptPlaces = new KeptPlaces();
     private final DeletionMarks marks;
     private final SkippedRange skipped;
     private final RateLimit rate;
@@ -69,6 +70,10 @@ public final class Groups {
     /** That of the selected group, valid until the next call. */
     public RateLimit rate() {
         return rate.load();
+    }
+
+    public KeptPlaces keptPlaces() {
+        return keptPlaces;
     }
 
     public SkippedRange skipped() {

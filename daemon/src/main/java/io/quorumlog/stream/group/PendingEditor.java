@@ -199,7 +199,13 @@ final class PendingEditor {
             next = skipRemoved(next + FIELDS);
         } while (next < end && position < limit && isSameDelivery(first, next));
         effects.put(key.begin(group, GroupKey.PENDING).add(ms).add(sequence), position - valueOffset);
-        due.onRun(ms, sequence, held[first + TIME], held[first + DELIVERIES], next == skipRemoved(first + FIELDS));
+        due.onRun(
+                ms,
+                sequence,
+                held[first + CONSUMER],
+                held[first + TIME],
+                held[first + DELIVERIES],
+                next == skipRemoved(first + FIELDS));
         return next;
     }
 

@@ -1,12 +1,26 @@
 package io.quorumlog.stream.group;
 
-/** A group's delivery policy, without the names of its dead-letter stream and its ORDERBY field. 0 turns a part off. */
-public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, long maxPending, boolean isOrdered) {
-    public static final Policy OFF = new Policy(0, 0, 0, 0, false);
+/**
+ * A group's delivery policy, without the names of its dead-letter stream and its ORDERBY field. 0 turns a part off.
+ *
+ * @param isOrdered whether it has ORDERBY
+ * @param allowsOvertaking whether it has UNORDERED
+ */
+public record Policy(
+        long redeliverMs,
+        long backoffMs,
+        long maxDeliveries,
+        long maxPending,
+        boolean isOrdered,
+        boolean allowsOvertaking) {
+    public static final Policy OFF = new Policy(0, 0, 0, 0, false, false);
     public static final long NEVER = Long.MAX_VALUE;
 
     /** The delivery count after XNACK FATAL. */
     public static final long FATAL = Long.MAX_VALUE;
+
+    /** With one, a job that crashes on its last shared attempt would leave its neighbors none to spare. */
+    private static final int ISOLATED_ATTEMPTS = 2;
 
     public static long increment(final long deliveries) {
         return deliveries == FATAL ? FATAL : deliveries + 1;
@@ -21,8 +35,18 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, long 
         return maxPending > 0;
     }
 
+    /** Whether every pending message holds back all new ones, even while no consumer has it. */
+    public boolean hasStrictOrder() {
+        return maxPending == 1 && !allowsOvertaking;
+    }
+
     public boolean isExhausted(final long deliveries) {
         return maxDeliveries > 0 && deliveries >= maxDeliveries;
+    }
+
+    /** Whether a message is isolated if this delivery times out, because it may be what crashes its workers. */
+    boolean isolatesAfterTimeout(final long deliveries) {
+        return maxDeliveries > 0 && maxDeliveries - deliveries <= ISOLATED_ATTEMPTS;
     }
 
     /** How long a delivery may take, or a failed one waits. */

@@ -2,6 +2,7 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.DueIndex;
+import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
@@ -39,6 +40,7 @@ public final class Delivery {
     private final Groups groups;
     private final Policy policy;
     private final DeliveryGate gate;
+    private final DueOrder redelivery;
     private final long claimMs;
     private final boolean isTracked;
     private final List<DueIndex.Due> again = new ArrayList<>();
@@ -60,10 +62,11 @@ public final class Delivery {
     private boolean skipsLast;
 
     /** With NOACK, messages are not tracked. */
-    public Delivery(final Streams streams, final long claimMs, final boolean isTracked) {
+    public Delivery(final Streams streams, final DueOrder redelivery, final long claimMs, final boolean isTracked) {
         this.isTracked = isTracked;
         gate = new DeliveryGate(streams);
         this.streams = streams;
+        this.redelivery = redelivery;
         this.claimMs = claimMs;
         groups = streams.groups();
         policy = groups.row().policy();
@@ -91,7 +94,11 @@ public final class Delivery {
 
     /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
     public boolean plan(final int most, final boolean mayBeLast) {
-        final int wanted = gate.roomForRead(most);
+        if (redelivery == DueOrder.ISOLATED) {
+            return most == 0 || planIsolated();
+        }
+        final int allowed = redelivery == DueOrder.NOT_ISOLATED ? gate.roomBesideIsolated(most) : most;
+        final int wanted = gate.roomForRead(allowed);
         if (wanted == 0) {
             return true;
         }
@@ -105,7 +112,7 @@ public final class Delivery {
             planNew(mostNew, mayBeLast, tree);
             return true;
         }
-        final DueSearch search = new DueSearch(streams, gate, claimMs, tree);
+        final DueSearch search = new DueSearch(streams, gate, redelivery, claimMs, tree);
         if (!search.run(wanted, room)) {
             return false;
         }
@@ -115,6 +122,29 @@ public final class Delivery {
             search.found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
         planBoth(search.found, wanted, mostNew, mayBeLast, tree);
+        return true;
+    }
+
+    /** It searches even without room, so that it can have a place kept for the next read. */
+    private boolean planIsolated() {
+        if (policy.maxDeliveries() == 0 || groups.row().isPaused()) {
+            return true;
+        }
+        final StreamTree tree = streams.tree();
+        final DueSearch search = new DueSearch(streams, gate, redelivery, NO_CLAIM, tree);
+        if (!search.run(1, 1)) {
+            return false;
+        }
+        groups.keptPlaces().release(groups.row());
+        if (search.found.isEmpty()) {
+            return true;
+        }
+        room = gate.roomInFlight(gate.roomForRead(1));
+        if (room == 0) {
+            groups.keptPlaces().keep(groups.row(), groups.nowMs());
+        } else {
+            planBoth(search.found, 1, 0, true, tree);
+        }
         return true;
     }
 
@@ -206,7 +236,7 @@ public final class Delivery {
 
     private void planNew(final int wanted, final boolean mayBeLast, final StreamTree tree) {
         fresh = wanted;
-        if (fresh > 0 && policy.isExhausted(1)) {
+        if (fresh > 0 && mustBeAlone(0)) {
             isLast = mayBeLast;
             skipsLast |= !mayBeLast;
             fresh = isLast ? 1 : 0;
@@ -231,13 +261,18 @@ public final class Delivery {
             exhausted.add(due);
         } else if (policy.isOrdered() && groups.queues().hasEarlier(due.id())) {
             overtaking.add(due.id());
-        } else if (!policy.isExhausted(Policy.increment(due.deliveries())) || (mayBeLast && again.isEmpty())) {
+        } else if (!mustBeAlone(due.deliveries()) || (mayBeLast && again.isEmpty())) {
             again.add(due);
-            isLast = policy.isExhausted(Policy.increment(due.deliveries()));
+            isLast = mustBeAlone(due.deliveries());
             room -= isInFlight(due) ? 0 : 1;
         } else {
             skipsLast = true;
         }
+    }
+
+    /** A last attempt gets a reply to itself, unless the reader isolates messages instead. */
+    private boolean mustBeAlone(final long earlierDeliveries) {
+        return redelivery == DueOrder.REDELIVERY && policy.isExhausted(Policy.increment(earlierDeliveries));
     }
 
     /** The most messages that it delivers. */

@@ -31,13 +31,20 @@ final class DueSearch {
     private final DeliveryGate gate;
     private final Groups groups;
     private final Policy policy;
+    private final DueOrder redelivery;
     private final long claimMs;
     private final StreamTree tree;
     private boolean hasGuessed;
 
-    DueSearch(final Streams streams, final DeliveryGate gate, final long claimMs, final StreamTree tree) {
+    DueSearch(
+            final Streams streams,
+            final DeliveryGate gate,
+            final DueOrder redelivery,
+            final long claimMs,
+            final StreamTree tree) {
         this.gate = gate;
         this.streams = streams;
+        this.redelivery = redelivery;
         this.claimMs = claimMs;
         this.tree = tree;
         groups = streams.groups();
@@ -60,13 +67,13 @@ final class DueSearch {
                                 Math.min(claimMs, groups.nowMs() + 1),
                                 wanted,
                                 id -> mayExist(id) && isInTurn(id)))
-                || (!policy.isOff() && !find(DueOrder.REDELIVERY, 0, room, this::isInTurn))) {
+                || (!policy.isOff() && !find(redelivery, 0, room, this::isInTurn))) {
             return false;
         }
         if (hasGuessed) {
             throw ReadPending.INSTANCE;
         }
-        return found.isEmpty() || allExist() || find(DueOrder.REDELIVERY, 0, room + DELETED_PER_STEP, this::isInTurn);
+        return found.isEmpty() || allExist() || find(redelivery, 0, room + DELETED_PER_STEP, this::isInTurn);
     }
 
     /** At MAXPENDING, CLAIM can only take over what other consumers have. The index would offer the released messages first. */
@@ -145,7 +152,8 @@ final class DueSearch {
         boolean has = pending.seekRun(new StreamId(), PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int i = 0; has && i < DeliveryGate.ALWAYS_SERVED; i++, has = pending.next()) {
             final long dueMs = order.timeMs(groups, pending.deliveredMs(), pending.deliveries());
-            if (dueMs <= untilMs && isWanted.test(pending.id())) {
+            final boolean isIncluded = order.includes(policy, pending.consumer(), pending.deliveries());
+            if (isIncluded && dueMs <= untilMs && isWanted.test(pending.id())) {
                 found.add(new DueIndex.Due(pending.id().copy(), dueMs, pending.deliveredMs(), pending.deliveries()));
             }
         }

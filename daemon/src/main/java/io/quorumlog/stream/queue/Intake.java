@@ -152,7 +152,7 @@ final class Intake {
     }
 
     private boolean mayExamine() {
-        if (areNew && keys != null && group.policy().maxPending() == 1) {
+        if (areNew && keys != null && group.policy().hasStrictOrder()) {
             return steps.isEmpty(); // No message may overtake one that was pending before a reset.
         }
         return keys == null

@@ -244,7 +244,7 @@ public final class LagCollector implements BackgroundTask {
         final DeliveryGate gate = new DeliveryGate(streams);
         final boolean areAllDelayed = group.pending > 0 && !hasActive;
         return gate.roomForRead(1) == 0
-                || (areAllDelayed && (unread == 0 || group.policy().maxPending() == 1 || gate.isAtTableLimit()));
+                || (areAllDelayed && (unread == 0 || group.policy().hasStrictOrder() || gate.isAtTableLimit()));
     }
 
     /** Since it was added, so that redeliveries do not hide it; or since its last delivery if its ID does not say. */
