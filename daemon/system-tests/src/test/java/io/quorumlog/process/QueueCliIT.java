@@ -87,12 +87,22 @@ final class QueueCliIT {
                 "--rate 10",
                 "--rate 1/99ms",
                 "--backoff 29s",
+                "--strict-order off",
+                "--max-in-flight 1 --strict-order no",
                 "--order-by k --max-in-flight 100001",
                 "--group " + "g".repeat(257))) {
             final ToolRun refused = run("queue create new " + options);
             assertTrue(refused.status() > 0 && refused.output().contains("nothing was sent"), refused.output());
         }
         assertEquals(0L, call("EXISTS new new:dead"));
+    }
+
+    @Test
+    void strictOrderStaysOffUntilItIsNamed() throws IOException {
+        run("queue create single --max-in-flight 1 --strict-order off").expect(0, "UNORDERED");
+        run("queue create single --attempts 9").expect(0, "UNORDERED");
+        run("queue create single --order-by k").expect(1, "needs --strict-order on");
+        run("queue create single --order-by k --strict-order on").expect(0, "ORDERBY");
     }
 
     @Test

@@ -77,7 +77,7 @@ final class Slips {
         final GroupReader.Policy policy = GroupReader.Policy.of(current);
         final List<Object> options = policy.options();
         final List<String> removed = new ArrayList<>();
-        for (int i = 0; i < options.size(); i += 2) {
+        for (int i = 0; i + 1 < options.size(); i += 2) {
             final String option = options.get(i).toString();
             final boolean isImplied = option.equals("MAXPENDING")
                     && named.contains("orderby")
@@ -86,6 +86,9 @@ final class Slips {
                 removed.add(option + " "
                         + (options.get(i + 1) instanceof byte[] name ? escaped(name) : options.get(i + 1)));
             }
+        }
+        if (policy.isUnordered() && !named.contains("unordered")) {
+            removed.add("UNORDERED");
         }
         if (!removed.isEmpty()) {
             warn("a policy replaces the whole earlier one, so this removes " + String.join(", ", removed)

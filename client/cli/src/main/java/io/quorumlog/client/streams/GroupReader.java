@@ -46,13 +46,14 @@ public final class GroupReader {
             long maxDeliveries,
             byte @Nullable [] deadLetters,
             long maxPending,
-            byte @Nullable [] orderBy) {
-        public static final Policy OFF = new Policy(0, 0, 0, null, 0, null);
+            byte @Nullable [] orderBy,
+            boolean isUnordered) {
+        public static final Policy OFF = new Policy(0, 0, 0, null, 0, null, false);
 
         /** The MAXPENDING that ORDERBY implies. */
         public static final long ORDERED_PENDING = 10_000;
 
-        /** The keywords and values of XGROUP POLICY that set it. */
+        /** The keywords and values of XGROUP POLICY that set it. Only the last keyword can lack a value. */
         public List<Object> options() {
             final List<Object> words = new ArrayList<>();
             words.addAll(redeliverMs == 0 ? List.of() : List.of("REDELIVER", redeliverMs));
@@ -61,6 +62,7 @@ public final class GroupReader {
             words.addAll(orderBy == null ? List.of() : List.of("ORDERBY", orderBy));
             words.addAll(
                     deadLetters == null ? List.of() : List.of("MAXDELIVER", maxDeliveries, "DEADLETTER", deadLetters));
+            words.addAll(isUnordered ? List.of("UNORDERED") : List.of());
             return words;
         }
 
@@ -85,7 +87,8 @@ public final class GroupReader {
                     number(value(map, "maxdeliver")),
                     value(map, "deadletter") instanceof Reply.Bulk name ? name.bytes() : null,
                     StreamReplies.optional(map, "maxpending") instanceof Reply.Number most ? most.value() : 0,
-                    StreamReplies.optional(map, "orderby") instanceof Reply.Bulk field ? field.bytes() : null);
+                    StreamReplies.optional(map, "orderby") instanceof Reply.Bulk field ? field.bytes() : null,
+                    StreamReplies.optional(map, "unordered") != null);
         }
     }
 

@@ -28,7 +28,7 @@ class GroupStateTest {
             final String troubles) {
         final byte[] name = {'q'};
         final GroupState state = new GroupState(name, new GroupReader.Group(name, 1, 1, 0, MessageId.ZERO));
-        state.policy = new GroupReader.Policy(1000, 0, 5, null, 0, null);
+        state.policy = new GroupReader.Policy(1000, 0, 5, null, 0, null, false);
         state.counts = new GroupCounts(0, 0, 1, 0, 0, pausedSinceMs, new Rate(1, 1000, limitedUntilMs));
         state.onOldestPending(List.of(
                 new PendingJob(new GroupReader.Pending(MessageId.ZERO, name, 3_600_000, deliveries), jobState, 0)));

@@ -121,6 +121,9 @@ final class Preflight {
     }
 
     private static int levelOf(final GroupReader.Policy policy, final GroupCounts state) {
+        if (policy.isUnordered()) {
+            return Level.VERSION_0_8;
+        }
         if (state.rate().isOn()) {
             return Level.VERSION_0_7;
         }

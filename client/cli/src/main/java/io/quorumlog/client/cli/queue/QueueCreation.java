@@ -47,11 +47,12 @@ final class QueueCreation {
     private static final String RATE = "--rate";
     private static final String ATTEMPTS = "--attempts";
     private static final String MAX_IN_FLIGHT = "--max-in-flight";
+    private static final String STRICT_ORDER = "--strict-order";
     private static final String ORDER_BY = "--order-by";
     private static final String DELAY_STREAM = "--delay-stream";
 
-    static final Set<String> VALUED =
-            Set.of(QueueCommand.GROUP, TIMEOUT, BACKOFF, RATE, ATTEMPTS, MAX_IN_FLIGHT, ORDER_BY, DELAY_STREAM);
+    static final Set<String> VALUED = Set.of(
+            QueueCommand.GROUP, TIMEOUT, BACKOFF, RATE, ATTEMPTS, MAX_IN_FLIGHT, STRICT_ORDER, ORDER_BY, DELAY_STREAM);
 
     private static final long DEFAULT_TIMEOUT_MS = 30_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
@@ -151,9 +152,13 @@ final class QueueCreation {
                 attempts,
                 deadLetters,
                 inFlight,
-                orderBy);
+                orderBy,
+                isUnordered(old, inFlight, orderBy != null));
         if (Arrays.deepEquals(policy.options().toArray(), old.options().toArray())) {
             return;
+        }
+        if (policy.isUnordered()) {
+            neededLevel = Level.VERSION_0_8;
         }
         if (deadLetters != null && old.deadLetters() == null) {
             require(
@@ -165,9 +170,24 @@ final class QueueCreation {
                 .toArray()));
     }
 
+    private boolean isUnordered(final GroupReader.Policy old, final long inFlight, final boolean hasOrderBy) {
+        final String strictOrder =
+                options.value(STRICT_ORDER).map(Words::text).orElse(old.isUnordered() ? "off" : "on");
+        if (strictOrder.equalsIgnoreCase("on")) {
+            return false;
+        }
+        if (!strictOrder.equalsIgnoreCase("off")) {
+            throw new CommandFailure(
+                    "nothing was sent: " + STRICT_ORDER + " needs on or off, not '" + strictOrder + "'", Options.WRONG);
+        }
+        require(!hasOrderBy, "a queue with " + ORDER_BY + " needs " + STRICT_ORDER + " on");
+        require(inFlight > 0, STRICT_ORDER + " off needs " + MAX_IN_FLIGHT);
+        return true;
+    }
+
     private void planRate(final byte[] group, final Rate rate, final Rate old) {
         if (!rate.text().equals(old.text())) {
-            neededLevel = Level.VERSION_0_7;
+            neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
             commands.add(
                     rate.isOn()
                             ? words("XGROUP", "RATE", stream, group, rate.messages(), rate.spanMs())
@@ -197,7 +217,7 @@ final class QueueCreation {
                 old.scheduleTarget() != null || old.keyField() == null,
                 "'" + escaped(later) + "' is suspended, as after an import; to resume it, run: xcfgset "
                         + escaped(later) + " schedule " + JOB_TIME_FIELD + " " + escaped(stream));
-        neededLevel = Level.VERSION_0_7;
+        neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
         planSchedule(later, "SCHEDULE", JOB_TIME_FIELD, stream, "REPLACEBY", JOB_KEY_FIELD);
     }
 

@@ -15,6 +15,9 @@ public final class Keywords {
             Map.entry("schedule", 2),
             Map.entry("idmp", 2),
             Map.entry("noack", 0),
+            Map.entry("isolated", 0),
+            Map.entry("skipisolated", 0),
+            Map.entry("unordered", 0),
             Map.entry("force", 0),
             Map.entry("fresh", 0),
             Map.entry("all", 0),
@@ -66,6 +69,9 @@ public final class Keywords {
             final boolean isOff =
                     keyword.equals("schedule") && at(words, position + 1).equals("off");
             position += 1 + (isOff ? 1 : VALUES.getOrDefault(keyword, 1));
+            if (keyword.equals("unordered") && at(words, position).equals("1")) {
+                position++;
+            }
             if (keyword.equals("ids")) {
                 position += (int) Math.min(words.size(), Math.max(0, Words.number(at(words, position - 1))));
             }
