@@ -1,5 +1,6 @@
 package io.quorumlog.request;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.format.DiskReads;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,19 @@ public interface Handler {
     default boolean guardsTransaction(final Request request) {
         return false;
     }
+
+    /** The position of the first ID that the parsed request acknowledges with IFOWNER; 0 if there is none. */
+    default int finishedIdAt() {
+        return 0;
+    }
+
+    /** The encoded length of the fields of a parsed XADD; 0 for other commands. */
+    default int addedBytes() {
+        return 0;
+    }
+
+    /** The parsed request's transaction finishes a job, and its messages get this share of the disk. */
+    default void treatAsFollowUp(final DiskUse use) {}
 
     /** Whether the parsed request has IDMP or IDMPAUTO, so that its client may repeat it on another node. */
     default boolean hasIdmp() {

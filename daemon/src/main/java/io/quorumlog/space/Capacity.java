@@ -56,6 +56,7 @@ final class Capacity {
         final long copies = Math.min(2 * Math.max(fileBytes(), largestFileBytes), diskBytes / 4);
         return switch (use) {
             case MESSAGES -> floor + copies + 3 * margin;
+            case FOLLOW_UPS -> floor + copies + 7 * margin / 4;
             case MOVES -> floor + copies + 3 * margin / 2;
             case DELIVERIES -> floor + copies + margin;
             case UPDATES -> floor + copies + margin / 2;

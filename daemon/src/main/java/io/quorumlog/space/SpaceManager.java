@@ -209,6 +209,9 @@ public final class SpaceManager implements BackgroundTask {
 
     /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
     public boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
+        if (use == DiskUse.FOLLOW_UPS && !hasRoom(use)) {
+            cleaning.onMoveRefused(nowNs); // Finished jobs leave the same scattered gaps as moves.
+        }
         return capacity.isTight() && admission.mustWait(use, arrivedNs, nowNs);
     }
 

@@ -20,6 +20,7 @@ public final class TableRoom {
     public enum Use {
         STREAM("new streams", "Delete streams"),
         MESSAGE("messages", "Delete streams"),
+        FOLLOW_UP("follow-ups", "Delete streams"),
         GROUP("new groups", "Delete unused groups"),
         GROUP_SETTING("policies and rate limits", "Delete unused groups"),
         CONSUMER("new consumers", "Reuse consumer names"),
@@ -76,6 +77,8 @@ public final class TableRoom {
         return switch (use) {
             case STREAM -> streamBytes() < share;
             case MESSAGE -> !isFull() && (used < limit - limit / 16 || mayUseReserve());
+            // Only finishing a job frees its rows, and a queue's own rows grow very slowly.
+            case FOLLOW_UP -> has(Use.MESSAGE) || (groups.hasAny() && used < limit + limit / 16);
             case GROUP -> bytes(RowKind.GROUP, 1) < share || (used < limit - limit / 16 && !groups.hasAny());
             // Only workers empty a group, and DeliveryGate bounds the consumers that the pruner must keep.
             case CONSUMER -> groups.row().policy().isLimited() || groups.row().pending() > 0 || hasForConsumers();
@@ -85,6 +88,26 @@ public final class TableRoom {
             case PENDING_MESSAGE -> hasForGroup(0);
             case GROUP_SETTING -> used < limit - limit / 16 || (!isFull() && bytes(RowKind.GROUP, 1) < limit / 8);
         };
+    }
+
+    /**
+     * Like {@link #admits}, for the ID of a job that is sent once. Those pile up, so they leave an eighth as much room for the IDs of
+     * other sends. All streams count together, or one would take the room that another has left.
+     */
+    public boolean admitsOnceId() {
+        final long used = rows.bytes();
+        final long limit = streams.maxTableBytes();
+        if (TableShare.isUnlimited(used + used / 8, limit)) {
+            return true;
+        }
+        final long allIds = bytes(RowKind.IDEMPOTENT_ID, 1);
+        final long spare = allIds / 8;
+        final boolean leavesRoom = allIds + spare < TableShare.of(used + spare, limit);
+        if (leavesRoom || bytesOfStream(RowKind.IDEMPOTENT_ID) < TableShare.least(used, limit) / 2) {
+            return true;
+        }
+        warn(Use.IDEMPOTENT_ID);
+        return false;
     }
 
     /** Whether the selected group's consumers are within their share. */

@@ -18,11 +18,16 @@ public final class TableShare {
             return limit;
         }
         final double left = Math.max(0, 15 - 16.0 * used / limit);
-        return Math.max((long) (left * left * limit * 3 / 4), (limit - limit / 32 - used) / 8);
+        return Math.max((long) (left * left * limit * 3 / 4), least(used, limit));
     }
 
     /** The same for pending messages. Workers empty the table, so they continue after all producers have stopped. */
     public static long ofDeliveries(final long used, final long limit) {
         return Math.max(of(used, limit), (limit - limit / 64 - used) / 8);
+    }
+
+    /** The share that small uses keep after the large ones have stopped. */
+    public static long least(final long used, final long limit) {
+        return (limit - limit / 32 - used) / 8;
     }
 }

@@ -35,6 +35,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     }
 
     final TransactionBudget budget;
+    final FollowUps followUps = new FollowUps();
     private final NodeContext node;
     private final WatchedKeys watched;
     private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
@@ -84,6 +85,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         isOpen = true;
         isSupported = supported;
         spills = 0;
+        followUps.beginTransaction();
         failure = null;
         activeNs = nowNs;
         limits = mayAppend ? node.limits() : RequestLimits.SMALL;

@@ -97,7 +97,7 @@ final class TransactionRun {
     }
 
     Outcome start() {
-
+        transaction.followUps.beginAttempt();
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
             if (queued != null) {
@@ -113,6 +113,10 @@ final class TransactionRun {
                     return Outcome.POLL_TRANSACTION;
                 }
             }
+        }
+        final Outcome wait = transaction.followUps.awaitRoom(context);
+        if (wait != null) {
+            return wait;
         }
         final int effectBytes = BatchAppends.effectBytes(transaction);
         if (!batch.open(
@@ -159,6 +163,12 @@ final class TransactionRun {
         final String conflict = isValid ? handler.conflict(request, context.call()) : null;
         if (conflict != null) {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
+        }
+        if (isValid) {
+            transaction.followUps.onCommand(handler, request, context);
+        }
+        if (request.command() == Command.XADD) {
+            return null; // Its room depends on the other commands.
         }
         // Waiting later would discard the batch at every poll.
         final Outcome wait = Admission.awaitRoom(request.command(), context);
@@ -349,6 +359,7 @@ final class TransactionRun {
             return result.error(error);
         }
         handler.dropCondition();
+        transaction.followUps.prepare(handler);
         final Outcome prefetched = Prefetch.run(handler, request, context);
         if (prefetched != Outcome.TAKEN) {
             return result.outcome(prefetched);

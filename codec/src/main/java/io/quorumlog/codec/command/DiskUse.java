@@ -3,6 +3,8 @@ package io.quorumlog.codec.command;
 /** The kinds of writes, in the order in which they stop as a disk fills. */
 public enum DiskUse {
     MESSAGES,
+    /** Small messages of a transaction that finishes a job. They get most of the room for moves. */
+    FOLLOW_UPS,
     /** Scheduled messages that are due, and dead letters. */
     MOVES,
     /** Deliveries, claims and plain entries. */

@@ -40,6 +40,11 @@ public final class AckCommand implements Handler {
     }
 
     @Override
+    public int finishedIdAt() {
+        return owner.isGiven() ? firstId : 0;
+    }
+
+    @Override
     public @Nullable String conflict(final Request request, final Call call) {
         return owner.conflict(request, firstId, request.argumentCount(), call);
     }

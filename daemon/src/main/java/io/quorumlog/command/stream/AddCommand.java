@@ -51,6 +51,8 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     private boolean mayCreate;
     private boolean hasTwoKeyOptions;
     private int firstField;
+    private DiskUse diskUse = DiskUse.MESSAGES;
+    private TableRoom.Use tableUse = TableRoom.Use.MESSAGE;
 
     /** EARLIEST, NOKEY or null. */
     private @Nullable Keyword keyOption;
@@ -73,6 +75,8 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         trim.reset();
         isConditional = false;
         mayCreate = true;
+        diskUse = DiskUse.MESSAGES;
+        tableUse = TableRoom.Use.MESSAGE;
         keyOption = null;
         idmpAt = 0;
         generated = Generated.ALL;
@@ -149,6 +153,17 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         isConditional = false;
     }
 
+    @Override
+    public int addedBytes() {
+        return fieldsLength();
+    }
+
+    @Override
+    public void treatAsFollowUp(final DiskUse use) {
+        diskUse = use;
+        tableUse = TableRoom.Use.FOLLOW_UP;
+    }
+
     private @Nullable DirectBuffer token() {
         if (idmpAt == 0) {
             return null;
@@ -206,7 +221,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.error(refusal);
         }
         // The last of the disk space is for the commands that remove messages.
-        final String diskError = call.diskError(DiskUse.MESSAGES);
+        final String diskError = call.diskError(diskUse);
         if (diskError != null) {
             return result.error(CommandError.limit(diskError)).atOnce();
         }
@@ -313,6 +328,13 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     private @Nullable CommandError tableError(
             final Streams streams, final boolean exists, final @Nullable ScheduledMessage scheduled) {
+        if (idmpAt > 0
+                && IdmpOptions.isSentOnce(request, idmpAt)
+                && !streams.room().admitsOnceId()) {
+            return CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText()
+                    + " has no room for idempotent IDs of sendOnce (producers named once:...); wait until some expire, raise the"
+                    + " setting on all members, or lower IDMP-DURATION, which forgets the stream's IDs");
+        }
         if (idmpAt > 0 && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
             return ConfigCommand.noRoom(streams);
         }
@@ -324,7 +346,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
                         || streams.schedules().isAtLimit())) {
             return ConfigCommand.scheduleIsFull(streams);
         }
-        return streams.room().admits(exists ? TableRoom.Use.MESSAGE : TableRoom.Use.STREAM)
+        return streams.room().admits(exists ? tableUse : TableRoom.Use.STREAM)
                 ? null
                 : CommandError.limit(Errors.REDIS_OOM + streams.count() + " streams have filled table-bytes="
                         + streams.tableLimitText() + "; delete streams, or raise the setting on all members");

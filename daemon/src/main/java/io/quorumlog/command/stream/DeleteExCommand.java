@@ -93,6 +93,11 @@ public final class DeleteExCommand implements Handler, LongRequest {
     }
 
     @Override
+    public int finishedIdAt() {
+        return owner.isGiven() ? first : 0;
+    }
+
+    @Override
     public @Nullable String conflict(final Request request, final Call call) {
         return owner.conflict(request, first, first + count, call);
     }

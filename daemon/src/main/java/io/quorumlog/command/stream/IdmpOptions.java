@@ -20,6 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class IdmpOptions {
     private static final int DIGEST_LENGTH = 32;
     private static final int PIECE_LENGTH = 512;
+    private static final String ONCE_PREFIX = "once:";
 
     private final MessageDigest sha256;
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[PIECE_LENGTH]);
@@ -47,6 +48,19 @@ final class IdmpOptions {
         arguments.require(
                 isAuto || request.argumentLength(arguments.skip()) > 0,
                 "ERR syntax error, IDMP requires a non-empty idempotent ID");
+        return true;
+    }
+
+    /** Whether the option at a position has a producer of the job libraries' sendOnce, which uses a new one for each job. */
+    static boolean isSentOnce(final Request request, final int at) {
+        if (request.argumentLength(at + 1) < ONCE_PREFIX.length()) {
+            return false;
+        }
+        for (int i = 0; i < ONCE_PREFIX.length(); i++) {
+            if (request.buffer().getByte(request.argumentOffset(at + 1) + i) != ONCE_PREFIX.charAt(i)) {
+                return false;
+            }
+        }
         return true;
     }
 
