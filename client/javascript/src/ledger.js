@@ -233,6 +233,8 @@ export class Ledger {
     endRun(job, report) {
         this.#deferredBytes.delete(job);
         if (report) {
+            // An expired job has timed out, so a read that overtook its report would use an attempt.
+            this.#hasUnconfirmedReports ||= job.cancellation === 'expired';
             this.#beginReport(job, report);
         } else {
             this.#complete(job);

@@ -66,11 +66,12 @@ class Ledger:
     # Reads.
 
     def free_slots(self) -> int:
-        # A finished job must not be delivered again, so its report comes first.
-        if self.is_closing or self._has_unconfirmed_reports:
-            return 0
-        busy = self.select(lambda job: job.state in WITH_SLOT or job.ownership == "redelivered")
-        room = _HELD_PER_SLOT * self.slots - len(self._held) + len(self._deferred_bytes)
+        with self._changed:
+            # A finished job must not be delivered again, so its report comes first.
+            if self.is_closing or self._has_unconfirmed_reports:
+                return 0
+            busy = [job for job in self._held.values() if job.state in WITH_SLOT or job.ownership == "redelivered"]
+            room = _HELD_PER_SLOT * self.slots - len(self._held) + len(self._deferred_bytes)
         return max(0, min(self.slots - len(busy), room))
 
     def blocked_queues(self) -> set[str]:
@@ -186,6 +187,8 @@ class Ledger:
             if report is None:
                 self._complete(job)
             else:
+                # An expired job has timed out, so a read that overtook its report would use an attempt.
+                self._has_unconfirmed_reports |= job.cancellation == "expired"
                 self._begin_report(job, report)
 
     def _cancel(self, job: HeldJob, cause: Cancellation) -> None:

@@ -254,6 +254,8 @@ final class Ledger {
         if (report == null) {
             complete(job);
         } else {
+            // An expired job has timed out, so a read that overtook its report would use an attempt.
+            hasUnconfirmedReports |= job.cancellation == Cancellation.EXPIRED;
             beginReport(job, report);
         }
     }

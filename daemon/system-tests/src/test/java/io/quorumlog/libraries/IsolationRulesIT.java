@@ -57,12 +57,12 @@ final class IsolationRulesIT extends WiredScenarios {
 
     @Test
     void underALimitAnOutageCancelsAHandlerAfterItsAttemptsTimeout() {
-        declare("timeout=1000 orderBy=n");
+        declare("");
         final String late = add("late", "wait");
         redis(
                 "XGROUP POLICY",
                 queue,
-                "workers REDELIVER 1000 BACKOFF",
+                "workers REDELIVER 3000 BACKOFF",
                 HOUR,
                 "ORDERBY n MAXDELIVER 50 DEADLETTER",
                 dead);
@@ -73,7 +73,7 @@ final class IsolationRulesIT extends WiredScenarios {
         running("first", "attempt,wait");
         app.await("attempt first");
         wire.awaitMore("XCLAIM", 2);
-        wire.always("", node -> "");
+        wire.always("", node -> null);
         app.await("result first POSTPONED");
         wire.heal();
         assertEquals(List.of("1", "1"), app.await("attempt first", 2));

@@ -93,7 +93,7 @@ final class JavaDriver {
                                 () -> queue.send(Map.of("n", n)), task -> new Thread(task).start()))
                         .toList()
                         .forEach(CompletableFuture::join);
-            case "sendIn" -> queue.sendIn(ms(words[2]), fields);
+            case "sendIn" -> result = queue.sendIn(ms(words[2]), fields);
             case "schedule" -> queue.schedule(words[2], Instant.ofEpochMilli(Long.parseLong(words[3])), fields);
             case "every" -> queue.repeat(words[2], Rule.every(ms(words[3])), fields);
             case "everyRun" -> queue.repeat(words[2], Rule.every(ms(words[3])).overlap(Overlap.ALLOW), fields);
