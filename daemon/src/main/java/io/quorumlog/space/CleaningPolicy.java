@@ -107,7 +107,7 @@ final class CleaningPolicy {
         }
     }
 
-    /** A due message or a dead letter lacks the space to move. */
+    /** A due message, a dead letter or a small follow-up lacks space. */
     void onMoveRefused(final long nowNs) {
         stalledUntilNs = nowNs + RETRY_NS;
     }

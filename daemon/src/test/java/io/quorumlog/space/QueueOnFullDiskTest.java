@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Due messages and dead letters move while producers get OOM, and leave the room for workers and for compaction. */
@@ -103,6 +104,59 @@ class QueueOnFullDiskTest {
             work();
             cluster.run(200);
         }
+    }
+
+    /** Takes the job with this ID unless it has it already, and returns whether it could finish it. */
+    private boolean finish(final int id, final String followUp) {
+        awaitReply("XREADGROUP GROUP g c STREAMS jobs >");
+        leader.ask("MULTI", "XACK jobs g IFOWNER c " + id, "XADD next *" + followUp);
+        return awaitReply("EXEC").startsWith("*");
+    }
+
+    private String awaitReply(final String request) {
+        final StringBuilder reply = new StringBuilder(leader.ask(request));
+        for (int round = 0; reply.isEmpty(); round++) {
+            assertTrue(round < 400, request + " waits for longer than any write may");
+            cluster.run(100);
+            reply.append(leader.client.replies());
+        }
+        return reply.toString();
+    }
+
+    /** The messages of another stream stay, so only the cleaner can free a file. */
+    @ParameterizedTest
+    @CsvSource({"23000, 5, 1", "23000, 11500, 1", "4000, 2000, 23000"})
+    void backlogWithSmallFollowUpsEmpties(final int jobBytes, final int followUpBytes, final int otherBytes) {
+        leader.client.mayHoldFiles = true; // A file can be released while a delivery awaits its commit.
+        leader.ask("XGROUP POLICY jobs g REDELIVER 600000 MAXPENDING 1");
+        final int count = fill(i -> "XADD jobs " + (i + 1) + fields(jobBytes) + ";XADD other *" + fields(otherBytes));
+        for (int id = 1; id <= count; id++) {
+            for (int round = 0; !finish(id, fields(followUpBytes)); round++) {
+                assertTrue(round < 50, "job " + id + " of " + count + " never finishes");
+                cluster.run(200);
+            }
+        }
+    }
+
+    /** Without compaction, even small follow-ups use up their room. */
+    @ParameterizedTest
+    @CsvSource({"auto, 23000", "off, 11500"})
+    void followUpsDoNotStopARecurringJob(final String compaction, final int followUpBytes) {
+        leader.ask("COMPACTION " + compaction, "XGROUP POLICY jobs g REDELIVER 600000 MAXPENDING 1");
+        leader.ask("XCFGSET later SCHEDULE at ticks REPLACEBY key");
+        leader.client.sendInline("XADD later * key tick at \"every 1s\"");
+        final int count = fill(i -> "XADD jobs " + (i + 1) + fields(11_500));
+        int id = 1;
+        while (finish(id, fields(followUpBytes))) {
+            assertTrue(++id < count);
+        }
+        assertEquals(followUpBytes > 11_500, id == 1, "only large follow-ups are refused at once");
+        final String ticks = leader.ask("XLEN ticks");
+        cluster.await("another run", () -> !leader.ask("XLEN ticks").equals(ticks));
+    }
+
+    private static String fields(final int bytes) {
+        return " f " + "v".repeat(bytes);
     }
 
     @Test
