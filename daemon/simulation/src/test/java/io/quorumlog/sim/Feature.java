@@ -35,7 +35,7 @@ enum Feature {
     QUEUES(70),
     /** An ordered group with more waiting messages than it may look past, which is reset. See {@link SimBacklogClient}. */
     BACKLOGS(40),
-    /** IFOWNER, MAXCOUNT and XGROUP RATE. See {@link SimWorker}. */
+    /** IFOWNER, MAXCOUNT, XGROUP RATE and isolation. See {@link SimWorker} and {@link SimCrashingWorker}. */
     WORKERS(40),
     /** REPLACEBY, XCANCEL and recurring messages. See {@link SimKeyClient}. */
     KEYED_JOBS(40),

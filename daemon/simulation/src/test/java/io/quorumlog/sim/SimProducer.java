@@ -56,12 +56,8 @@ final class SimProducer {
      * plain entries, so it may take further commands while those occupy that space.
      */
     void checkThatWritesResume() {
-        String refusal = "";
-        for (long bytes = 0; refusal.isEmpty(); bytes += PADDING_BYTES) {
-            check(bytes < 2 * DiskPlan.MAX_DISK_BYTES, "the backlog is never refused");
-            refusal = await(() -> add(true, PADDING_BYTES));
-        }
-        refusal = await(this::deleteBacklog);
+        fill();
+        final String refusal = await(this::deleteBacklog);
         check(refusal.isEmpty(), "a deletion is told " + refusal);
 
         final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
@@ -83,6 +79,16 @@ final class SimProducer {
         }
         simulation.reached(followed.isEmpty() ? Outcome.RESUMED_AFTER_DELETION : Outcome.RESUMED_AFTER_COMMAND);
         awaitFullFollowers();
+    }
+
+    /** Adds to the backlog until that is refused, and returns the error. */
+    String fill() {
+        String refusal = "";
+        for (long bytes = 0; refusal.isEmpty(); bytes += PADDING_BYTES) {
+            check(bytes < 2 * DiskPlan.MAX_DISK_BYTES, "the backlog is never refused");
+            refusal = await(() -> add(true, PADDING_BYTES));
+        }
+        return refusal;
     }
 
     /** The size of the plain entries that are not trimmed. */

@@ -131,11 +131,11 @@ final class SimWorker {
         }
     }
 
-    private static List<Reply> values(final Reply reply) {
+    static List<Reply> values(final Reply reply) {
         return reply instanceof Reply.Array array ? array.values() : List.of();
     }
 
-    private static String first(final Reply reply) {
+    static String first(final Reply reply) {
         return AllIsInLogOrder.text(values(reply).get(0));
     }
 

@@ -167,6 +167,9 @@ final class Simulation {
         if (has(Feature.QUEUES)) {
             scheduleClients.add(new SimScheduleClient(this, ++id, random.split()));
         }
+        if (has(Feature.WORKERS)) {
+            queue.at(0, new SimCrashingWorker(this, ++id, random.split())::step);
+        }
         while (has(Feature.WORKERS) && workers.size() < STREAM_CLIENTS) {
             workers.add(new SimWorker(this, ++id, random.split()));
         }
@@ -327,7 +330,14 @@ final class Simulation {
         if (has(Feature.UPGRADES) && (plan.disks.isFinite() || laterClients.percent(30))) {
             finishUpgrade();
         }
-        producers.forEach(SimProducer::checkThatWritesResume);
+        for (final SimProducer producer : producers) {
+            if (has(Feature.WORKERS)) {
+                final FollowUpLiveness worker = new FollowUpLiveness(this, ++lastClientId, laterClients.split());
+                worker.takeJob();
+                worker.finishJob(producer.fill());
+            }
+            producer.checkThatWritesResume();
+        }
     }
 
     /** The operator upgrades the remaining members, and raises the level. */

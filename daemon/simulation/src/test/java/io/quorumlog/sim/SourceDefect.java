@@ -1304,6 +1304,22 @@ enum SourceDefect implements KnownMistake {
             "command/stream/OwnerCheck.java",
             "!groups.writer().isPendingFor(owner, id)",
             "false"),
+    CRASHING_JOB_IN_A_BATCH(
+            "69",
+            "SKIPISOLATED delivers a job that may crash its worker",
+            Mix.of(WORKERS),
+            Set.of("CrashingJobsRunAlone"),
+            "stream/group/DueOrder.java",
+            "this != ISOLATED && this != NOT_ISOLATED",
+            "this != ISOLATED"),
+    FOLLOW_UP_WITHOUT_A_RESERVE(
+            "69",
+            "a follow-up of its job's size gets no more disk space than a producer",
+            Mix.of(WORKERS, FINITE_DISKS),
+            Set.of("JobsFinishOnFullDisks"),
+            "transaction/FollowUps.java",
+            "Math.max(SMALL_BYTES, jobBytes)",
+            "SMALL_BYTES"),
     BULK_JOB_BEFORE_A_LAST_ATTEMPT(
             "69",
             "MAXCOUNT serves the next stream while a last attempt waits to be alone",

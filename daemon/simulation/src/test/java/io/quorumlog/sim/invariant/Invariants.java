@@ -36,6 +36,7 @@ public final class Invariants {
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
+    private final CrashingJobsRunAlone crashingJobs = new CrashingJobsRunAlone(tables);
     private final WorkersKeepTheirBounds workers = new WorkersKeepTheirBounds(tables, streams);
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
@@ -96,6 +97,7 @@ public final class Invariants {
             transactions,
             groups,
             queues,
+            crashingJobs,
             workers,
             backlogs,
             schedules,
@@ -115,6 +117,10 @@ public final class Invariants {
 
     public QueuesKeepTheirPromises queues() {
         return queues;
+    }
+
+    public CrashingJobsRunAlone crashingJobs() {
+        return crashingJobs;
     }
 
     public WorkersKeepTheirBounds workers() {

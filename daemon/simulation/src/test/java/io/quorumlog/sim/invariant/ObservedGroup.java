@@ -130,7 +130,7 @@ record ObservedGroup(
                 removedPending,
                 new Limits(
                         optional(ownValue, 17),
-                        optional(ownValue, 18) != 0,
+                        optional(ownValue, 18) == 1,
                         optional(ownValue, 19),
                         select(times, (id, timeMs) -> timeMs == -1, LongUnaryOperator.identity())
                                 .keySet(),
