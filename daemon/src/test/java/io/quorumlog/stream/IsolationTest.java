@@ -139,7 +139,7 @@ class IsolationTest extends QueueFixture {
 
     @ParameterizedTest
     @CsvSource({"' MAXPENDING 2', OFF", "'', 2 900"})
-    void backlogLeavesAPlaceForAnIsolatedJob(final String limit, final String rate) {
+    void backlogLeavesASlotForAnIsolatedJob(final String limit, final String rate) {
         startIsolated("a", limit);
         member.ask("XGROUP RATE s g " + rate);
         add("bcdefg");

@@ -35,7 +35,7 @@ public final class Groups {
     private final GroupKey probe;
     private final DueIndexes due;
     private final Outages outages = new Outages();
-    private final KeptPlaces keptPlaces = new KeptPlaces();
+    private final ReservedSlots reservedSlots = new ReservedSlots();
     private final DeletionMarks marks;
     private final SkippedRange skipped;
     private final RateLimit rate;
@@ -72,8 +72,8 @@ public final class Groups {
         return rate.load();
     }
 
-    public KeptPlaces keptPlaces() {
-        return keptPlaces;
+    public ReservedSlots reservedSlots() {
+        return reservedSlots;
     }
 
     public SkippedRange skipped() {

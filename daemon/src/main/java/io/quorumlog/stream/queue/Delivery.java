@@ -125,7 +125,7 @@ public final class Delivery {
         return true;
     }
 
-    /** It searches even without room, so that it can have a place kept for the next read. */
+    /** It searches even without room, so that it can have a slot kept for the next read. */
     private boolean planIsolated() {
         if (policy.maxDeliveries() == 0 || groups.row().isPaused()) {
             return true;
@@ -135,13 +135,13 @@ public final class Delivery {
         if (!search.run(1, 1)) {
             return false;
         }
-        groups.keptPlaces().release(groups.row());
+        groups.reservedSlots().release(groups.row());
         if (search.found.isEmpty()) {
             return true;
         }
         room = gate.roomInFlight(gate.roomForRead(1));
         if (room == 0) {
-            groups.keptPlaces().keep(groups.row(), groups.nowMs());
+            groups.reservedSlots().keep(groups.row(), groups.nowMs());
         } else {
             planBoth(search.found, 1, 0, true, tree);
         }

@@ -20,7 +20,7 @@ public final class DeliveryGate {
     /** Nothing wakes a blocked consumer when another group or stream makes room in the table. */
     private static final long TABLE_POLL_MS = 1000;
 
-    /** Nothing wakes it either when a place is no longer kept for an isolated message. */
+    /** Nothing wakes it either when a slot is no longer kept for an isolated message. */
     private static final long KEPT_PLACE_POLL_MS = 100;
 
     /** A pending message that has a row to itself, and waits for a retry. */
@@ -84,16 +84,16 @@ public final class DeliveryGate {
         return (int) Math.max(0, Math.min(wanted, room));
     }
 
-    /** How many of the wanted messages leave the place that is kept for an isolated one, if there is such a place. */
+    /** How many of the wanted messages leave the slot that is kept for an isolated one, if there is such a slot. */
     int roomBesideIsolated(final int wanted) {
-        if (!groups.keptPlaces().isKept(group, groups.nowMs())) {
+        if (!groups.reservedSlots().isKept(group, groups.nowMs())) {
             return wanted;
         }
-        final int places = roomInFlight(roomForRead(wanted + 1));
-        if (places == 1) {
+        final int slots = roomInFlight(roomForRead(wanted + 1));
+        if (slots == 1) {
             askAgainMs = Math.min(askAgainMs, groups.nowMs() + KEPT_PLACE_POLL_MS);
         }
-        return Math.max(0, places - 1);
+        return Math.max(0, slots - 1);
     }
 
     /** How many of those may be new messages. With NOACK, they are not tracked, and take no room. */

@@ -4,10 +4,10 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The groups in which an ISOLATED read has recently found a message, but no room under the rate limit or MAXPENDING. SKIPISOLATED
- * reads leave one place there, because they block and would always be first. It is a leader's cache, and can be dropped at any time.
+ * reads leave one slot there, because they block and would always be first. It is a leader's cache, and can be dropped at any time.
  */
-public final class KeptPlaces {
-    /** Workers ask once per second. If none does, the place must not stay empty. */
+public final class ReservedSlots {
+    /** Workers ask once per second. If none does, the slot must not stay empty. */
     private static final long KEEP_MS = 5000;
 
     private static final int MAX_GROUPS = 4096;
