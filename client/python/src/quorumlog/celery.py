@@ -42,7 +42,7 @@ _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls
 _UNSUPPORTED = "quorumlog has no broadcasts or temporary queues, so remote control, events and rpc:// do not work"
 _UNLIMITED_PREFETCH = 1000
 _POLL = 0.01
-_EXPIRY_CHECK = 0.1
+_CANCELLATION_CHECK = 0.1
 
 
 @contextlib.contextmanager
@@ -96,15 +96,19 @@ class _Worker:
         return not is_stopping and len(state.reserved_requests) < cls.concurrency
 
     @classmethod
-    def terminate_task(cls, tag: str) -> bool:
-        """Returns whether it has ended the task's process. Only the prefork pool has one."""
+    def terminate_task(cls, tag: str) -> int | None:
+        """Sends SIGTERM to the task's process, and returns its ID. Only the prefork pool has such processes."""
         if cls.instance is None or cls.has_threads:
-            return False
+            return None
         for request in tuple(state.active_requests):
             if request.message.delivery_tag == tag:
                 request.cancel(cls.instance.pool, emit_retry=False)
-                return True
-        return False
+                return int(request.worker_pid)
+        return None
+
+    @classmethod
+    def has_process(cls, pid: int) -> bool:
+        return pid in cls.instance.pool.info["processes"]
 
 
 signals.celeryd_after_setup.connect(_Worker.adapt, weak=False)
@@ -121,6 +125,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         self._current: Receiver | None = None
         self._arrived: deque[tuple[Ledger, HeldJob]] = deque()
         self._unacknowledged: dict[str, tuple[Ledger, HeldJob]] = {}
+        self._terminated: dict[str, int] = {}  # The processes of the tasks that were told to stop, by delivery tag.
 
     def queue_declare(self, queue: str | None = None, passive: bool = False, **options: Any) -> Any:
         if not queue or options.get("auto_delete") or options.get("exclusive"):
@@ -213,11 +218,20 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             raise OperationalError(str(receiver.failure)) from receiver.failure
         return bool(self._arrived) and _Worker.can_start_task()
 
-    def terminate_expired_tasks(self) -> None:
+    def terminate_canceled_tasks(self) -> None:
         """Under a limit, a task must not run on while another worker may have its job."""
         for tag, (_, held) in self._unacknowledged.copy().items():
-            if held.cancellation == "expired" and _Worker.terminate_task(tag):
-                self._report(tag, RELEASE)
+            if tag in self._terminated:
+                if not _Worker.has_process(self._terminated[tag]):
+                    self._report(tag, RELEASE)
+            elif held.cancellation and self._is_limited(held.queue):
+                pid = _Worker.terminate_task(tag)
+                if pid is not None:
+                    self._terminated[tag] = pid
+
+    def _is_limited(self, queue: str) -> bool:
+        policies = [receiver.policies.by_queue.get(queue) for receiver in self._receivers]
+        return any(policy.is_limited for policy in policies if policy)
 
     def _slots(self) -> int:
         return self.qos.prefetch_count or _UNLIMITED_PREFETCH
@@ -280,6 +294,10 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             self._report(tag, RELEASE)
 
     def _report(self, tag: str, report: Report) -> None:
+        if tag in self._terminated:
+            # Celery also acknowledges a task that has failed, and this one may have failed only for the signal.
+            del self._terminated[tag]
+            report = RELEASE
         found = self._unacknowledged.pop(tag, None)
         if found:
             ledger, held = found
@@ -335,13 +353,13 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         loop.on_tick.add(on_tick)
         self._registrations.callback(loop.remove, woken)
         self._registrations.callback(loop.on_tick.discard, on_tick)
-        self._registrations.callback(loop.call_repeatedly(_EXPIRY_CHECK, self._terminate_expired_tasks).cancel)
+        self._registrations.callback(loop.call_repeatedly(_CANCELLATION_CHECK, self._terminate_canceled_tasks).cancel)
         if _Worker.has_threads:  # The end of a thread's task does not wake the loop.
             self._registrations.callback(loop.call_repeatedly(_POLL, lambda: None).cancel)
 
-    def _terminate_expired_tasks(self) -> None:
+    def _terminate_canceled_tasks(self) -> None:
         for channel in self.channels:
-            channel.terminate_expired_tasks()
+            channel.terminate_canceled_tasks()
 
     def wake(self) -> None:
         if self._waker:

@@ -39,6 +39,13 @@ def say(*words: object) -> None:
 
 def run(task: Any, name: object, step: str = "") -> object:
     say("start", name)
+    if step == "clean up":
+        try:
+            time.sleep(3600)
+        finally:
+            say("cleaning", name)
+            time.sleep(2)
+            say("end", name)
     while step == "wait" and not Path(str(name)).exists():
         time.sleep(0.02)
     time.sleep({"slow": 1, "crash": 0.3}.get(step, 0))

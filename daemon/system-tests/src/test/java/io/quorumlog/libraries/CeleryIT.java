@@ -195,6 +195,20 @@ final class CeleryIT extends Scenarios {
     }
 
     @Test
+    void underALimitALostTaskEndsBeforeItRunsAgain() {
+        queueOptions = "'max_in_flight': 2";
+        celery().call("late.delay('a', 'clean up')");
+        final Driver worker = worker("prefork", 2);
+        worker.await("start a");
+        final Object id = ((List<?>) redis("XPENDING", queue, "workers")).get(1);
+        redis("XCLAIM", queue, "workers thief 0", id);
+        worker.await("cleaning a");
+        redis("XNACK", queue, "workers SILENT IDS 1", id);
+        worker.await("start a", 2);
+        assertEquals(List.of("a"), worker.lines("end"));
+    }
+
+    @Test
     void aLostChildFollowsCelerysRules() {
         final Driver worker = worker("prefork", 2);
         final Driver app = celery();
