@@ -97,21 +97,27 @@ public final class Jobs implements AutoCloseable {
      */
     @Override
     public void close() {
+        if (Worker.isInHandler()) {
+            workers.forEach(Worker::stop);
+            new Thread(this::close, "quorumlog-close").start();
+            return;
+        }
+        drain();
+        link.close();
+    }
+
+    /** Closes the workers, and waits for the sends in flight. */
+    void drain() {
         final long startNs = System.nanoTime();
         final Duration gracePeriod = workers.stream()
                 .map(worker -> worker.gracePeriod)
                 .max(Duration::compareTo)
                 .orElse(Worker.DEFAULT_GRACE_PERIOD);
         workers.forEach(Worker::stop);
-        if (Worker.isInHandler()) {
-            new Thread(this::close, "quorumlog-close").start();
-            return;
-        }
         workers.forEach(Worker::close);
         // The conversion caps a grace period that stands for "forever".
         final Duration left =
                 Duration.ofNanos(TimeUnit.NANOSECONDS.convert(gracePeriod)).minus(Link.since(startNs));
         calls.await(left.plus(Worker.CLOSING_END));
-        link.close();
     }
 }

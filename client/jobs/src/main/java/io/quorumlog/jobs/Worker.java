@@ -380,14 +380,14 @@ public final class Worker implements AutoCloseable {
 
         /**
          * Runs a worker until the JVM shuts down, as at SIGTERM, until the client is closed, or until this thread is interrupted. It is
-         * meant for {@code main}, and throws a {@link JobsException} if the worker fails. A shutdown also closes the client's other workers.
+         * meant for {@code main}, and throws a {@link JobsException} if the worker fails. A shutdown also closes the client's other workers,
+         * and waits for its sends.
          */
         public void run(final JobHandler handler) {
             final Worker worker = new Worker(this, handler);
             final Thread hook = thread("shutdown", false, () -> {
                 worker.stop();
-                jobs.workers.forEach(Worker::stop);
-                jobs.workers.forEach(Worker::close);
+                jobs.drain();
                 worker.close();
             });
             Runtime.getRuntime().addShutdownHook(hook);

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.test.QuorumLogCluster;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -69,21 +71,53 @@ class WorkerIT {
 
     @Test
     void sigtermAlsoWaitsForTheWorkersThatWereStartedBeforeRun() throws Exception {
-        final String classes = System.getProperty("java.class.path");
-        final Process process = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-cp",
-                        classes,
-                        TwoWorkers.class.getName(),
-                        cluster.servers())
-                .redirectErrorStream(true)
-                .start();
+        final Process process = launch(TwoWorkers.class);
         try (BufferedReader output = process.inputReader(UTF_8)) {
             assertEquals(List.of("started", "started"), List.of(output.readLine(), output.readLine()));
             process.toHandle().destroy();
             assertEquals("finished", output.readLine());
         } finally {
             process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void sigtermAlsoWaitsForASendInFlight() throws Exception {
+        final Process process = launch(SlowSend.class);
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            assertEquals("started", output.readLine());
+            process.toHandle().destroy();
+            assertEquals("still sending", output.readLine());
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static Process launch(final Class<?> program) throws IOException {
+        final String classes = System.getProperty("java.class.path");
+        return new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        classes,
+                        program.getName(),
+                        cluster.servers())
+                .redirectErrorStream(true)
+                .start();
+    }
+
+    /** Its send is refused until well after its worker has closed. */
+    static final class SlowSend {
+        public static void main(final String[] arguments) {
+            final ScriptedLink link = new ScriptedLink();
+            final Jobs jobs = new Jobs(link);
+            link.always("XADD", new Reply.Failure("NOLEADER none"));
+            new Thread(() -> jobs.queue("mail").send(Map.of())).start();
+            link.await("XADD");
+            link.deliver("1-0");
+            jobs.worker(jobs.queue("mail")).run(job -> System.out.println("started"));
+            link.awaitMore("XADD", 4);
+            System.out.println("still sending");
+            link.always("XADD", "2-0");
         }
     }
 
