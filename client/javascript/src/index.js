@@ -39,13 +39,16 @@ export class Jobs {
 
     /** @param {string} name @param {string} [group] */
     queue(name, group) {
+        if (typeof group === 'object') {
+            refuseExtra([group], 'pass the options to declare');
+        }
         return new Queue(name, group, this.#link, this.#setup, this.#producer);
     }
 
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
-        if (typeof options === 'function') {
-            throw new TypeError('worker takes options and no handler; pass the handler to start or run');
+        if (typeof options !== 'object') {
+            throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
         }
         refuseExtra(extra, 'pass the handler to start or run');
         const all = [queues].flat();

@@ -5,13 +5,17 @@ import {randomUUID} from 'node:crypto';
 /** @typedef {{text: string, lastId: number}} ProducerName */
 
 /** Further calls wait, because each name takes room in the nodes' table. */
-const NAMES = 64;
+const MAX_NAMES = 64;
 
 /** @param {string} text @returns {ProducerName} */
 export const newName = (text = randomUUID()) => ({text, lastId: 0});
 
 export class ProducerNames {
-    #free = Array.from({length: NAMES}, () => newName());
+    /** When a call with one of these names last succeeded. */
+    lastSuccess = 0;
+    #created = 0;
+    /** @type {ProducerName[]} */
+    #free = [];
     /** @type {((name: ProducerName) => void)[]} */
     #waiting = [];
 
@@ -20,6 +24,10 @@ export class ProducerNames {
         const name = this.#free.pop();
         if (name) {
             return name;
+        }
+        if (this.#created < MAX_NAMES) {
+            this.#created++;
+            return newName();
         }
         return new Promise(resolve => this.#waiting.push(resolve));
     }

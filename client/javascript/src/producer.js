@@ -13,6 +13,7 @@ import {Warnings} from './warnings.js';
 
 const BATCH_BYTES = 256 * 1024;
 const LONGEST_REQUEST_MS = 5000;
+const MAX_POOLS = 10_000;
 
 /**
  * An upper bound on the bytes of its command.
@@ -89,8 +90,8 @@ export class Producer {
     calls = new Calls();
     #link;
     #setup;
-    #names = new ProducerNames();
-    #lastSuccess = 0;
+    /** @type {Map<string, ProducerNames>} */
+    #pools = new Map();
     /** The error of the last failed search for the leader, until a call succeeds. @type {Error | undefined} */
     #outage;
 
@@ -116,24 +117,44 @@ export class Producer {
         const ids = [];
         while (ids.length < jobs.length) {
             const calledAt = performance.now();
-            const pooledName = await this.#names.take();
+            const names = this.#pool(streamOf(jobs[0]), deduplicationId !== undefined);
+            const pooledName = await names.take();
             // The wait for a name counts only while no other call succeeds.
-            const deadline = Math.max(calledAt, this.#lastSuccess) + this.#link.settings.timeout;
+            const deadline = Math.max(calledAt, names.lastSuccess) + this.#link.settings.timeout;
             // As a producer of its own, a deduplication ID is not displaced by other jobs.
             const name = deduplicationId ? newName(`once:${deduplicationId}`) : pooledName;
             const batch = new Batch(name, jobs, ids.length);
             try {
                 const added = await this.#link.retry(() => this.#attempt(batch, deadline), {deadline});
                 ids.push(...added);
+                names.lastSuccess = performance.now();
             } catch (error) {
                 throw new SendError(error, ids, batch.uncertain);
             } finally {
                 // A silent node may run the old request later, and the stream must then still know its IDs.
-                this.#names.put(batch.uncertain > 0 ? newName() : pooledName);
+                names.put(batch.uncertain > 0 ? newName() : pooledName);
             }
         }
         await this.warnings.onAdded(jobs);
         return ids;
+    }
+
+    /**
+     * The cluster can refuse one stream, or only its deduplication IDs. Those calls must not hold up others.
+     * @param {string} stream
+     * @param {boolean} isOnce
+     */
+    #pool(stream, isOnce) {
+        const key = `${isOnce} ${stream}`;
+        let names = this.#pools.get(key);
+        if (!names) {
+            if (this.#pools.size >= MAX_POOLS) {
+                this.#pools.clear();
+            }
+            names = new ProducerNames();
+            this.#pools.set(key, names);
+        }
+        return names;
     }
 
     /** @param {Batch} batch @param {number} deadline */
@@ -143,7 +164,6 @@ export class Producer {
         }
         try {
             const ids = await batch.attempt(this.#link, this.#setup);
-            this.#lastSuccess = performance.now();
             this.#outage = undefined;
             return ids;
         } catch (error) {

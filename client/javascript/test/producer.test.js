@@ -29,6 +29,18 @@ test('concurrent sends share 64 names, and keep their order', async t => {
     assert.equal(new Set(sent.map(request => request[NAME])).size, 64);
 });
 
+test('refused sends hold up no others', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XADD mail:scheduled|XADD .* once:', new JobsError('OOM no room'));
+    const refused = [];
+    for (let n = 0; n < 64; n++) {
+        refused.push(mail.sendIn(1, FIELDS), mail.sendOnce(String(n), FIELDS));
+    }
+    assert.equal(await mail.send(FIELDS), '1-0');
+    link.always('XADD', '2-0');
+    assert.deepEqual(await Promise.all(refused), Array(128).fill('2-0'));
+});
+
 test('a deduplication ID is the name of one job only', async t => {
     const {link, mail} = scripted(t);
     await mail.sendOnce('order-17', FIELDS);
@@ -127,6 +139,8 @@ test('an argument that a call does not take is refused', async t => {
     await assert.rejects(mail.sendAll([FIELDS], 5000), /sendIn/);
     await assert.rejects(mail.sendIn(5000, FIELDS, {attempts: 3}), /declare/);
     assert.throws(() => jobs.worker(mail, handler), /start or run/);
+    assert.throws(() => jobs.worker(mail, /** @type {any} */ (8)), /concurrency/);
+    assert.throws(() => jobs.queue('mail', /** @type {any} */ ({attempts: 3})), /declare/);
     assert.throws(() => jobs.worker(mail, {}, handler), /start or run/);
     await assert.rejects(jobs.worker(mail).start(handler, {concurrency: 8}), /options to worker/);
     assert.deepEqual(link.requests(''), []);
