@@ -12,6 +12,8 @@ import {RELEASE, reportCommand} from './report.js';
 const BLOCK_MS = 1000;
 /** A little less than that, so that an idle worker asks for an isolated job after each read. */
 const ISOLATED_PAUSE_MS = 950;
+/** While an isolated job runs, reads block only this long, so that the next one can follow soon. */
+const SHORT_BLOCK_MS = 100;
 /** After this, no read under a retired name is still waiting on a node. */
 const LATE_READ_MS = 3000;
 const PAGE = 1000;
@@ -85,7 +87,8 @@ export class Fetcher {
 
     /** @param {string} consumer @param {string[]} queues @param {number} most */
     async #readBatch(consumer, queues, most) {
-        const options = ['MAXCOUNT', most, 'BLOCK', BLOCK_MS];
+        const blockMs = this.#ledger.hasIsolatedJob ? SHORT_BLOCK_MS : BLOCK_MS;
+        const options = ['MAXCOUNT', most, 'BLOCK', blockMs];
         if (this.#policies.isolatesJobs) {
             options.push('SKIPISOLATED');
         }

@@ -195,6 +195,10 @@ export class Ledger {
         }
     }
 
+    get hasIsolatedJob() {
+        return this.#isolated !== undefined;
+    }
+
     // Runs.
 
     /** @param {HeldJob} job */

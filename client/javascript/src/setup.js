@@ -58,6 +58,9 @@ function newGroup(queue, group, options) {
         policy.push('MAXPENDING', maxInFlight);
     }
     if (options.strictOrder === false) {
+        if (maxInFlight === undefined || orderBy !== undefined) {
+            throw new JobsError('turning strictOrder off needs maxInFlight, and excludes orderBy');
+        }
         policy.push('UNORDERED');
     }
     if (orderBy !== undefined) {

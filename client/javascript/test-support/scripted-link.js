@@ -16,7 +16,7 @@ export const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
 export const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
 
 /** @param {string} queue @param {string} id */
-export const delivery = (queue, id) => [[queue, [[id, ['to', 'ada']]]]];
+export const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
 
 /** @param {() => boolean} condition */
 export async function until(condition) {

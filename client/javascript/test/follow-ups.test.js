@@ -47,17 +47,23 @@ test('a final refusal fails a waiting job', async t => {
     assert.match(reports[2], /XNACK mail workers FAIL REASON .*ERR too many/);
 });
 
-test('a thousand waiting jobs stop only their queue', async t => {
-    const {link, jobs, mail} = scripted(t);
-    const handler = t.mock.fn(followUp);
-    const ids = Array.from({length: 1000}, (_, n) => `${n}-0`);
-    link.always('MULTI', FULL);
-    link.always('XCLAIM', ids);
-    link.always('XREADGROUP .* STREAMS mail', () => delivery('mail', `${handler.mock.callCount()}-0`));
-    await jobs.worker([mail, jobs.queue('other')]).start(handler);
-    await link.waitFor('XREADGROUP .* STREAMS other >$');
-    assert.equal(handler.mock.callCount(), 1000);
-});
+for (const [bytes, most] of [
+    [0, 1000],
+    [2 ** 20, 64],
+]) {
+    test(`${most} waiting jobs of ${bytes} bytes stop only their queue`, async t => {
+        const {link, jobs, mail} = scripted(t);
+        const handler = t.mock.fn(followUp);
+        const value = 'x'.repeat(bytes);
+        const ids = Array.from({length: 1000}, (_, n) => `${n}-0`);
+        link.always('MULTI', FULL);
+        link.always('XCLAIM', ids);
+        link.always('XREADGROUP .* STREAMS mail', () => delivery('mail', `${handler.mock.callCount()}-0`, value));
+        await jobs.worker([mail, jobs.queue('other')]).start(handler);
+        await link.waitFor('XREADGROUP .* STREAMS other >$');
+        assert.equal(handler.mock.callCount(), most);
+    });
+}
 
 test('only what no node accepts is refused', () => {
     const many = Job.of(FIELDS);

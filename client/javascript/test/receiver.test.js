@@ -103,13 +103,22 @@ test('a process runs one isolated job at a time', async t => {
     const {link, newWorker} = scripted(t);
     link.always('LEVEL', [10]);
     link.once('XREADGROUP .* ISOLATED', delivery('mail', '1-0'));
-    const first = await newWorker().start(wait);
-    await link.waitFor('XCLAIM');
+    const first = await newWorker({concurrency: 2}).start(wait);
+    await link.waitFor('XREADGROUP .* MAXCOUNT 1 BLOCK 100 ');
     await newWorker().start(wait);
     await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >');
     assert.deepEqual(link.requests('.* ISOLATED'), ['XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >']);
     await first.close();
     await link.waitFor('XREADGROUP GROUP workers c2 ISOLATED');
+});
+
+test('an idle worker asks for an isolated job once per second', async t => {
+    const {link, newWorker} = scripted(t);
+    link.always('LEVEL', [10]);
+    const start = performance.now();
+    await newWorker().start(wait);
+    await link.waitForMore('XREADGROUP', 20);
+    assert.ok(link.requests('.* ISOLATED').length < 2 + (performance.now() - start) / 1000);
 });
 
 test('below level 10, nothing is isolated', async t => {

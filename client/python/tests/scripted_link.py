@@ -27,8 +27,8 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.005)
 
 
-def delivery(queue: str, job_id: str) -> object:
-    return [[queue, [[job_id, ["to", "ada"]]]]]
+def delivery(queue: str, job_id: str, value: str = "ada") -> object:
+    return [[queue, [[job_id, ["to", value]]]]]
 
 
 def wait(job: Job) -> None:

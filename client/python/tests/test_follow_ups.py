@@ -42,12 +42,18 @@ class FollowUpsTest(ScriptedTest):
         self.assertRegex(self.reports_of(self.follow_up)[2], "XNACK mail workers FAIL REASON .*too many")
 
     def test_thousand_waiting_jobs_stop_only_their_queue(self) -> None:
+        self.assertEqual(1000, self.runs_until_blocked("ada"))
+
+    def test_64_mebibytes_of_waiting_jobs_stop_only_their_queue(self) -> None:
+        self.assertEqual(64, self.runs_until_blocked("x" * 2**20))
+
+    def runs_until_blocked(self, value: str) -> int:
         self.link.always("MULTI", FULL)
         self.link.always("XCLAIM", [f"{n}-0" for n in range(1000)])
-        self.link.always("XREADGROUP .* STREAMS mail", lambda: delivery("mail", f"{self.runs}-0"))
+        self.link.always("XREADGROUP .* STREAMS mail", lambda: delivery("mail", f"{self.runs}-0", value))
         self.jobs.worker(self.mail, self.jobs.queue("other")).start(self.follow_up)
         self.link.wait_for("XREADGROUP .* STREAMS other >$")
-        self.assertEqual(1000, self.runs)
+        return self.runs
 
     def test_only_what_no_node_accepts_is_refused(self) -> None:
         many = Job.of(FIELDS)

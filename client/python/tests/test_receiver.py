@@ -1,5 +1,7 @@
 """A worker's reads, reports and renewals."""
 
+import time
+
 from scripted_link import FIELDS, LOST_REPLY, REPORTS, ScriptedTest, delivery, raising, until, wait
 
 from quorumlog import JobsError, Postpone, Reject, Retry
@@ -82,12 +84,19 @@ class ReceiverTest(ScriptedTest):
     def test_process_runs_one_isolated_job_at_a_time(self) -> None:
         self.link.always("LEVEL", [10])
         self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "1-0"))
-        with self.worker().start(wait):
-            self.link.wait_for("XCLAIM")
+        with self.worker(concurrency=2).start(wait):
+            self.link.wait_for("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ")
             self.worker().start(wait)
             self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >")
             self.assertEqual(["XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"], self.link.requests(".* ISOLATED"))
         self.link.wait_for("XREADGROUP GROUP workers c2 ISOLATED")
+
+    def test_idle_worker_asks_for_an_isolated_job_once_per_second(self) -> None:
+        self.link.always("LEVEL", [10])
+        start = time.monotonic()
+        self.worker().start(wait)
+        self.link.wait_for_more("XREADGROUP", 20)
+        self.assertLess(len(self.link.requests(".* ISOLATED")), 2 + time.monotonic() - start)
 
     def test_below_level_10_nothing_is_isolated(self) -> None:
         self.reports_of(lambda job: None)

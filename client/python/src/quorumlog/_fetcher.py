@@ -12,6 +12,7 @@ from ._report import RELEASE
 
 _BLOCK = 1
 _ISOLATED_PAUSE = 0.95  # A little less than that, so that an idle worker asks for an isolated job after each read.
+_SHORT_BLOCK_MS = 100  # While an isolated job runs, reads block only this long, so that the next one can follow soon.
 _GATHER = 0.001  # Jobs that came together often end together, and one read should replace them all.
 _LATE_READ = 3  # After so many seconds, no read under a retired name is still waiting on a node.
 _PAGE = 1000
@@ -63,7 +64,8 @@ class Fetcher:
                 self._next_isolated = time.monotonic() + _ISOLATED_PAUSE
 
     def _read_batch(self, consumer: str, queues: list[str], most: int) -> None:
-        options: list[Word] = ["MAXCOUNT", most, "BLOCK", _BLOCK * 1000]
+        block_ms = _SHORT_BLOCK_MS if self._ledger.has_isolated_job() else _BLOCK * 1000
+        options: list[Word] = ["MAXCOUNT", most, "BLOCK", block_ms]
         if self._policies.isolates_jobs:
             options.append("SKIPISOLATED")
         self._ledger.on_delivered(self._read(consumer, options, queues))

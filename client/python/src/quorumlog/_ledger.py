@@ -150,6 +150,9 @@ class Ledger:
             else:
                 self._isolated = job
 
+    def has_isolated_job(self) -> bool:
+        return self._isolated is not None
+
     def _release_permit(self, job: HeldJob) -> None:
         if job is self._isolated:
             self._isolated = None

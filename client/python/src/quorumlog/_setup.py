@@ -65,6 +65,8 @@ def _check_purpose(queue: str, config: dict[str, Any]) -> None:
 
 
 def _new_group(queue: str, group: str, options: Options) -> list[Command]:
+    if "unordered" in options and ("maxpending" not in options or "orderby" in options):
+        raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
     timeout = int(options.get("redeliver", 30_000))
     policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
     words = [word for option in policy.items() if not option[0].startswith("rate") for word in option]

@@ -19,6 +19,9 @@ final class Fetcher {
     /** A little less than {@link #BLOCK}, so that an idle worker asks for an isolated job after each read. */
     private static final Duration ISOLATED_PAUSE = Duration.ofMillis(950);
 
+    /** While an isolated job runs, reads block only this long, so that the next one can follow soon. */
+    private static final Duration SHORT_BLOCK = Duration.ofMillis(100);
+
     private static final int PAGE = 1000;
 
     private final Link link;
@@ -92,7 +95,8 @@ final class Fetcher {
     }
 
     private void readBatch(final String consumer, final List<String> queues, final int most) {
-        final List<Object> options = new ArrayList<>(List.of("MAXCOUNT", most, "BLOCK", BLOCK.toMillis()));
+        final Duration block = ledger.hasIsolatedJob() ? SHORT_BLOCK : BLOCK;
+        final List<Object> options = new ArrayList<>(List.of("MAXCOUNT", most, "BLOCK", block.toMillis()));
         if (policies.isolatesJobs()) {
             options.add("SKIPISOLATED");
         }

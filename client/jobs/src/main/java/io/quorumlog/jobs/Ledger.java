@@ -198,6 +198,10 @@ final class Ledger {
         }
     }
 
+    synchronized boolean hasIsolatedJob() {
+        return isolated != null;
+    }
+
     private void releasePermit(final HeldJob job) {
         if (job.equals(isolated)) {
             isolated = null;

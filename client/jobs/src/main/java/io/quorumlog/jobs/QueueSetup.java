@@ -232,6 +232,9 @@ final class QueueSetup {
                 .forEach(name -> policy.addAll(List.of(name, options.get(name))));
         if (options.containsKey("unordered")) {
             requireNewLevel("a limit without strict order");
+            if (!options.containsKey("maxpending") || options.containsKey("orderby")) {
+                throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
+            }
             policy.add("UNORDERED");
         }
         final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FollowUpsTest extends ScriptedTest {
@@ -67,14 +68,16 @@ class FollowUpsTest extends ScriptedTest {
         assertTrue(reportsOf(this::followUp).get(2).matches("XNACK mail workers FAIL REASON .*ERR too many.*"));
     }
 
-    @Test
-    void aThousandWaitingJobsStopOnlyTheirQueue() {
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "1048576, 64"})
+    void tooManyWaitingJobsStopOnlyTheirQueue(final int bytes, final int most) {
         link.always("MULTI", FULL);
         link.always("XCLAIM", IntStream.range(0, 1000).mapToObj(n -> n + "-0").toList());
-        link.always("XREADGROUP .* STREAMS mail", (Supplier<Object>) () -> delivery("mail", runs.get() + "-0"));
+        link.always("XREADGROUP .* STREAMS mail", (Supplier<Object>)
+                () -> delivery("mail", runs.get() + "-0", "x".repeat(bytes)));
         jobs.worker(mail, jobs.queue("other")).start(this::followUp);
         link.await("XREADGROUP .* STREAMS other >$");
-        assertEquals(1000, runs.get());
+        assertEquals(most, runs.get());
     }
 
     @Test

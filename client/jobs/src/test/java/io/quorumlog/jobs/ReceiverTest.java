@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorumlog.codec.resp.Reply;
@@ -120,13 +121,23 @@ class ReceiverTest extends ScriptedTest {
     void aProcessRunsOneIsolatedJobAtATime() {
         link.always("LEVEL", List.of(10));
         link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "1-0"));
-        final Worker first = worker().start(WAIT);
-        link.await("XCLAIM");
+        final Worker first = worker().concurrency(2).start(WAIT);
+        link.await("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ");
         worker().start(WAIT);
         link.await("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >");
         assertEquals(List.of("XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"), link.requests(".* ISOLATED"));
         first.close();
         link.await("XREADGROUP GROUP workers c2 ISOLATED");
+    }
+
+    @Test
+    void anIdleWorkerAsksForAnIsolatedJobOncePerSecond() {
+        link.always("LEVEL", List.of(10));
+        final long startNs = System.nanoTime();
+        worker().start(WAIT);
+        link.awaitMore("XREADGROUP", 20);
+        assertTrue(
+                link.requests(".* ISOLATED").size() <= 2 + Link.since(startNs).toSeconds());
     }
 
     @Test

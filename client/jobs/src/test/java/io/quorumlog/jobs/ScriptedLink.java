@@ -61,7 +61,11 @@ final class ScriptedLink extends Link {
     }
 
     static List<Object> delivery(final String queue, final String id) {
-        return List.of(List.of(queue, List.of(List.of(id, List.of("to", "ada")))));
+        return delivery(queue, id, "ada");
+    }
+
+    static List<Object> delivery(final String queue, final String id, final String value) {
+        return List.of(List.of(queue, List.of(List.of(id, List.of("to", value)))));
     }
 
     void deliver(final String id) {

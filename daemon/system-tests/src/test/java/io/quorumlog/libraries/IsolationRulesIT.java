@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** A job that crashes, hangs or must wait harms no other job. */
 @Tag("slow")
+@Tag("core")
 final class IsolationRulesIT extends WiredScenarios {
     @Test
     void aJobThatCrashesItsProcessIsTheOnlyDeadLetter() {
@@ -94,6 +95,7 @@ final class IsolationRulesIT extends WiredScenarios {
 
     @Test
     void withoutStrictOrderAPostponedJobDoesNotStopItsQueue() {
+        app.fails("(?i)needs max_?in_?flight", "declare", queue, "strictOrder=no");
         work("maxInFlight=1 strictOrder=no", "");
         declare("maxInFlight=1 strictOrder=no");
         add("a", "postpone:" + HOUR);
