@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 final class Calls {
     private final Set<CompletableFuture<Boolean>> inFlight = ConcurrentHashMap.newKeySet();
 
+    @SuppressWarnings("CollectionUndefinedEquality") // A CompletableFuture equals only itself.
     <T> T track(final Supplier<T> call) {
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         inFlight.add(ended);

@@ -36,7 +36,7 @@ final class Warnings {
 
     private void checkOrder(final NewJob job) {
         final Set<String> fields = orderFieldsOf(job.queue());
-        for (final String field : fields) {
+        for (final String field : List.copyOf(fields)) {
             if (!job.has(field) && fields.remove(field)) {
                 Log.warn("a job for '" + job.queue() + "' lacks the field '" + field
                         + "', by which the queue is ordered; all such jobs run one at a time");

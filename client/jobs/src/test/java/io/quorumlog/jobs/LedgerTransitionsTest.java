@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -87,8 +89,8 @@ class LedgerTransitionsTest {
             case "unconfirmed" -> ledger.setUnconfirmedReports(words[1].equals("yes"));
             case "send-renewals" ->
                 ledger.renewals().forEach(each -> sentRenewals.put(each.job().id.id(), each));
-            case "renewed" -> ledger.onRenewal(sentRenewals.get(words[1]), true);
-            case "lost" -> ledger.onRenewal(sentRenewals.get(words[1]), false);
+            case "renewed" -> ledger.onRenewal(Objects.requireNonNull(sentRenewals.get(words[1])), true);
+            case "lost" -> ledger.onRenewal(Objects.requireNonNull(sentRenewals.get(words[1])), false);
             case "retire" -> ledger.retire(names.get(Integer.parseInt(words[1]) - 1));
             case "pass" -> {
                 nowNs += TimeUnit.SECONDS.toNanos(Long.parseLong(words[1]));
@@ -121,7 +123,7 @@ class LedgerTransitionsTest {
         return ledger.select(job -> job.id.id().equals(id)).get(0);
     }
 
-    private static Report report(final String kind) {
+    private static @Nullable Report report(final String kind) {
         return kind.equals("none") ? null : new Report(Report.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), null, null);
     }
 

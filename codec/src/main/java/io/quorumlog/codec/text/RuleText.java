@@ -3,12 +3,14 @@ package io.quorumlog.codec.text;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The text of a recurring message's rule, which need not be valid. Nodes and imports share it to tell which feature level a rule needs.
  *
  * @param words all except the mode
  */
+@NullMarked
 public record RuleText(String text, List<String> words, Mode mode) {
     private static final int MAX_QUOTED_LENGTH = 80;
 

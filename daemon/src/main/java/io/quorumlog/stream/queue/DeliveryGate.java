@@ -21,7 +21,7 @@ public final class DeliveryGate {
     private static final long TABLE_POLL_MS = 1000;
 
     /** Nothing wakes it either when a slot is no longer kept for an isolated message. */
-    private static final long KEPT_PLACE_POLL_MS = 100;
+    private static final long RESERVED_SLOT_POLL_MS = 100;
 
     /** A pending message that has a row to itself, and waits for a retry. */
     private static final int RETRY_BYTES = 68;
@@ -91,7 +91,7 @@ public final class DeliveryGate {
         }
         final int slots = roomInFlight(roomForRead(wanted + 1));
         if (slots == 1) {
-            askAgainMs = Math.min(askAgainMs, groups.nowMs() + KEPT_PLACE_POLL_MS);
+            askAgainMs = Math.min(askAgainMs, groups.nowMs() + RESERVED_SLOT_POLL_MS);
         }
         return Math.max(0, slots - 1);
     }
