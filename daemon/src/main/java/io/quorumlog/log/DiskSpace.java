@@ -7,6 +7,11 @@ public interface DiskSpace {
 
     long freeBytes();
 
+    /** What the log has not yet used of its latest preallocation. {@link #freeBytes()} does not include it. */
+    default long preallocatedBytes() {
+        return 0;
+    }
+
     /**
      * Whether files are being deleted. Call this first: once it returns false, {@link #freeBytes()} includes the freed
      * space.

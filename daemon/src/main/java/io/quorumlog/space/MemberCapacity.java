@@ -113,7 +113,7 @@ final class MemberCapacity {
     void update(final long ledTerm, final Streams streams, final long agreedRetainFreeBytes, final long now) {
         nowNs = now;
         own.diskBytes = disk.totalBytes();
-        own.freeBytes = disk.isUsingReserve() ? 0 : disk.freeBytes();
+        own.freeBytes = disk.isUsingReserve() ? 0 : usableBytes();
         if (!hasStreams && streams.count() > 0) {
             hasStreams = true;
             disk.allowReserve();
@@ -135,6 +135,15 @@ final class MemberCapacity {
         final Capacity limiting = limiting(null);
         streams.limitTable(
                 limiting.tableBytes, limiting.member, limiting.member == own.member || limitsEveryMajority(limiting));
+    }
+
+    /**
+     * The free space falls a preallocation at a time, which could pass the limits of several kinds of write at once. With the unused
+     * part, it falls evenly. A disk without free space still counts as full.
+     */
+    private long usableBytes() {
+        final long free = disk.freeBytes();
+        return free + Math.min(free, disk.preallocatedBytes());
     }
 
     /** Whether a member's {@code table-bytes} would apply even if all voters were connected. */

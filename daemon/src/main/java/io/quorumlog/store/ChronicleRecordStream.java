@@ -211,6 +211,11 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     @Override
+    public long preallocatedBytes() {
+        return space.spareBytes();
+    }
+
+    @Override
     public boolean isDeleting() {
         return space.isDeleting();
     }

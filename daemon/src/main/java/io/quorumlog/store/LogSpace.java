@@ -131,6 +131,17 @@ public final class LogSpace {
         return oldFiles.bytes() + end.get();
     }
 
+    /** The unused space of this file and the next, beyond what always stays reserved. */
+    long spareBytes() {
+        final Reservation current = reservation;
+        final long unused = current.reservedEnd - end.get() + current.nextReservedEnd;
+        return Math.max(0, unused - leastUnusedBytes());
+    }
+
+    private long leastUnusedBytes() {
+        return stepBytes() * 3 / 4;
+    }
+
     /** Whether the current file may grow to {@code newEnd}. If not, requests the next file. Event-loop thread only. */
     boolean fits(final long newEnd) {
         if (newEnd + SLACK_BYTES <= StoreLayout.FILE_BYTES) {
@@ -414,7 +425,7 @@ public final class LogSpace {
 
     private void reserved(final int file, final long reservedEnd, final long nextReservedEnd) {
         final boolean isWhole = reservedEnd >= StoreLayout.FILE_BYTES;
-        final long lengthenAt = isWhole ? Long.MAX_VALUE : reservedEnd - stepBytes() * 3 / 4;
+        final long lengthenAt = isWhole ? Long.MAX_VALUE : reservedEnd - leastUnusedBytes();
         final long nextAt = nextReservedEnd > 0 ? Long.MAX_VALUE : StoreLayout.NEXT_FILE_AT;
         reservation = new Reservation(file, reservedEnd, nextReservedEnd, lengthenAt, Math.min(lengthenAt, nextAt));
     }

@@ -25,6 +25,8 @@ public final class FakeDisk implements DiskSpace {
     public long size;
     /** What other programs have stored on a disk that has a size. */
     public long otherBytes;
+    /** The log takes the free space of a disk that has a size in steps of this many bytes. */
+    public long stepBytes = 1;
 
     private RecordStream files;
 
@@ -75,7 +77,12 @@ public final class FakeDisk implements DiskSpace {
 
     @Override
     public long freeBytes() {
-        return Math.max(0, remaining());
+        return Math.max(0, remaining() - preallocatedBytes());
+    }
+
+    @Override
+    public long preallocatedBytes() {
+        return files == null ? 0 : Math.floorMod(-files.bytes(), stepBytes);
     }
 
     @Override

@@ -142,6 +142,8 @@ class QueueOnFullDiskTest {
     @ParameterizedTest
     @CsvSource({"auto, 23000", "off, 11500"})
     void followUpsDoNotStopARecurringJob(final String compaction, final int followUpBytes) {
+        // As on a real disk, one preallocation is larger than the room between follow-ups and moves.
+        cluster.members.forEach(member -> member.disk.stepBytes = 600 * 1024);
         leader.ask("COMPACTION " + compaction, "XGROUP POLICY jobs g REDELIVER 600000 MAXPENDING 1");
         leader.ask("XCFGSET later SCHEDULE at ticks REPLACEBY key");
         leader.client.sendInline("XADD later * key tick at \"every 1s\"");

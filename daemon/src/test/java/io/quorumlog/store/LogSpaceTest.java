@@ -39,6 +39,20 @@ class LogSpaceTest {
         }
     }
 
+    @Test
+    void preallocatedBytesMakeUpForEachStep() {
+        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+            final long step = fixture.space.stepBytes();
+            while (fixture.space.end() < 2 * step) {
+                fixture.append(fixture.stream.lastSeq() + 1, 500_000);
+                fixture.space.maintain();
+                final long reserved = fixture.space.reservedEnd(fixture.stream.currentFile());
+
+                assertEquals(fixture.space.end() + step * 3 / 4, reserved - fixture.stream.preallocatedBytes());
+            }
+        }
+    }
+
     /** So the largest entry finds no room in this file, nor in one that is not there yet. */
     @Test
     void fullFileTakesNothingBeforeTheNextIsReady() {
