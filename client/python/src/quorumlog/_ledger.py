@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 
 from ._held_job import EXPLANATIONS, IN_HANDLER, WITH_SLOT, Cancellation, HeldJob, PendingReport, Renewal, State
 from ._job import Job
-from ._link import log
+from ._link import T, log
 from ._permit import PROCESS_PERMIT, Permit
 from ._report import RELEASE, Report
 
@@ -51,9 +51,10 @@ class Ledger:
         self._reads_as: str | None = None  # The name of the outstanding read.
         self._has_unconfirmed_reports = False
 
-    def wait(self, condition: Callable[[], object], most: float) -> bool:
+    def wait(self, condition: Callable[[], T], most: float) -> T:
+        """Returns the last result of the condition."""
         with self._changed:
-            return bool(self._changed.wait_for(condition, most))
+            return self._changed.wait_for(condition, most)
 
     def select(self, condition: Callable[[HeldJob], bool]) -> list[HeldJob]:
         with self._changed:
@@ -76,6 +77,8 @@ class Ledger:
 
     def blocked_queues(self) -> set[str]:
         """Returns the queues that must not be read, because too many of their jobs are deferred."""
+        if not self._deferred_bytes:
+            return set()
         sizes_by_queue = defaultdict(list)
         for job, size in self._deferred_bytes.copy().items():
             sizes_by_queue[job.queue].append(size)
@@ -264,8 +267,9 @@ class Ledger:
 
     def set_unconfirmed_reports(self, exist: bool) -> None:
         with self._changed:
-            self._has_unconfirmed_reports = exist
-            self._changed.notify_all()
+            if self._has_unconfirmed_reports != exist:
+                self._has_unconfirmed_reports = exist
+                self._changed.notify_all()
 
     # Renewals.
 

@@ -19,9 +19,9 @@ class Reporter:
         self._policies = policies
 
     def step(self) -> None:
-        self._ledger.wait(self._ledger.reports, 1)
+        reports = self._ledger.wait(self._ledger.reports, 1)
         batches = defaultdict(list)
-        for pending in self._ledger.reports()[:_MAX_REPORTS]:
+        for pending in reports[:_MAX_REPORTS]:
             batches[pending.job.queue, pending.consumer, pending.report].append(pending)
         if not batches:
             return
