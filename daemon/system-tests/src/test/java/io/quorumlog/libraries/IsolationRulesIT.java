@@ -36,7 +36,7 @@ final class IsolationRulesIT extends WiredScenarios {
         app.call("schedule", queue, "k", System.currentTimeMillis() + HOUR, "n=reminder");
         redis("XCFGSET", scheduled, "SCHEDULE OFF");
         final Driver sender = rival();
-        sender.call("connect", 1000);
+        sender.call("connect", 3000);
         sender.fails("uncertain=0.*TRYAGAIN", "sendIn", queue, 1, "n=delayed");
         sender.fails("uncertain=0.*TRYAGAIN", "schedule", queue, "k", System.currentTimeMillis(), "n=moved");
         sender.fails("TRYAGAIN", "cancel", queue, "k");
