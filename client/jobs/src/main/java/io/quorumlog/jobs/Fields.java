@@ -7,11 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Converts a job's fields and times to what the cluster stores. */
 final class Fields {
     static final String TIME = "job-at";
     static final String KEY = "job-key";
+    static final String TYPE = "job-type";
+    static final String DATA = "data";
 
     /** The cluster takes a lower number for another unit. */
     private static final Instant FIRST_TIME = Instant.ofEpochMilli(1_000_000_000_000L);
@@ -28,7 +31,7 @@ final class Fields {
             }
             if (value instanceof byte[] bytes) {
                 encoded.put(name, bytes.clone());
-            } else if (value instanceof CharSequence || value instanceof Number || value instanceof Boolean) {
+            } else if (isText(value)) {
                 encoded.put(name, value.toString().getBytes(UTF_8));
             } else {
                 throw new IllegalArgumentException("the field '" + name
@@ -37,6 +40,10 @@ final class Fields {
             }
         });
         return encoded;
+    }
+
+    static boolean isText(final @Nullable Object value) {
+        return value instanceof CharSequence || value instanceof Number || value instanceof Boolean;
     }
 
     static Map<String, byte[]> decode(final Reply words) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a job. It is thread-safe. */
 public final class Job {
@@ -26,12 +27,23 @@ public final class Job {
     private final String id;
     private final Map<String, byte[]> stored;
     private final IntSupplier attempt;
+    private final MiddlewareChain middleware;
 
     Job(final String queue, final String id, final Map<String, byte[]> stored, final IntSupplier attempt) {
+        this(queue, id, stored, attempt, MiddlewareChain.EMPTY);
+    }
+
+    Job(
+            final String queue,
+            final String id,
+            final Map<String, byte[]> stored,
+            final IntSupplier attempt,
+            final MiddlewareChain middleware) {
         this.queue = queue;
         this.id = id;
         this.stored = stored;
         this.attempt = attempt;
+        this.middleware = middleware;
     }
 
     /** Returns a job on its first attempt, with which a test can call a handler without a cluster. */
@@ -76,6 +88,16 @@ public final class Job {
         return new String(bytes(field), UTF_8);
     }
 
+    /** Returns a field as UTF-8, if the job has it. */
+    public Optional<String> optionalText(final String field) {
+        return field.equals(Fields.TIME) || field.equals(Fields.KEY) ? Optional.empty() : reserved(field);
+    }
+
+    /** Returns the name of its {@link JobType}, which is the field {@code job-type}. */
+    public Optional<String> type() {
+        return optionalText(Fields.TYPE);
+    }
+
     /** Returns the key under which it was scheduled. */
     public Optional<String> key() {
         return reserved(Fields.KEY);
@@ -111,16 +133,17 @@ public final class Job {
      * @throws JobsException beyond 19,999 follow-ups or 10 MiB
      */
     public void followUp(final String target, final Map<String, ?> fields) {
-        add(new NewJob(target, Fields.encode(fields), null, null));
+        add(target, fields, null);
     }
 
     /** Adds a {@linkplain #followUp follow-up job} that runs after a delay. */
     public void followUpIn(final String target, final Duration delay, final Map<String, ?> fields) {
-        add(new NewJob(target, Fields.encode(fields), Fields.time(delay), null));
+        add(target, fields, Fields.time(delay));
     }
 
-    private void add(final NewJob job) {
-        Objects.requireNonNull(job.queue(), "target");
+    private void add(final String target, final Map<String, ?> fields, final @Nullable String time) {
+        Objects.requireNonNull(target, "target");
+        final NewJob job = middleware.send(target, fields, encoded -> new NewJob(target, encoded, time, null));
         if (hasEnded) {
             throw new IllegalStateException("the handler of " + this + " has ended, so it can't add a follow-up job");
         }

@@ -1,14 +1,10 @@
 package io.quorumlog.jobs;
 
-import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +24,6 @@ public final class JobQueue {
         /** No job has the key now, but a reply was lost, so it is unknown whether this call has stopped one. */
         UNKNOWN
     }
-
-    private static final int PAGE = 100;
 
     final @Nullable String group;
 
@@ -54,11 +48,10 @@ public final class JobQueue {
 
     /** Adds jobs in their order, which is much faster than one by one. After a failure, the exception tells which were added. */
     public List<String> sendAll(final List<? extends Map<String, ?>> all) {
-        return store(
-                all.stream()
-                        .map(fields -> new NewJob(name, Fields.encode(fields), null, null))
-                        .toList(),
-                null);
+        final List<NewJob> batch = all.stream()
+                .map(fields -> jobs.middleware.send(name, fields, encoded -> new NewJob(name, encoded, null, null)))
+                .toList();
+        return jobs.backend.add(batch, null);
     }
 
     /**
@@ -69,8 +62,8 @@ public final class JobQueue {
         if (deduplicationId.isEmpty()) {
             throw new IllegalArgumentException("the deduplication ID is empty, so all such jobs would count as one");
         }
-        final NewJob job = new NewJob(name, Fields.encode(fields), null, null);
-        return store(List.of(job), deduplicationId).get(0);
+        return jobs.middleware.send(
+                name, fields, encoded -> store(new NewJob(name, encoded, null, null), deduplicationId));
     }
 
     /** Adds a job after a delay, by the cluster's clock. It gets another ID then. */
@@ -96,87 +89,33 @@ public final class JobQueue {
     /** Makes a job recur until it is canceled. Calling this at every start, in every process, neither adds nor postpones a run. */
     public void repeat(final String key, final Rule rule, final Map<String, ?> fields) {
         Objects.requireNonNull(key);
-        jobs.calls.track(() -> add(fields, rule + overlapOf(rule).suffix, key));
-    }
-
-    private Overlap overlapOf(final Rule rule) {
-        try {
-            return jobs.link.retry(() -> jobs.setup.overlap(rule.overlap));
-        } catch (JobsException e) {
-            throw new SendException(e, List.of(), 0);
-        }
+        final Map<String, byte[]> encoded = Fields.encode(fields);
+        jobs.calls.track(() -> {
+            final String time = rule + jobs.backend.overlapOf(rule).suffix;
+            return store(new NewJob(name, encoded, time, key), null);
+        });
     }
 
     private String add(final Map<String, ?> fields, final @Nullable String time, final @Nullable String key) {
-        final NewJob job = new NewJob(name, Fields.encode(fields), time, key);
-        return store(List.of(job), null).get(0);
+        return jobs.middleware.send(name, fields, encoded -> store(new NewJob(name, encoded, time, key), null));
     }
 
-    private List<String> store(final List<NewJob> all, final @Nullable String deduplicationId) {
-        final List<String> ids = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
-        jobs.warnings.onAdded(all);
-        return ids;
+    private String store(final NewJob job, final @Nullable String deduplicationId) {
+        return jobs.backend.add(List.of(job), deduplicationId).get(0);
     }
 
     /** Cancels the scheduled or recurring job with this key. After a {@link JobsException}, the job may or may not be canceled. */
     public Cancellation cancel(final String key) {
-        return jobs.calls.track(() -> cancelKey(key));
-    }
-
-    private Cancellation cancelKey(final String key) {
-        final boolean[] isUncertain = {false};
-        jobs.link.retry(() -> jobs.setup.checked(name, true));
-        final Reply count =
-                jobs.link.retry(() -> jobs.link.call("XCANCEL", NewJob.scheduledStream(name), key), failure -> {
-                    isUncertain[0] |= failure.isUncertain();
-                    return true;
-                });
-        if (Replies.number(count) > 0) {
-            return Cancellation.CANCELED;
-        }
-        jobs.warnings.onNothingCanceled(name, key);
-        return isUncertain[0] ? Cancellation.UNKNOWN : Cancellation.NOT_FOUND;
+        return jobs.calls.track(() -> jobs.backend.cancel(name, key));
     }
 
     /** Lists at most this many scheduled jobs, in the order of their times. */
     public List<ScheduledJob> scheduled(final int most) {
-        jobs.link.retry(() -> jobs.setup.checked(name, true));
-        final String stream = NewJob.scheduledStream(name);
-        final Map<String, ScheduledJob> found = new LinkedHashMap<>();
-        String cursor = "0";
-        do {
-            final int count = Math.min(PAGE, most - found.size());
-            final List<Object> command =
-                    new ArrayList<>(List.of("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor));
-            if (jobs.setup.knownLevel() >= QueueSetup.LEVEL_0_8) {
-                command.add("FULL");
-            }
-            final List<Reply> page = read(command.toArray());
-            for (final Reply entry : Replies.list(page.get(1))) {
-                final String id = Replies.text(Replies.list(entry).get(0));
-                for (final Reply message : read("XRANGE", stream, id, id)) {
-                    final Job job = new Job(
-                            name, id, Fields.decode(Replies.list(message).get(1)), () -> 0);
-                    found.put(id, describe(job, Replies.list(entry)));
-                }
-            }
-            cursor = Replies.text(page.get(0));
-        } while (!cursor.equals("0") && found.size() < most);
-        return List.copyOf(found.values());
+        return jobs.backend.scheduled(name, most);
     }
 
-    private static ScheduledJob describe(final Job job, final List<Reply> entry) {
-        job.skippedRuns = entry.size() > 2 ? Replies.number(entry.get(2)) : 0;
-        final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
-                ? Optional.of(Instant.ofEpochMilli(time.value()))
-                : Optional.empty();
-        final Optional<String> rule = job.reserved(Fields.TIME)
-                .filter(time -> time.matches("(?is)\\s*(cron|every).*"))
-                .map(time -> time.replaceFirst(" skip-if-\\w+$", ""));
-        return new ScheduledJob(job, next, rule);
-    }
-
-    private List<Reply> read(final Object... command) {
-        return Replies.list(jobs.link.retry(() -> jobs.link.call(command)));
+    /** Counts its jobs by state, without reading them. That needs the right {@code read} on its three streams. */
+    public JobCounts counts() {
+        return jobs.backend.counts(name, group);
     }
 }

@@ -34,7 +34,7 @@ final class JobRun implements Runnable {
     JobRun(final Worker worker, final HeldJob held) {
         this.worker = worker;
         this.held = held;
-        job = new Job(held.id.queue(), held.id.id(), held.fields, this::attempt);
+        job = new Job(held.id.queue(), held.id.id(), held.fields, this::attempt, worker.jobs.middleware);
     }
 
     private int attempt() {
@@ -185,13 +185,16 @@ final class JobRun implements Runnable {
         final List<List<Object>> commands = new ArrayList<>();
         commands.add(List.of("XACK", job.queue(), worker.policies.group(), "IFOWNER", held.consumer, job.id()));
         followUps.forEach(next -> commands.add(next.command()));
+        boolean isSent = false;
         try {
+            followUps.forEach(next -> worker.jobs.setup.declareIfLazy(next.queue()));
+            isSent = true;
             worker.link.transaction(commands);
             outcome = Outcome.DONE;
             worker.jobs.warnings.onAdded(followUps);
         } catch (JobsException e) {
             if (e.isRetriable()) {
-                mayBeStored |= e.isUncertain();
+                mayBeStored |= isSent && e.isUncertain();
                 throw e;
             }
             if (e.hasCode("CONFLICT")) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a cluster, for sending and running jobs. It is thread-safe, so an application needs only one.
@@ -26,19 +27,32 @@ public final class Jobs implements AutoCloseable {
     final QueueSetup setup;
     final Producer producer;
     final Warnings warnings;
+    final MiddlewareChain middleware;
+    final Backend backend;
     final Calls calls = new Calls();
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
     Jobs(final Link link) {
+        this(link, List.of(), null);
+    }
+
+    Jobs(final Link link, final List<? extends Middleware> middleware, final @Nullable Recorder recorder) {
         this.link = link;
+        this.middleware = new MiddlewareChain(middleware);
         setup = new QueueSetup(link);
         producer = new Producer(link, setup);
         warnings = new Warnings(link, setup);
+        backend = recorder == null ? new ClusterBackend(this) : recorder;
     }
 
     /** Uses the variables that the CLI reads, such as {@code QUORUMLOG_SERVERS}, or else the local cluster. It connects on first use. */
     public static Jobs connect() {
         return connect(QuorumLogClient.builder().environment(System.getenv()), DEFAULT_TIMEOUT);
+    }
+
+    /** Does the same with middleware, of which the first is the outermost. */
+    public static Jobs connect(final List<? extends Middleware> middleware) {
+        return connect(QuorumLogClient.builder().environment(System.getenv()), DEFAULT_TIMEOUT, middleware);
     }
 
     /** Does the same with a comma-separated list of {@code host:port}, or of {@code redis://} or {@code rediss://} URLs. */
@@ -55,6 +69,14 @@ public final class Jobs implements AutoCloseable {
         return new Jobs(new Link(connection, timeout));
     }
 
+    /** Does the same with middleware, of which the first is the outermost. */
+    public static Jobs connect(
+            final QuorumLogClient.Builder connection,
+            final Duration timeout,
+            final List<? extends Middleware> middleware) {
+        return new Jobs(new Link(connection, timeout), middleware, null);
+    }
+
     /** Declares a queue with the default options. */
     public JobQueue declare(final String name) {
         return declare(name, QueueOptions.defaults());
@@ -62,13 +84,13 @@ public final class Jobs implements AutoCloseable {
 
     /**
      * Creates what the queue lacks. It never changes what exists, so an operator's settings survive a deployment; it logs a difference
-     * instead. Many processes may call it at once.
+     * instead. Many processes may call it at once. With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
-        return link.retry(() -> {
-            setup.declare(name, options.values);
-            return new JobQueue(this, name, options.values.get("group"));
-        });
+        final JobQueue queue = new JobQueue(this, name, options.values.get("group"));
+        options.validate();
+        backend.declare(name, options);
+        return queue;
     }
 
     /** Opens a queue without creating or sending anything. */
@@ -88,7 +110,7 @@ public final class Jobs implements AutoCloseable {
 
     /** Throws a {@link JobsException} unless the leader answers within a few seconds. */
     public void ping() {
-        link.call("DBSIZE");
+        backend.ping();
     }
 
     /**
@@ -103,7 +125,7 @@ public final class Jobs implements AutoCloseable {
             return;
         }
         drain();
-        link.close();
+        backend.close();
     }
 
     /** Closes the workers, and waits for the sends in flight. */

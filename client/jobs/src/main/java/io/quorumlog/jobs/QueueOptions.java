@@ -10,13 +10,16 @@ public final class QueueOptions {
     /** The values that were given, under the names that the cluster reports them with. */
     final Map<String, String> values;
 
-    private QueueOptions(final Map<String, String> values) {
+    final boolean isLazy;
+
+    private QueueOptions(final Map<String, String> values, final boolean isLazy) {
         this.values = values;
+        this.isLazy = isLazy;
     }
 
     /** Returns the defaults. */
     public static QueueOptions defaults() {
-        return new QueueOptions(Map.of());
+        return new QueueOptions(Map.of(), false);
     }
 
     /** Names the consumer group. The default is the stream's only group, or {@code workers} if it has none. */
@@ -66,6 +69,20 @@ public final class QueueOptions {
         return positive("rate", "rate", jobs).positive("rate-ms", "the rate's span", span.toMillis());
     }
 
+    /**
+     * Makes {@link Jobs#declare} return at once, so that an application can start during an outage. The client then declares the queue
+     * at the first use of its name, which may also be a worker's start or a follow-up.
+     */
+    public QueueOptions lazy() {
+        return new QueueOptions(values, true);
+    }
+
+    void validate() {
+        if (values.containsKey("unordered") && (!values.containsKey("maxpending") || values.containsKey("orderby"))) {
+            throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
+        }
+    }
+
     private QueueOptions positive(final String name, final String label, final long value) {
         if (value < 1) {
             throw new IllegalArgumentException(label + " must be positive, but is " + value);
@@ -76,6 +93,6 @@ public final class QueueOptions {
     private QueueOptions with(final String name, final String value) {
         final Map<String, String> next = new TreeMap<>(values);
         next.put(name, Objects.requireNonNull(value, name));
-        return new QueueOptions(next);
+        return new QueueOptions(next, isLazy);
     }
 }

@@ -42,6 +42,10 @@ final class QueueSetup {
 
     private final Link link;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
+
+    /** The options of the lazy declarations that have yet to succeed. A queue can have several, such as one for each group. */
+    private final Map<String, List<Map<String, String>>> undeclared = new ConcurrentHashMap<>();
+
     private volatile long knownLevel;
 
     QueueSetup(final Link link) {
@@ -57,6 +61,7 @@ final class QueueSetup {
 
     /** Throws unless the queue, or its stream for scheduled jobs, is usable. */
     Settings checked(final String queue, final boolean isScheduled) {
+        declareIfLazy(queue);
         final String stream = isScheduled ? NewJob.scheduledStream(queue) : queue;
         final Settings old = known.get(stream);
         if (old != null && Link.since(old.readNs()).compareTo(REFRESH) < 0) {
@@ -148,7 +153,8 @@ final class QueueSetup {
                 .toList();
     }
 
-    Policy policy(final String queue, final @Nullable String namedGroup) {
+    /** Checks the queue, and returns the named group, or else its only one. */
+    String group(final String queue, final @Nullable String namedGroup) {
         checked(queue, false);
         final List<String> groups = namedGroup == null ? groups(queue) : List.of(namedGroup);
         if (groups.isEmpty()) {
@@ -159,7 +165,11 @@ final class QueueSetup {
             throw new JobsException(
                     "the queue '" + queue + "' has " + groups.size() + " consumer groups; name one of them");
         }
-        final String group = groups.get(0);
+        return groups.get(0);
+    }
+
+    Policy policy(final String queue, final @Nullable String namedGroup) {
+        final String group = group(queue, namedGroup);
         final Map<String, Reply> policy = Replies.map(link.call("XINFO", "CONFIG", queue, group));
         if (Replies.number(policy.get("redeliver")) == 0 || Replies.number(policy.get("maxdeliver")) == 0) {
             throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
@@ -171,6 +181,25 @@ final class QueueSetup {
                 Replies.number(policy.get("redeliver")),
                 Replies.number(policy.get("backoff")),
                 policy.containsKey("maxpending"));
+    }
+
+    void declareLater(final String queue, final Map<String, String> options) {
+        undeclared.merge(
+                queue,
+                List.of(options),
+                (earlier, added) -> Stream.concat(earlier.stream(), added.stream())
+                        .distinct()
+                        .toList());
+    }
+
+    /** Returns the options that it has applied. It takes no lock, so that no caller waits beyond its own timeout. */
+    List<Map<String, String>> declareIfLazy(final String queue) {
+        final List<Map<String, String>> declarations = undeclared.getOrDefault(queue, List.of());
+        if (!declarations.isEmpty()) {
+            declarations.forEach(options -> declare(queue, options));
+            undeclared.remove(queue, declarations);
+        }
+        return declarations;
     }
 
     /** Creates what is missing, as far as the user may see that. */
@@ -232,9 +261,6 @@ final class QueueSetup {
                 .forEach(name -> policy.addAll(List.of(name, options.get(name))));
         if (options.containsKey("unordered")) {
             requireNewLevel("a limit without strict order");
-            if (!options.containsKey("maxpending") || options.containsKey("orderby")) {
-                throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
-            }
             policy.add("UNORDERED");
         }
         final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");

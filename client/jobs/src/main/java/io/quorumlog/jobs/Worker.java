@@ -79,7 +79,7 @@ public final class Worker implements AutoCloseable {
 
     private Worker(final Builder options, final JobHandler handler) {
         Builder.require(!options.failsWhenHung || options.timeLimit != null, "failWhenHung needs a time limit");
-        this.handler = Objects.requireNonNull(handler, "handler");
+        this.handler = options.jobs.middleware.around(Objects.requireNonNull(handler, "handler"));
         jobs = options.jobs;
         link = jobs.link;
         listener = options.listener;
@@ -94,6 +94,10 @@ public final class Worker implements AutoCloseable {
     }
 
     private void start() {
+        if (!jobs.backend.runsWorkers()) {
+            jobs.workers.add(this);
+            return;
+        }
         try {
             policies.refresh();
         } catch (JobsException e) {

@@ -16,13 +16,18 @@ abstract class ScriptedTest {
     static final JobHandler WAIT = job -> Thread.sleep(Long.MAX_VALUE);
 
     final ScriptedLink link = new ScriptedLink();
-    final Jobs jobs = new Jobs(link);
-    final JobQueue mail = jobs.queue("mail");
+    Jobs jobs = new Jobs(link);
+    JobQueue mail = jobs.queue("mail");
     final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void closeClient() {
         jobs.close();
+    }
+
+    void use(final Middleware... middleware) {
+        jobs = new Jobs(link, List.of(middleware), null);
+        mail = jobs.queue("mail");
     }
 
     Worker.Builder worker() {

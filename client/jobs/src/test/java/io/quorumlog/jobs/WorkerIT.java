@@ -10,6 +10,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -50,6 +51,27 @@ class WorkerIT {
                     List.of(results.take(), results.take(), results.take()));
         }
         assertNull(results.poll());
+    }
+
+    @Test
+    void aLazyQueueCountsItsJobsByState() {
+        try (Jobs jobs = Jobs.connect(cluster.servers())) {
+            final JobQueue queue =
+                    jobs.declare("counted", QueueOptions.defaults().lazy());
+            assertEquals(new JobCounts(0, 0, 0, 0, 0), queue.counts());
+            queue.sendIn(Duration.ofDays(1), Map.of());
+            queue.sendAll(Collections.nCopies(5, Map.of("do", "reject")));
+            queue.sendAll(Collections.nCopies(4, Map.of("do", "retry")));
+            queue.sendAll(Collections.nCopies(5, Map.of("do", "wait")));
+            jobs.worker(queue).concurrency(3).gracePeriod(Duration.ZERO).start(job -> {
+                switch (job.text("do")) {
+                    case "reject" -> throw JobFailure.reject("invalid");
+                    case "retry" -> throw JobFailure.retryIn(Duration.ofDays(1), "busy");
+                    default -> Thread.sleep(Long.MAX_VALUE);
+                }
+            });
+            ScriptedLink.until(() -> queue.counts().equals(new JobCounts(1, 2, 3, 4, 5)));
+        }
     }
 
     @ParameterizedTest

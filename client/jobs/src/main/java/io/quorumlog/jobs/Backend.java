@@ -1,0 +1,27 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.jobs.JobQueue.Cancellation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Where a client's validated calls go: to the cluster, or to the {@link Recorder} of a test. Thread-safe. */
+interface Backend {
+    void declare(String queue, QueueOptions options);
+
+    /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
+    List<String> add(List<NewJob> jobs, @Nullable String deduplicationId);
+
+    Overlap overlapOf(Rule rule);
+
+    Cancellation cancel(String queue, String key);
+
+    List<ScheduledJob> scheduled(String queue, int most);
+
+    JobCounts counts(String queue, @Nullable String group);
+
+    void ping();
+
+    boolean runsWorkers();
+
+    void close();
+}

@@ -1,0 +1,147 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.JobQueue.Cancellation;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a client's calls on the cluster, and retries them through an outage. */
+final class ClusterBackend implements Backend {
+    private static final int PAGE = 100;
+
+    private final Jobs jobs;
+
+    ClusterBackend(final Jobs jobs) {
+        this.jobs = jobs;
+    }
+
+    @Override
+    public void declare(final String queue, final QueueOptions options) {
+        if (options.isLazy) {
+            jobs.setup.declareLater(queue, options.values);
+            return;
+        }
+        jobs.link.retry(() -> {
+            if (!jobs.setup.declareIfLazy(queue).contains(options.values)) {
+                jobs.setup.declare(queue, options.values);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public List<String> add(final List<NewJob> all, final @Nullable String deduplicationId) {
+        final List<String> ids = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
+        jobs.warnings.onAdded(all);
+        return ids;
+    }
+
+    @Override
+    public Overlap overlapOf(final Rule rule) {
+        try {
+            return jobs.link.retry(() -> jobs.setup.overlap(rule.overlap));
+        } catch (JobsException e) {
+            throw new SendException(e, List.of(), 0);
+        }
+    }
+
+    @Override
+    public Cancellation cancel(final String queue, final String key) {
+        final boolean[] isUncertain = {false};
+        jobs.link.retry(() -> jobs.setup.checked(queue, true));
+        final Reply count =
+                jobs.link.retry(() -> jobs.link.call("XCANCEL", NewJob.scheduledStream(queue), key), failure -> {
+                    isUncertain[0] |= failure.isUncertain();
+                    return true;
+                });
+        if (Replies.number(count) > 0) {
+            return Cancellation.CANCELED;
+        }
+        jobs.warnings.onNothingCanceled(queue, key);
+        return isUncertain[0] ? Cancellation.UNKNOWN : Cancellation.NOT_FOUND;
+    }
+
+    @Override
+    public List<ScheduledJob> scheduled(final String queue, final int most) {
+        jobs.link.retry(() -> jobs.setup.checked(queue, true));
+        final String stream = NewJob.scheduledStream(queue);
+        final Map<String, ScheduledJob> found = new LinkedHashMap<>();
+        String cursor = "0";
+        do {
+            final int count = Math.min(PAGE, most - found.size());
+            final List<Object> command =
+                    new ArrayList<>(List.of("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor));
+            if (jobs.setup.knownLevel() >= QueueSetup.LEVEL_0_8) {
+                command.add("FULL");
+            }
+            final List<Reply> page = read(command.toArray());
+            for (final Reply entry : Replies.list(page.get(1))) {
+                final String id = Replies.text(Replies.list(entry).get(0));
+                for (final Reply message : read("XRANGE", stream, id, id)) {
+                    final Job job = new Job(
+                            queue, id, Fields.decode(Replies.list(message).get(1)), () -> 0);
+                    found.put(id, describe(job, Replies.list(entry)));
+                }
+            }
+            cursor = Replies.text(page.get(0));
+        } while (!cursor.equals("0") && found.size() < most);
+        return List.copyOf(found.values());
+    }
+
+    private static ScheduledJob describe(final Job job, final List<Reply> entry) {
+        job.skippedRuns = entry.size() > 2 ? Replies.number(entry.get(2)) : 0;
+        final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
+                ? Optional.of(Instant.ofEpochMilli(time.value()))
+                : Optional.empty();
+        final Optional<String> rule = job.reserved(Fields.TIME)
+                .filter(time -> time.matches("(?is)\\s*(cron|every).*"))
+                .map(time -> time.replaceFirst(" skip-if-\\w+$", ""));
+        return new ScheduledJob(job, next, rule);
+    }
+
+    private List<Reply> read(final Object... command) {
+        return Replies.list(jobs.link.retry(() -> jobs.link.call(command)));
+    }
+
+    @Override
+    public JobCounts counts(final String queue, final @Nullable String group) {
+        return jobs.link.retry(() -> readCounts(queue, jobs.setup.group(queue, group)));
+    }
+
+    private JobCounts readCounts(final String queue, final String group) {
+        final Map<String, Reply> states = Replies.map(jobs.link.call("XINFO", "WAITING", queue, group, "FULL"));
+        final Map<String, Reply> policy = Replies.map(jobs.link.call("XINFO", "CONFIG", queue, group));
+        final String deadLetters = Replies.text(policy.get("deadletter"));
+        final long moved = deadLetters.isEmpty() ? 0 : length(deadLetters);
+        return new JobCounts(
+                length(NewJob.scheduledStream(queue)),
+                Replies.number(states.get("ready")),
+                Replies.number(states.get("in-flight")),
+                Replies.number(states.get("retrying")),
+                Replies.number(states.get("exhausted")) + moved);
+    }
+
+    private long length(final String stream) {
+        return Replies.number(jobs.link.call("XLEN", stream));
+    }
+
+    @Override
+    public void ping() {
+        jobs.link.call("DBSIZE");
+    }
+
+    @Override
+    public boolean runsWorkers() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        jobs.link.close();
+    }
+}

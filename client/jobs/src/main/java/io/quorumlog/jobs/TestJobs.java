@@ -1,0 +1,94 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.client.QuorumLogClient;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Records jobs instead of sending them, for tests without a cluster. It is thread-safe.
+ *
+ * <pre>{@code
+ * TestJobs test = new TestJobs();
+ * new SignUp(test.jobs()).register("ada");
+ * assertEquals(WELCOME.job(new Welcome("ada")), test.recorded("mail").get(0).fields());
+ * test.drain("mail", router);
+ * }</pre>
+ *
+ * <p>Middleware and validation are the real ones. It does not imitate retries, rates or limits, nor the cluster's own checks: whether a
+ * queue exists, a job is too large, or a rule is valid. Workers start and close, but run nothing.
+ */
+public final class TestJobs {
+    private static final int MAX_ADDED_RUNS = 100_000;
+
+    private final Recorder recorder = new Recorder();
+    private final Jobs jobs;
+
+    /** Creates a test client without middleware. */
+    public TestJobs() {
+        this(List.of());
+    }
+
+    /** Creates a test client with middleware, of which the first is the outermost. */
+    public TestJobs(final List<? extends Middleware> middleware) {
+        // A link connects at its first use, so a closed one never does.
+        final Link unused = new Link(QuorumLogClient.builder().servers("127.0.0.1:1"), Jobs.DEFAULT_TIMEOUT);
+        unused.close();
+        jobs = new Jobs(unused, middleware, recorder);
+    }
+
+    /** Returns the client for the code under test. */
+    public Jobs jobs() {
+        return jobs;
+    }
+
+    /** Lists a queue's jobs in the order of sending, except those that were replaced, canceled or drained. */
+    public List<RecordedJob> recorded(final String queue) {
+        return recorder.recorded(queue);
+    }
+
+    /** Makes one further call that sends throw a {@link SendException} of this kind, and record nothing. */
+    public void failNextSend(final JobsException.Kind kind) {
+        recorder.failNextSend(kind);
+    }
+
+    /**
+     * Runs a queue's due jobs in this thread, including those that they add to it, and returns their number. Recurring jobs don't run.
+     *
+     * @throws Exception the first error of the handler; its job is removed, and that job's follow-ups are not recorded
+     */
+    public int drain(final String queue, final JobHandler handler) throws Exception {
+        return drain(queue, Instant.MIN, handler);
+    }
+
+    /** Does the same, and also runs the jobs that are due by a later time, in the order of their times. */
+    public int drain(final String queue, final Instant until, final JobHandler handler) throws Exception {
+        final JobHandler wrapped = jobs.middleware.around(Objects.requireNonNull(handler, "handler"));
+        final int most = recorded(queue).size() + MAX_ADDED_RUNS;
+        for (int runs = 0; runs <= most; runs++) {
+            final Optional<RecordedJob> next = recorder.beginRun(queue, until);
+            if (next.isEmpty()) {
+                return runs;
+            }
+            run(next.get().job(jobs.middleware), wrapped);
+        }
+        throw new IllegalStateException(
+                "the jobs of '" + queue + "' have added over 100,000 others; check whether one adds itself forever");
+    }
+
+    private void run(final Job job, final JobHandler handler) throws Exception {
+        try {
+            handler.handle(job);
+            job.followUps.jobs().forEach(recorder::record);
+        } finally {
+            job.hasEnded = true;
+            recorder.endRun();
+        }
+    }
+
+    /** Forgets all jobs, deduplication IDs and requested failures. */
+    public void clear() {
+        recorder.clear();
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorumlog.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.quorumlog.codec.resp.Reply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LazyQueueTest extends ScriptedTest {
+    private static final QueueOptions LAZY =
+            QueueOptions.defaults().lazy().group("new").attempts(7);
+    private static final String DECLARATION = "MULTI XGROUP CREATE \\w+ new .*MAXDELIVER 7";
+
+    @Test
+    void declaringOnlyValidates() {
+        jobs.declare("mail", LAZY);
+        final QueueOptions invalid = LAZY.strictOrder(false);
+        assertThrows(JobsException.class, () -> jobs.declare("mail", invalid));
+        assertEquals(List.of(), link.requests(""));
+    }
+
+    @Test
+    void theFirstSuccessfulUseOfAnyHandleDeclaresOnce() {
+        jobs.declare("mail", LAZY);
+        jobs.declare("mail", LAZY);
+        link.once("LEVEL", new Reply.Failure("NOPERM no"));
+        assertThrows(SendException.class, () -> mail.send(FIELDS));
+        mail.send(FIELDS);
+        mail.send(FIELDS);
+        assertLinesMatch(List.of(DECLARATION + ".*", "XADD .*", "XADD .*"), link.requests("MULTI|XADD"));
+    }
+
+    @Test
+    void anOrdinaryDeclarationAppliesTheLazyOneFirst() {
+        jobs.declare("mail", LAZY);
+        jobs.declare("mail");
+        assertEquals(1, link.requests(DECLARATION).size());
+    }
+
+    @Test
+    void anOrdinaryDeclarationDoesNotRepeatAnEqualLazyOne() {
+        jobs.declare("mail", LAZY);
+        jobs.declare("mail", QueueOptions.defaults().group("new").attempts(7));
+        assertEquals(1, link.requests(DECLARATION).size());
+    }
+
+    @Test
+    void aWorkerWaitsForTheClusterAndThenDeclares() {
+        jobs.declare("mail", LAZY);
+        link.always("LEVEL", new Reply.Failure("NOLEADER none"));
+        final Worker worker = worker().start(WAIT);
+        ScriptedLink.until(() -> worker.state() == Worker.State.WAITING);
+        link.always("LEVEL", List.of(9));
+        link.await("XREADGROUP");
+        assertEquals(1, link.requests(DECLARATION).size());
+    }
+
+    @Test
+    void aFollowUpDeclaresItsQueueAndALostReplyToThatDoesNotCountAsItsOwn() {
+        jobs.declare("audit", LAZY);
+        link.always("XINFO CONFIG audit:scheduled", List.of());
+        link.once(DECLARATION, ScriptedLink.LOST_REPLY);
+        link.once("MULTI XACK", new Reply.Failure("CONFLICT another owner"));
+        final List<String> requests = reportsOf(job -> job.followUp("audit", FIELDS));
+        assertLinesMatch(List.of(DECLARATION + ".*", DECLARATION + ".*", "MULTI XACK .*"), requests);
+        assertEquals(List.of(Outcome.LOST), outcomes);
+    }
+}
