@@ -1,12 +1,15 @@
-import js from '@eslint/js';
+'use strict';
+
+const js = require('@eslint/js');
 
 const nestedAssignment = {
     selector: ':not(ExpressionStatement, ForStatement) > :matches(AssignmentExpression, UpdateExpression)',
     message: 'Give the assignment a statement of its own.',
 };
 
-export default [
+module.exports = [
     js.configs.recommended,
+    {languageOptions: {sourceType: 'commonjs'}, rules: {strict: 'error'}},
     // The type checker finds undefined names.
     {rules: {'no-undef': 'off', 'no-var': 'error', 'prefer-const': 'error', eqeqeq: 'error', 'no-shadow': 'error'}},
     {ignores: ['src/connection.js'], rules: {'no-restricted-syntax': ['error', nestedAssignment]}},

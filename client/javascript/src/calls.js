@@ -1,8 +1,10 @@
 // The sends and cancellations in flight, which closing waits for.
 
-import {LONGEST_TIMER_MS} from './condition.js';
+'use strict';
 
-export class Calls {
+const {LONGEST_TIMER_MS} = require('./condition.js');
+
+class Calls {
     /** @type {Set<Promise<unknown>>} */
     #inFlight = new Set();
 
@@ -27,3 +29,5 @@ export class Calls {
         clearTimeout(timer);
     }
 }
+
+exports.Calls = Calls;

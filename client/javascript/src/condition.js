@@ -1,8 +1,10 @@
 // Lets asynchronous code wait for a change, like a condition variable.
 
-export const LONGEST_TIMER_MS = 2 ** 31 - 1;
+'use strict';
 
-export class Condition {
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+class Condition {
     /** @type {Set<{holds: () => boolean, wake: () => void}>} */
     #waiters = new Set();
     #isNotifying = false;
@@ -44,3 +46,6 @@ export class Condition {
         }
     }
 }
+
+exports.Condition = Condition;
+exports.LONGEST_TIMER_MS = LONGEST_TIMER_MS;

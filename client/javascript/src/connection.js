@@ -1,21 +1,23 @@
 // One connection to a node, which neither reconnects nor repeats a command.
 
-import {isIP} from 'node:net';
-import {createClient, ErrorReply, RESP_TYPES} from '@redis/client';
-import {JobsError} from './errors.js';
+'use strict';
+
+const {isIP} = require('node:net');
+const {createClient, ErrorReply, RESP_TYPES} = require('@redis/client');
+const {JobsError} = require('./errors.js');
 
 const AS_BUFFERS = {typeMapping: {[RESP_TYPES.BLOB_STRING]: Buffer}, timeout: 0};
 const TICK_MS = 250;
 
 /** @param {any} reply */
-export function checked(reply) {
+function checked(reply) {
     if (reply instanceof Error) {
         throw reply instanceof JobsError ? reply : new JobsError(reply.message);
     }
     return reply;
 }
 
-export class Connection {
+class Connection {
     /** A node that is silent for this long is given up. */
     patienceMs = 1000;
     hasTimedOut = false;
@@ -86,3 +88,6 @@ export class Connection {
         }
     }
 }
+
+exports.checked = checked;
+exports.Connection = Connection;

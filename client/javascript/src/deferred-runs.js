@@ -1,12 +1,14 @@
 // Repeats the transactions of finished jobs whose follow-ups must wait.
 
+'use strict';
+
 /** @import {JobRun} from './job-run.js' */
-import {setTimeout as sleep} from 'node:timers/promises';
-import {RELEASE} from './report.js';
+const {setTimeout: sleep} = require('node:timers/promises');
+const {RELEASE} = require('./report.js');
 
 const PAUSE_MS = 250;
 
-export class DeferredRuns {
+class DeferredRuns {
     /** @type {string | undefined} */
     problem;
     /** The run that was refused last is at the end. @type {Set<JobRun>} */
@@ -59,3 +61,5 @@ export class DeferredRuns {
         run.end(ending);
     }
 }
+
+exports.DeferredRuns = DeferredRuns;

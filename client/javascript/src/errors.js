@@ -1,7 +1,9 @@
 // The errors that the library throws, and those that a handler throws.
 
+'use strict';
+
 /** @import {ErrorKind} from '../api.js' */
-import {millis} from './fields.js';
+const {millis} = require('./fields.js');
 
 const ABORTED = 'EXECABORT Transaction discarded because of: ';
 
@@ -20,7 +22,7 @@ const KINDS_BY_CODE = new Map([
     ['NOGROUP', 'missing'],
 ]);
 
-export class JobsError extends Error {
+class JobsError extends Error {
     name = 'JobsError';
 
     /**
@@ -35,9 +37,9 @@ export class JobsError extends Error {
 }
 
 /** An outage has lasted so long that repeating a request could add its jobs twice. */
-export class UnsafeRepeatError extends JobsError {}
+class UnsafeRepeatError extends JobsError {}
 
-export class SendError extends JobsError {
+class SendError extends JobsError {
     name = 'SendError';
 
     /** @param {Error} cause @param {string[]} added @param {number} uncertain */
@@ -51,7 +53,7 @@ export class SendError extends JobsError {
     }
 }
 
-export class Retry extends Error {
+class Retry extends Error {
     name = 'Retry';
 
     /** @param {number} delay */
@@ -61,7 +63,7 @@ export class Retry extends Error {
     }
 }
 
-export class Postpone extends Error {
+class Postpone extends Error {
     name = 'Postpone';
 
     /** @param {number} delay */
@@ -71,7 +73,7 @@ export class Postpone extends Error {
     }
 }
 
-export class Reject extends Error {
+class Reject extends Error {
     name = 'Reject';
 }
 
@@ -91,7 +93,7 @@ function kindOfReply(message) {
 }
 
 /** @param {unknown} error */
-export function kindOf(error) {
+function kindOf(error) {
     return error instanceof JobsError ? error.kind : 'other';
 }
 
@@ -100,12 +102,22 @@ export function kindOf(error) {
  * @param {unknown} error
  * @param {string[]} codes
  */
-export function hasCode(error, ...codes) {
+function hasCode(error, ...codes) {
     return error instanceof JobsError && codes.includes(codeOf(error.message));
 }
 
 /** @param {unknown} error */
-export function isRetriable(error) {
+function isRetriable(error) {
     const kind = kindOf(error);
     return (kind === 'unavailable' || kind === 'full') && !(error instanceof UnsafeRepeatError);
 }
+
+exports.hasCode = hasCode;
+exports.isRetriable = isRetriable;
+exports.JobsError = JobsError;
+exports.kindOf = kindOf;
+exports.Postpone = Postpone;
+exports.Reject = Reject;
+exports.Retry = Retry;
+exports.SendError = SendError;
+exports.UnsafeRepeatError = UnsafeRepeatError;

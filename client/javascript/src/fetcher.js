@@ -1,13 +1,15 @@
 // Fills a worker's free slots, and recovers the deliveries that were lost with a connection.
 
+'use strict';
+
 /** @import {Ledger} from './ledger.js' */
 /** @import {Link} from './link.js' */
 /** @import {Policies} from './policies.js' */
-import {checked} from './connection.js';
-import {hasCode} from './errors.js';
-import {asMap} from './fields.js';
-import {HeldJob} from './held-job.js';
-import {RELEASE, reportCommand} from './report.js';
+const {checked} = require('./connection.js');
+const {hasCode} = require('./errors.js');
+const {asMap} = require('./fields.js');
+const {HeldJob} = require('./held-job.js');
+const {RELEASE, reportCommand} = require('./report.js');
 
 const BLOCK_MS = 1000;
 /** A little less than that, so that an idle worker asks for an isolated job after each read. */
@@ -18,7 +20,7 @@ const SHORT_BLOCK_MS = 100;
 const LATE_READ_MS = 3000;
 const PAGE = 1000;
 
-export class Fetcher {
+class Fetcher {
     #link;
     #ledger;
     #policies;
@@ -158,3 +160,5 @@ export class Fetcher {
         } while (ids.length === PAGE);
     }
 }
+
+exports.Fetcher = Fetcher;

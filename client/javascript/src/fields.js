@@ -1,29 +1,31 @@
 // Checks arguments, and converts a job's fields and times to what the cluster stores.
 
+'use strict';
+
 /** @typedef {(string | number | Buffer)[]} Command */
 /**
  * A job that is about to be sent.
  * @typedef {{queue: string, fields: [string, Buffer][], time?: string, key?: string}} NewJob
  */
 
-export const TIME = 'job-at';
-export const KEY = 'job-key';
+const TIME = 'job-at';
+const KEY = 'job-key';
 
 /** @param {unknown} payload */
-export const asJson = payload => ({data: JSON.stringify(payload)});
+const asJson = payload => ({data: JSON.stringify(payload)});
 
 /** @param {string} queue */
-export const scheduledStream = queue => `${queue}:scheduled`;
+const scheduledStream = queue => `${queue}:scheduled`;
 
 /** @param {NewJob} job */
-export const streamOf = job => (job.time ? scheduledStream(job.queue) : job.queue);
+const streamOf = job => (job.time ? scheduledStream(job.queue) : job.queue);
 
 /**
  * A misspelled option must not be ignored.
  * @param {object} options
  * @param {string} known
  */
-export function checkOptions(options, known) {
+function checkOptions(options, known) {
     const unknown = Object.keys(options).find(name => !known.split(' ').includes(name));
     if (unknown !== undefined) {
         throw new TypeError(`unknown option '${unknown}'; expected an object with: ${known}`);
@@ -35,7 +37,7 @@ export function checkOptions(options, known) {
  * @param {unknown[]} extra
  * @param {string} remedy
  */
-export function refuseExtra(extra, remedy) {
+function refuseExtra(extra, remedy) {
     // map and forEach pass a key and their collection.
     const isCallback = extra.length === 2 && Symbol.iterator in Object(extra[1]);
     if (!isCallback && !extra.every(isEmpty)) {
@@ -52,13 +54,13 @@ function isEmpty(value) {
 }
 
 /** @param {NewJob} job @param {string} field */
-export function hasField(job, field) {
+function hasField(job, field) {
     const isReserved = (field === TIME && job.time !== undefined) || (field === KEY && job.key !== undefined);
     return isReserved || job.fields.some(([name]) => name === field);
 }
 
 /** @param {unknown} name */
-export function required(name) {
+function required(name) {
     if (typeof name !== 'string' || !name) {
         throw new TypeError(`a name, a key or an ID must be a string that is not empty, not ${String(name)}`);
     }
@@ -66,7 +68,7 @@ export function required(name) {
 }
 
 /** @param {import('../api.js').Fields} fields @returns {[string, Buffer][]} */
-export function encode(fields) {
+function encode(fields) {
     if (Object.prototype.toString.call(fields) !== '[object Object]') {
         throw new TypeError('the fields of a job must be an object; see asJson');
     }
@@ -85,7 +87,7 @@ export function encode(fields) {
 }
 
 /** @param {any[] | null | undefined} words @returns {Record<string, any>} */
-export function asMap(words) {
+function asMap(words) {
     const map = Object.create(null);
     for (let i = 0; words && i < words.length; i += 2) {
         map[words[i].toString()] = words[i + 1];
@@ -97,7 +99,7 @@ export function asMap(words) {
  * Rounds up, so that nothing is early.
  * @param {number} duration
  */
-export function millis(duration) {
+function millis(duration) {
     if (typeof duration !== 'number' || Number.isNaN(duration)) {
         throw new TypeError(`a duration must be a number of milliseconds, not ${duration}`);
     }
@@ -108,13 +110,13 @@ export function millis(duration) {
  * Each number may have only nine digits.
  * @param {number} duration
  */
-export function withUnits(duration) {
+function withUnits(duration) {
     const ms = millis(duration);
     return `${Math.floor(ms / 1000)}s${ms % 1000 ? `${ms % 1000}ms` : ''}`;
 }
 
 /** @param {Date | number} when */
-export function timeText(when) {
+function timeText(when) {
     if (when instanceof Date) {
         return when.getUTCFullYear() <= 2001 ? '0' : when.toISOString();
     }
@@ -122,7 +124,7 @@ export function timeText(when) {
 }
 
 /** @param {NewJob} job @param {Command} options @returns {Command} */
-export function addCommand(job, ...options) {
+function addCommand(job, ...options) {
     const {fields, time, key} = job;
     const words = ['XADD', streamOf(job), 'NOMKSTREAM', ...options];
     if (time && !key) {
@@ -141,3 +143,19 @@ export function addCommand(job, ...options) {
     }
     return words;
 }
+
+exports.addCommand = addCommand;
+exports.asJson = asJson;
+exports.asMap = asMap;
+exports.checkOptions = checkOptions;
+exports.encode = encode;
+exports.hasField = hasField;
+exports.KEY = KEY;
+exports.millis = millis;
+exports.refuseExtra = refuseExtra;
+exports.required = required;
+exports.scheduledStream = scheduledStream;
+exports.streamOf = streamOf;
+exports.TIME = TIME;
+exports.timeText = timeText;
+exports.withUnits = withUnits;

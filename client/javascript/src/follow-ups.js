@@ -1,8 +1,10 @@
 // The follow-up jobs of one run, within the limits of the largest transaction that a node accepts.
 
+'use strict';
+
 /** @import {Command, NewJob} from './fields.js' */
-import {JobsError} from './errors.js';
-import {addCommand} from './fields.js';
+const {JobsError} = require('./errors.js');
+const {addCommand} = require('./fields.js');
 
 /** The acknowledgment is the transaction's 20,000th command. */
 const MAX_JOBS = 19_999;
@@ -18,7 +20,7 @@ function encodedSize(command) {
     return size;
 }
 
-export class FollowUps {
+class FollowUps {
     /** @type {NewJob[]} */
     jobs = [];
     bytes = 0;
@@ -34,3 +36,5 @@ export class FollowUps {
         this.bytes = total;
     }
 }
+
+exports.FollowUps = FollowUps;

@@ -1,6 +1,8 @@
 // A job that a worker has received and not finished with. docs/internals/job-libraries.md explains its states.
 
-import {FAIL} from './report.js';
+'use strict';
+
+const {FAIL} = require('./report.js');
 
 /** @typedef {'waiting' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State */
 /** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
@@ -11,7 +13,7 @@ import {FAIL} from './report.js';
  */
 
 /** @type {Record<Cancellation, string>} */
-export const EXPLANATIONS = {
+const EXPLANATIONS = {
     lost: 'this worker has lost the job',
     expired: 'the job could not be renewed within its timeout',
     'time-limit': 'its time limit is over',
@@ -19,7 +21,7 @@ export const EXPLANATIONS = {
 };
 
 /** Only the ledger changes its state. */
-export class HeldJob {
+class HeldJob {
     /** @type {State} */
     state = 'waiting';
     /** @type {'owned' | 'redelivered' | 'lost'} */
@@ -67,3 +69,6 @@ export class HeldJob {
         return `job ${this.id} of '${this.queue}'`;
     }
 }
+
+exports.EXPLANATIONS = EXPLANATIONS;
+exports.HeldJob = HeldJob;

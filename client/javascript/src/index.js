@@ -1,21 +1,21 @@
 // The package's entry point. api.d.ts documents it.
 
-/** @import * as api from '../api.js' */
-import {checkOptions, refuseExtra} from './fields.js';
-import {isInHandler} from './job-run.js';
-import {Link} from './link.js';
-import {Producer} from './producer.js';
-import {Queue} from './queue.js';
-import {readSettings} from './settings.js';
-import {Setup} from './setup.js';
-import {CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} from './worker.js';
+'use strict';
 
-export {JobsError, Postpone, Reject, Retry, SendError} from './errors.js';
-export {asJson} from './fields.js';
-export {Job} from './job.js';
+/** @import * as api from '../api.js' */
+const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
+const {asJson, checkOptions, refuseExtra} = require('./fields.js');
+const {Job} = require('./job.js');
+const {isInHandler} = require('./job-run.js');
+const {Link} = require('./link.js');
+const {Producer} = require('./producer.js');
+const {Queue} = require('./queue.js');
+const {readSettings} = require('./settings.js');
+const {Setup} = require('./setup.js');
+const {CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker.js');
 
 /** @implements {api.Jobs} */
-export class Jobs {
+class Jobs {
     #link;
     #setup;
     #producer;
@@ -78,3 +78,12 @@ export class Jobs {
         this.#link.close();
     }
 }
+
+exports.asJson = asJson;
+exports.Job = Job;
+exports.Jobs = Jobs;
+exports.JobsError = JobsError;
+exports.Postpone = Postpone;
+exports.Reject = Reject;
+exports.Retry = Retry;
+exports.SendError = SendError;

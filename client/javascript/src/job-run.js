@@ -1,19 +1,21 @@
 // Calls the handler for one job, and decides what the worker reports.
 
+'use strict';
+
 /** @import * as api from '../api.js' */
 /** @import {Ending} from './outcome.js' */
-import {AsyncLocalStorage} from 'node:async_hooks';
-import {hasCode, isRetriable} from './errors.js';
-import {addCommand, streamOf} from './fields.js';
-import {HandlerContext, Job} from './job.js';
-import {backOff} from './link.js';
-import {failure} from './outcome.js';
-import {COMPLETE, FAIL} from './report.js';
+const {AsyncLocalStorage} = require('node:async_hooks');
+const {hasCode, isRetriable} = require('./errors.js');
+const {addCommand, streamOf} = require('./fields.js');
+const {HandlerContext, Job} = require('./job.js');
+const {backOff} = require('./link.js');
+const {failure} = require('./outcome.js');
+const {COMPLETE, FAIL} = require('./report.js');
 
 /** @type {AsyncLocalStorage<HandlerContext>} */
 const currentHandler = new AsyncLocalStorage();
 
-export const isInHandler = () => currentHandler.getStore()?.hasEnded === false;
+const isInHandler = () => currentHandler.getStore()?.hasEnded === false;
 
 const FATES = {
     done: 'counts as done',
@@ -23,7 +25,7 @@ const FATES = {
     lost: "is no longer this worker's",
 };
 
-export class JobRun {
+class JobRun {
     /** Names the streams that the follow-ups of a deferred run go to. */
     targets = '';
     context = new HandlerContext();
@@ -177,3 +179,6 @@ export class JobRun {
         }
     }
 }
+
+exports.isInHandler = isInHandler;
+exports.JobRun = JobRun;

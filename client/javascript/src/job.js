@@ -1,18 +1,20 @@
 // What a handler gets.
 
+'use strict';
+
 /** @import * as api from '../api.js' */
-import {checkOptions, encode, KEY, required, TIME, timeText} from './fields.js';
-import {FollowUps} from './follow-ups.js';
+const {checkOptions, encode, KEY, required, TIME, timeText} = require('./fields.js');
+const {FollowUps} = require('./follow-ups.js');
 
 /** What a job shares with its worker. */
-export class HandlerContext {
+class HandlerContext {
     followUps = new FollowUps();
     hasEnded = false;
     controller = new AbortController();
 }
 
 /** @implements {api.Job} */
-export class Job {
+class Job {
     #context;
 
     /**
@@ -77,3 +79,6 @@ export class Job {
         return `job ${this.id} of '${this.queue}'`;
     }
 }
+
+exports.HandlerContext = HandlerContext;
+exports.Job = Job;

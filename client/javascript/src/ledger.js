@@ -1,12 +1,14 @@
 // A worker's jobs and consumer names. It decides what may run, and does no I/O.
 
+'use strict';
+
 /** @import {Cancellation, HeldJob, PendingReport, Renewal, State} from './held-job.js' */
 /** @import {Report} from './report.js' */
-import {randomBytes} from 'node:crypto';
-import {hostname} from 'node:os';
-import {Condition} from './condition.js';
-import {EXPLANATIONS} from './held-job.js';
-import {RELEASE} from './report.js';
+const {randomBytes} = require('node:crypto');
+const {hostname} = require('node:os');
+const {Condition} = require('./condition.js');
+const {EXPLANATIONS} = require('./held-job.js');
+const {RELEASE} = require('./report.js');
 
 /** How long a handler may take to stop after its time limit. */
 const STOP_MS = 5000;
@@ -25,7 +27,7 @@ function newName() {
     return `${host}-${process.pid}-${randomBytes(8).toString('hex')}`;
 }
 
-export class Ledger {
+class Ledger {
     changed = new Condition();
     isClosing = false;
     /** The names under which it no longer reads, and since when. @type {Map<string, number>} */
@@ -421,3 +423,5 @@ export class Ledger {
         }
     }
 }
+
+exports.Ledger = Ledger;

@@ -1,10 +1,12 @@
 // Sends commands to the leader, on one connection. Only retry repeats one that may have run, so callers see every
 // lost reply.
 
+'use strict';
+
 /** @import {Command} from './fields.js' */
-import {setTimeout as sleep} from 'node:timers/promises';
-import {checked, Connection} from './connection.js';
-import {hasCode, isRetriable, JobsError, UnsafeRepeatError} from './errors.js';
+const {setTimeout: sleep} = require('node:timers/promises');
+const {checked, Connection} = require('./connection.js');
+const {hasCode, isRetriable, JobsError, UnsafeRepeatError} = require('./errors.js');
 
 const SILENCE_MS = 3000;
 const LONGEST_SILENCE_MS = 60_000;
@@ -13,10 +15,10 @@ const LONGEST_SILENCE_MS = 60_000;
  * The first repeat follows at once.
  * @param {number} earlierFailures
  */
-export const backOff = earlierFailures => sleep(Math.min(500, 25 * earlierFailures) * (0.5 + Math.random() / 2));
+const backOff = earlierFailures => sleep(Math.min(500, 25 * earlierFailures) * (0.5 + Math.random() / 2));
 
 /** @param {number} notAfter */
-export function requireBefore(notAfter) {
+function requireBefore(notAfter) {
     if (performance.now() > notAfter) {
         throw new UnsafeRepeatError('no leader was found while a repeat was safe', {kind: 'unavailable'});
     }
@@ -46,7 +48,7 @@ function searchError(troubles, named) {
     return new JobsError(`NOLEADER ${causes.join(', ')}`);
 }
 
-export class Link {
+class Link {
     /** The number of requests that the cluster has answered. */
     answers = 0;
     /** @type {Connection | undefined} */
@@ -205,3 +207,7 @@ export class Link {
         };
     }
 }
+
+exports.backOff = backOff;
+exports.Link = Link;
+exports.requireBefore = requireBefore;

@@ -1,6 +1,8 @@
 // Logs the start and the end of an outage once, however many of a worker's loops and runs meet it.
 
-export class Outages {
+'use strict';
+
+class Outages {
     /** @type {Map<object, string>} */
     #causes = new Map();
     #subject;
@@ -32,3 +34,5 @@ export class Outages {
         }
     }
 }
+
+exports.Outages = Outages;

@@ -1,8 +1,10 @@
 // Decides what a worker reports for a handler that has thrown.
 
-import {Postpone, Reject, Retry} from './errors.js';
-import {reasonOf} from './reasons.js';
-import {RELEASE} from './report.js';
+'use strict';
+
+const {Postpone, Reject, Retry} = require('./errors.js');
+const {reasonOf} = require('./reasons.js');
+const {RELEASE} = require('./report.js');
 
 /**
  * @typedef {object} Ending
@@ -17,7 +19,7 @@ const LONGEST_DELAY_MS = 366 * 86_400_000;
 const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
 
 /** @param {unknown} error @param {import('./held-job.js').Cancellation} [cancellation] @returns {Ending} */
-export function failure(error, cancellation) {
+function failure(error, cancellation) {
     if (cancellation === 'lost') {
         return {error, outcome: 'lost'};
     }
@@ -36,3 +38,5 @@ export function failure(error, cancellation) {
     const prefix = cancellation ? 'the time limit is over: ' : '';
     return {error, outcome: 'failed', report: {kind: 'fail', reason: prefix + reasonOf(error)}};
 }
+
+exports.failure = failure;

@@ -1,13 +1,15 @@
 // The policies of a worker's queues.
 
+'use strict';
+
 /** @import {Policy, Setup} from './setup.js' */
-import {JobsError} from './errors.js';
-import {LEVEL_0_8, REFRESH_MS} from './setup.js';
+const {JobsError} = require('./errors.js');
+const {LEVEL_0_8, REFRESH_MS} = require('./setup.js');
 
 const RENEWAL_MS = 1000;
 const RENEWALS_PER_TIMEOUT = 3;
 
-export class Policies {
+class Policies {
     group = '';
     haveLimits = false;
     renewalInterval = RENEWAL_MS;
@@ -69,3 +71,5 @@ export class Policies {
         this.#readAt = performance.now();
     }
 }
+
+exports.Policies = Policies;

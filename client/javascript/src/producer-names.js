@@ -1,6 +1,8 @@
 // Lends IDMP producer names. A name serves one call at a time, so the stream remembers all IDs that it may repeat.
 
-import {randomUUID} from 'node:crypto';
+'use strict';
+
+const {randomUUID} = require('node:crypto');
 
 /** @typedef {{text: string, lastId: number}} ProducerName */
 
@@ -8,9 +10,9 @@ import {randomUUID} from 'node:crypto';
 const MAX_NAMES = 64;
 
 /** @param {string} text @returns {ProducerName} */
-export const newName = (text = randomUUID()) => ({text, lastId: 0});
+const newName = (text = randomUUID()) => ({text, lastId: 0});
 
-export class ProducerNames {
+class ProducerNames {
     /** When a call with one of these names last succeeded. */
     lastSuccess = 0;
     #created = 0;
@@ -42,3 +44,6 @@ export class ProducerNames {
         }
     }
 }
+
+exports.newName = newName;
+exports.ProducerNames = ProducerNames;

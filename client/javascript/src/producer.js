@@ -1,15 +1,17 @@
 // Adds each job once, under one of a few IDMP producer names.
 
+'use strict';
+
 /** @import {Command, NewJob} from './fields.js' */
 /** @import {Link} from './link.js' */
 /** @import {Setup} from './setup.js' */
-import {Calls} from './calls.js';
-import {checked} from './connection.js';
-import {hasCode, SendError} from './errors.js';
-import {addCommand, streamOf} from './fields.js';
-import {newName, ProducerNames} from './producer-names.js';
-import {missing} from './setup.js';
-import {Warnings} from './warnings.js';
+const {Calls} = require('./calls.js');
+const {checked} = require('./connection.js');
+const {hasCode, SendError} = require('./errors.js');
+const {addCommand, streamOf} = require('./fields.js');
+const {newName, ProducerNames} = require('./producer-names.js');
+const {missing} = require('./setup.js');
+const {Warnings} = require('./warnings.js');
 
 const BATCH_BYTES = 256 * 1024;
 const LONGEST_REQUEST_MS = 5000;
@@ -86,7 +88,7 @@ class Batch {
     }
 }
 
-export class Producer {
+class Producer {
     calls = new Calls();
     #link;
     #setup;
@@ -174,3 +176,5 @@ export class Producer {
         }
     }
 }
+
+exports.Producer = Producer;

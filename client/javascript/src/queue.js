@@ -1,8 +1,10 @@
 // Sends the jobs of one queue.
 
+'use strict';
+
 /** @import * as api from '../api.js' */
-import {hasCode, SendError} from './errors.js';
-import {
+const {hasCode, SendError} = require('./errors.js');
+const {
     asMap,
     checkOptions,
     encode,
@@ -12,9 +14,9 @@ import {
     TIME,
     timeText,
     withUnits,
-} from './fields.js';
-import {Job} from './job.js';
-import {LEVEL_0_8} from './setup.js';
+} = require('./fields.js');
+const {Job} = require('./job.js');
+const {LEVEL_0_8} = require('./setup.js');
 
 const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, sendOnce for an ID, and declare for attempts';
 const OVERLAPS = ['allow', 'skip-if-waiting', 'skip-if-unfinished'];
@@ -26,7 +28,7 @@ function ruleOf(time) {
 }
 
 /** @implements {api.Queue} */
-export class Queue {
+class Queue {
     #link;
     #setup;
     #producer;
@@ -163,3 +165,5 @@ export class Queue {
         return [...found.values()];
     }
 }
+
+exports.Queue = Queue;

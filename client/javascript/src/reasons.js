@@ -1,8 +1,10 @@
 // Turns what a handler has thrown into the reason that an operator sees.
 
-import {Buffer} from 'node:buffer';
-import {inspect} from 'node:util';
-import {Reject, Retry} from './errors.js';
+'use strict';
+
+const {Buffer} = require('node:buffer');
+const {inspect} = require('node:util');
+const {Reject, Retry} = require('./errors.js');
 
 /** The server keeps no more. */
 const MAX_BYTES = 1024;
@@ -12,7 +14,7 @@ const MAX_CAUSES = 20;
 const CAUSED_BY = '; caused by ';
 
 /** @param {unknown} error */
-export function reasonOf(error) {
+function reasonOf(error) {
     const chosen = (error instanceof Reject || error instanceof Retry) && messageOf(error);
     return (chosen || (error instanceof Error ? withRootCause(error) : inspect(error))).slice(0, MAX_BYTES);
 }
@@ -48,3 +50,5 @@ function messageOf(error) {
         return '';
     }
 }
+
+exports.reasonOf = reasonOf;

@@ -1,18 +1,20 @@
 // Repeats a worker's reads, reports and renewals through outages.
 
-import {DeferredRuns} from './deferred-runs.js';
-import {isRetriable} from './errors.js';
-import {Fetcher} from './fetcher.js';
-import {backOff, Link} from './link.js';
-import {Outages} from './outages.js';
-import {Renewer} from './renewer.js';
-import {Reporter} from './reporter.js';
-import {Watchdog} from './watchdog.js';
+'use strict';
+
+const {DeferredRuns} = require('./deferred-runs.js');
+const {isRetriable} = require('./errors.js');
+const {Fetcher} = require('./fetcher.js');
+const {backOff, Link} = require('./link.js');
+const {Outages} = require('./outages.js');
+const {Renewer} = require('./renewer.js');
+const {Reporter} = require('./reporter.js');
+const {Watchdog} = require('./watchdog.js');
 
 /** Closing keeps this much time for deleting the consumers. */
 const DELETION_MS = 500;
 
-export class Receiver {
+class Receiver {
     hasEnded = false;
     #isReading = false;
     #reads;
@@ -127,3 +129,5 @@ export class Receiver {
         }
     }
 }
+
+exports.Receiver = Receiver;

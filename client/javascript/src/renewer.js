@@ -1,16 +1,18 @@
 // Keeps a worker's jobs from timing out, and finds those that it has lost.
 
+'use strict';
+
 /** @import {HeldJob, Renewal} from './held-job.js' */
 /** @import {Ledger} from './ledger.js' */
 /** @import {Link} from './link.js' */
 /** @import {Policies} from './policies.js' */
-import {setTimeout as sleep} from 'node:timers/promises';
+const {setTimeout: sleep} = require('node:timers/promises');
 
-export const TICK_MS = 20;
+const TICK_MS = 20;
 /** Most jobs end sooner, and so cost no request for the number of their attempt. */
 const SHORT_RUN_MS = 50;
 
-export class Renewer {
+class Renewer {
     #link;
     #ledger;
     #policies;
@@ -67,3 +69,6 @@ export class Renewer {
         }
     }
 }
+
+exports.Renewer = Renewer;
+exports.TICK_MS = TICK_MS;

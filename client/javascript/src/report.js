@@ -1,5 +1,7 @@
 // What a worker tells the cluster about a job.
 
+'use strict';
+
 /**
  * Failing uses an attempt, releasing does not, and rejecting makes a dead letter.
  * @typedef {object} Report
@@ -9,11 +11,11 @@
  */
 
 /** @type {Report} */
-export const COMPLETE = {kind: 'complete'};
+const COMPLETE = {kind: 'complete'};
 /** @type {Report} */
-export const FAIL = {kind: 'fail'};
+const FAIL = {kind: 'fail'};
 /** @type {Report} */
-export const RELEASE = {kind: 'release'};
+const RELEASE = {kind: 'release'};
 
 const XNACK_MODES = {fail: 'FAIL', release: 'SILENT', reject: 'FATAL'};
 
@@ -23,7 +25,7 @@ const XNACK_MODES = {fail: 'FAIL', release: 'SILENT', reject: 'FATAL'};
  * @param {string} consumer
  * @param {string[]} ids
  */
-export function reportCommand(report, policy, consumer, ids) {
+function reportCommand(report, policy, consumer, ids) {
     if (report.kind === 'complete') {
         // Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
         const ownerCheck = policy.isLimited ? ['IFOWNER', consumer] : [];
@@ -39,3 +41,8 @@ export function reportCommand(report, policy, consumer, ids) {
     }
     return [...words, 'IFOWNER', consumer, 'IDS', ids.length, ...ids];
 }
+
+exports.COMPLETE = COMPLETE;
+exports.FAIL = FAIL;
+exports.RELEASE = RELEASE;
+exports.reportCommand = reportCommand;

@@ -1,12 +1,14 @@
 // Sends a worker's acknowledgments and failures in batches, and repeats them until they are confirmed.
 
+'use strict';
+
 /** @import {PendingReport} from './held-job.js' */
 /** @import {Ledger} from './ledger.js' */
 /** @import {Link} from './link.js' */
 /** @import {Policies} from './policies.js' */
-import {checked} from './connection.js';
-import {hasCode, isRetriable} from './errors.js';
-import {reportCommand} from './report.js';
+const {checked} = require('./connection.js');
+const {hasCode, isRetriable} = require('./errors.js');
+const {reportCommand} = require('./report.js');
 
 const MAX_REPORTS = 1000;
 
@@ -16,7 +18,7 @@ const MAX_REPORTS = 1000;
  */
 const batchKey = ({job, consumer, report}) => JSON.stringify([job.queue, consumer, report]);
 
-export class Reporter {
+class Reporter {
     #link;
     #ledger;
     #policies;
@@ -66,3 +68,5 @@ export class Reporter {
         return reportCommand(report, this.#policies.of(job.queue), consumer, ids);
     }
 }
+
+exports.Reporter = Reporter;

@@ -1,7 +1,9 @@
 // Reads the addresses, the user and the TLS settings, which default to the CLI's variables.
 
-import {readFileSync} from 'node:fs';
-import {checkOptions, millis} from './fields.js';
+'use strict';
+
+const {readFileSync} = require('node:fs');
+const {checkOptions, millis} = require('./fields.js');
 
 /** @typedef {ReturnType<typeof readSettings>} Settings */
 
@@ -18,7 +20,7 @@ function address(text) {
 }
 
 /** @param {import('../api.js').ConnectionOptions} options */
-export function readSettings(options) {
+function readSettings(options) {
     checkOptions(options, 'servers user password tlsCa tlsCert tlsKey timeout logger');
     /** @param {string} name */
     const variable = name => process.env[`QUORUMLOG_${name}`] || undefined;
@@ -40,3 +42,5 @@ export function readSettings(options) {
     tls();
     return {servers: texts.map(address), user, password, tls, timeout: millis(options.timeout ?? 30_000), log: options.logger ?? console};
 }
+
+exports.readSettings = readSettings;

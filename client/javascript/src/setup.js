@@ -1,9 +1,11 @@
 // Creates queues, and checks their settings. Each method makes one attempt.
 
+'use strict';
+
 /** @import {Command} from './fields.js' */
 /** @import {QueueOptions} from '../api.js' */
-import {hasCode, JobsError} from './errors.js';
-import {asMap, KEY, scheduledStream, TIME} from './fields.js';
+const {hasCode, JobsError} = require('./errors.js');
+const {asMap, KEY, scheduledStream, TIME} = require('./fields.js');
 
 /**
  * What a worker must know of a group.
@@ -15,20 +17,20 @@ import {asMap, KEY, scheduledStream, TIME} from './fields.js';
  * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
  */
 
-export const REFRESH_MS = 60_000;
+const REFRESH_MS = 60_000;
 /** The feature level with isolated jobs, skipped runs and limits without strict order. */
-export const LEVEL_0_8 = 10;
+const LEVEL_0_8 = 10;
 const LEVEL = 9;
 const MAX_REMEMBERED = 10_000;
 
 /** @param {string} stream @param {string} queue */
-export function missing(stream, queue) {
+function missing(stream, queue) {
     const remedy = `declare the queue, or run: queue create ${queue} --scheduled`;
     return new JobsError(`the stream '${stream}' does not exist; ${remedy}`, {kind: 'missing'});
 }
 
 /** @template T @param {import('../api.js').ErrorKind} kind @param {Promise<T>} request */
-export async function unless(kind, request) {
+async function unless(kind, request) {
     try {
         return await request;
     } catch (error) {
@@ -73,7 +75,7 @@ function newGroup(queue, group, options) {
     return commands;
 }
 
-export class Setup {
+class Setup {
     /** The cluster's feature level as of the last check. */
     knownLevel = 0;
     #link;
@@ -256,3 +258,9 @@ export class Setup {
         }
     }
 }
+
+exports.LEVEL_0_8 = LEVEL_0_8;
+exports.missing = missing;
+exports.REFRESH_MS = REFRESH_MS;
+exports.Setup = Setup;
+exports.unless = unless;

@@ -1,13 +1,15 @@
 // Warns once of calls that succeed, but probably don't do what was meant.
 
+'use strict';
+
 /** @import {NewJob} from './fields.js' */
-import {asMap, hasField} from './fields.js';
-import {unless} from './setup.js';
+const {asMap, hasField} = require('./fields.js');
+const {unless} = require('./setup.js');
 
 const MAX_QUEUES = 10_000;
 const MAX_GROUPS = 10;
 
-export class Warnings {
+class Warnings {
     #link;
     #setup;
     /** For each queue, the ORDERBY fields that no job has lacked yet. @type {Map<string, Set<string>>} */
@@ -84,3 +86,5 @@ export class Warnings {
         }
     }
 }
+
+exports.Warnings = Warnings;

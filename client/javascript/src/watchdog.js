@@ -1,12 +1,14 @@
 // Cancels the handlers whose time is over. It does no I/O, so a silent node does not delay it.
 
-import {setTimeout as sleep} from 'node:timers/promises';
-import {JobsError} from './errors.js';
-import {TICK_MS} from './renewer.js';
+'use strict';
+
+const {setTimeout: sleep} = require('node:timers/promises');
+const {JobsError} = require('./errors.js');
+const {TICK_MS} = require('./renewer.js');
 
 /** @typedef {{concurrency: number, timeLimit: number, failWhenHung: boolean, gracePeriod: number}} Limits */
 
-export class Watchdog {
+class Watchdog {
     hasGivenUp = false;
     #ledger;
     #policies;
@@ -59,3 +61,5 @@ export class Watchdog {
         }
     }
 }
+
+exports.Watchdog = Watchdog;

@@ -1,18 +1,20 @@
 // Runs handlers, and closes in order.
 
+'use strict';
+
 /** @import * as api from '../api.js' */
-import {JobsError, kindOf} from './errors.js';
-import {checkOptions, millis, refuseExtra} from './fields.js';
-import {isInHandler, JobRun} from './job-run.js';
-import {Ledger} from './ledger.js';
-import {Policies} from './policies.js';
-import {Receiver} from './receiver.js';
+const {JobsError, kindOf} = require('./errors.js');
+const {checkOptions, millis, refuseExtra} = require('./fields.js');
+const {isInHandler, JobRun} = require('./job-run.js');
+const {Ledger} = require('./ledger.js');
+const {Policies} = require('./policies.js');
+const {Receiver} = require('./receiver.js');
 
 // When the steps of closing end, after the grace period.
 const HANDLERS_END_MS = 2000;
-export const CLOSING_END_MS = 4500;
+const CLOSING_END_MS = 4500;
 
-export const DEFAULT_GRACE_MS = 20_000;
+const DEFAULT_GRACE_MS = 20_000;
 
 /** @param {api.WorkerOptions} options */
 function withDefaults(options) {
@@ -29,7 +31,7 @@ function withDefaults(options) {
 }
 
 /** @implements {api.Worker} */
-export class Worker {
+class Worker {
     /** @type {PromiseWithResolvers<void>} */
     #end = Promise.withResolvers();
     ended = this.#end.promise;
@@ -166,3 +168,7 @@ export class Worker {
         this.#end.resolve();
     }
 }
+
+exports.CLOSING_END_MS = CLOSING_END_MS;
+exports.DEFAULT_GRACE_MS = DEFAULT_GRACE_MS;
+exports.Worker = Worker;

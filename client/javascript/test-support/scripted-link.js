@@ -1,25 +1,27 @@
 // Lets a test run the library without a node.
 
+'use strict';
+
 /** @import * as api from '../api.js' */
 /** @import {Command} from '../src/fields.js' */
-import assert from 'node:assert/strict';
-import {setTimeout as sleep} from 'node:timers/promises';
-import {Jobs, JobsError} from '../src/index.js';
-import {Link, requireBefore} from '../src/link.js';
+const assert = require('node:assert/strict');
+const {setTimeout: sleep} = require('node:timers/promises');
+const {Jobs, JobsError} = require('../src/index.js');
+const {Link, requireBefore} = require('../src/link.js');
 
-export const FIELDS = {to: 'ada'};
-export const REPORTS = 'XACK|XNACK|MULTI';
-export const LOST_REPLY = new JobsError('UNCERTAIN no reply');
-export const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
+const FIELDS = {to: 'ada'};
+const REPORTS = 'XACK|XNACK|MULTI';
+const LOST_REPLY = new JobsError('UNCERTAIN no reply');
+const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
 
 /** @type {api.Handler} */
-export const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
+const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
 
 /** @param {string} queue @param {string} id */
-export const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
+const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
 
 /** @param {() => boolean} condition */
-export async function until(condition) {
+async function until(condition) {
     const deadline = performance.now() + 20_000;
     while (!condition()) {
         assert.ok(performance.now() < deadline, 'the condition has not come true');
@@ -136,7 +138,7 @@ class ScriptedLink {
  * Gives a test a client on a scripted link.
  * @param {import('node:test').TestContext} t
  */
-export function scripted(t) {
+function scripted(t) {
     const link = new ScriptedLink();
     t.mock.method(Link.prototype, 'pipeline', link.pipeline.bind(link));
     /** @type {string[]} */
@@ -168,3 +170,12 @@ export function scripted(t) {
 
     return {link, jobs, mail, logged, outcomes, newWorker, reportsOf};
 }
+
+exports.delivery = delivery;
+exports.FIELDS = FIELDS;
+exports.LOST_REPLY = LOST_REPLY;
+exports.RELEASED = RELEASED;
+exports.REPORTS = REPORTS;
+exports.scripted = scripted;
+exports.until = until;
+exports.wait = wait;

@@ -1,7 +1,9 @@
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {Job, JobsError} from '../src/index.js';
-import {delivery, FIELDS, RELEASED, scripted, until} from '../test-support/scripted-link.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {Job, JobsError} = require('../src/index.js');
+const {delivery, FIELDS, RELEASED, scripted, until} = require('../test-support/scripted-link.js');
 
 const FULL = new JobsError('EXECABORT Transaction discarded because of: OOM no room');
 

@@ -1,10 +1,12 @@
 // Runs ledger.txt, whose header explains the steps.
 
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {HeldJob} from '../src/held-job.js';
-import {Ledger} from '../src/ledger.js';
-import {sharedLines} from '../test-support/shared-cases.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {HeldJob} = require('../src/held-job.js');
+const {Ledger} = require('../src/ledger.js');
+const {sharedLines} = require('../test-support/shared-cases.js');
 
 class Scenario {
     /** @type {{id: string, signal: AbortSignal}[]} */

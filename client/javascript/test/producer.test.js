@@ -1,8 +1,10 @@
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {Jobs, JobsError} from '../src/index.js';
-import {FIELDS, LOST_REPLY, scripted} from '../test-support/scripted-link.js';
-import {sharedLines} from '../test-support/shared-cases.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {Jobs, JobsError} = require('../src/index.js');
+const {FIELDS, LOST_REPLY, scripted} = require('../test-support/scripted-link.js');
+const {sharedLines} = require('../test-support/shared-cases.js');
 
 const NAME = 4;
 const ID = 5;

@@ -1,7 +1,9 @@
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {Reject, Retry} from '../src/index.js';
-import {failure} from '../src/outcome.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {Reject, Retry} = require('../src/index.js');
+const {failure} = require('../src/outcome.js');
 
 /** @param {unknown} error */
 const reasonOf = error => String(failure(error).report?.reason);

@@ -1,9 +1,11 @@
 // A worker's reads, reports and renewals.
 
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {JobsError, Postpone, Reject, Retry} from '../src/index.js';
-import {delivery, FIELDS, LOST_REPLY, REPORTS, scripted, until, wait} from '../test-support/scripted-link.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {JobsError, Postpone, Reject, Retry} = require('../src/index.js');
+const {delivery, FIELDS, LOST_REPLY, REPORTS, scripted, until, wait} = require('../test-support/scripted-link.js');
 
 test('a success is acknowledged', async t => {
     const {link, reportsOf} = scripted(t);

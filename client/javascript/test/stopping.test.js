@@ -1,8 +1,10 @@
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {setTimeout as sleep} from 'node:timers/promises';
-import {JobsError} from '../src/index.js';
-import {delivery, FIELDS, RELEASED, scripted, wait} from '../test-support/scripted-link.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {setTimeout: sleep} = require('node:timers/promises');
+const {JobsError} = require('../src/index.js');
+const {delivery, FIELDS, RELEASED, scripted, wait} = require('../test-support/scripted-link.js');
 
 const OUTAGE = new JobsError('NOLEADER none');
 

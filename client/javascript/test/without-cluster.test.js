@@ -1,6 +1,8 @@
-import assert from 'node:assert/strict';
-import {test} from 'node:test';
-import {asJson, Job, Jobs} from '../src/index.js';
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {asJson, Job, Jobs} = require('../src/index.js');
 
 test('values are converted', async () => {
     const job = Job.of({text: 'é', raw: Uint8Array.of(255), number: 2, big: 2n ** 64n, flag: true}, 3);
