@@ -3,8 +3,63 @@
 /** Text is stored as UTF-8, bytes as they are, and a number or a boolean as its text. Other values are refused. */
 export type Fields = Readonly<Record<string, string | Uint8Array | number | bigint | boolean>>;
 
+/** Also accepts a value whose type is an interface or a class, which TypeScript does not take as {@link Fields}. */
+export type FieldsOf<F> = Fields | (F & {readonly [K in keyof F as K]: Fields[string]} & Record<string, any>);
+
 /** Returns the fields of a job with this payload, which {@link Job.json} reads. */
 export function asJson(payload: unknown): {data: string};
+
+export interface JobTypeOptions<T> {
+    /** Computes further fields, such as the one for orderBy. */
+    fields?: (payload: T) => Fields;
+    /**
+     * Checks the parsed JSON, and restores values such as dates, as a zod schema's parse does. The sender calls it too.
+     */
+    parse?: (json: unknown) => T;
+}
+
+/** A kind of job. Its name is stored in the field job-type, and its payload as JSON in the field data. */
+export class JobType<T> {
+    constructor(name: string, options?: JobTypeOptions<T>);
+    readonly name: string;
+    /**
+     * Returns the fields for any call that sends. It refuses a value that JSON would lose, such as a Map or NaN, and
+     * one that it would change, such as a Date, unless the type has `parse`.
+     */
+    job(payload: T): Fields;
+    payload(job: Job): T;
+}
+
+/**
+ * Chooses a handler by the job's type. A job without a handler, or with a payload that does not fit, fails its attempt.
+ */
+export class JobRouter {
+    /** A type can have only one handler. */
+    on<T>(type: JobType<T>, handler: (payload: T, job: Job) => unknown): this;
+    /** Sets the handler of all other jobs, with or without a type. */
+    otherwise(handler: Handler): this;
+    /** The router as a function, for a test or another handler. */
+    readonly handle: (job: Job) => Promise<void>;
+}
+
+/** A job that is about to be sent. */
+export interface OutgoingJob {
+    readonly queue: string;
+    /** A copy, which middleware may change before it calls next. */
+    readonly fields: Record<string, Fields[string]>;
+}
+
+/** Wraps sending and running. Each method must await or return `next()` once, or throw. */
+export interface Middleware {
+    /**
+     * Runs once for each job in its sender's context, but not for repeat. For sendAll and follow-ups, `next` only
+     * validates the job, which is sent later. The sender gets the error of `next` even if this catches it. For a
+     * follow-up, an error of this method fails the attempt after the handler has ended.
+     */
+    send?(job: OutgoingJob, next: () => Promise<void>): unknown;
+    /** If this catches the handler's error and returns, the job is done, unless the handler was canceled. */
+    run?(job: Job, next: () => Promise<void>): unknown;
+}
 
 /** The servers, the user and the TLS files default to the variables that the CLI reads, such as QUORUMLOG_SERVERS. */
 export interface ConnectionOptions {
@@ -20,6 +75,8 @@ export interface ConnectionOptions {
     timeout?: number;
     /** The default is the console. */
     logger?: Record<'info' | 'warn' | 'error', (message: string, error?: unknown) => void>;
+    /** The first one is outermost. */
+    middleware?: readonly Middleware[];
 }
 
 export interface QueueOptions {
@@ -70,6 +127,18 @@ export interface ScheduledJob {
     skippedRuns?: number;
 }
 
+export interface JobCounts {
+    /** The jobs that wait for their time, including recurring ones. */
+    scheduled: number;
+    /** The jobs that wait for a worker. */
+    ready: number;
+    running: number;
+    /** The failed and postponed jobs that wait for their next run. */
+    retrying: number;
+    /** Queues or groups that share a dead-letter stream each count all of it. */
+    dead: number;
+}
+
 export interface WorkerOptions {
     /** How many jobs run at once, by default 1. */
     concurrency?: number;
@@ -91,6 +160,11 @@ export interface WorkerOptions {
 export class Jobs {
     constructor(options?: ConnectionOptions);
     /** Creates what a queue lacks. It never changes what exists, and logs a difference instead. */
+    declare(name: string, options?: QueueOptions & {lazy?: false}): Promise<Queue>;
+    /** Returns the queue at once, and not as a promise. This client declares it at the first use of its name. */
+    declare(name: string, options: QueueOptions & {lazy: true}): Queue;
+    declare(name: string, options: QueueOptions & {lazy: boolean}): Queue | Promise<Queue>;
+    // ReturnType and mocks use the last signature.
     declare(name: string, options?: QueueOptions): Promise<Queue>;
     /** Opens a queue without creating anything. A worker needs the group only if the stream has several. */
     queue(name: string, group?: string): Queue;
@@ -103,6 +177,39 @@ export class Jobs {
     close(): Promise<void>;
 }
 
+/** A job that a {@link TestJobs} holds. */
+export interface RecordedJob {
+    queue: string;
+    job: Job;
+    /** The job's fields as text, for a comparison. */
+    fields: Record<string, string>;
+    dueAt: Date | undefined;
+    key: string | undefined;
+    /** The rule of a recurring job, without its overlap. */
+    rule: string | undefined;
+}
+
+export interface TestJobs extends Jobs {}
+
+/**
+ * Stands in for {@link Jobs} in a test, and records jobs instead of sending them. Its workers run nothing. It has no
+ * rates or retries, and accepts what only a node refuses, such as a wrong cron rule or a missing queue.
+ */
+export class TestJobs {
+    constructor(options?: Pick<ConnectionOptions, 'middleware'>);
+    /** Lists the jobs that have not been run, replaced or canceled, in the order of sending. */
+    recorded(queue: string | Queue): RecordedJob[];
+    /** Makes one more send reject with a {@link SendError}, by default of the kind unavailable. */
+    failNextSend(kind?: ErrorKind): void;
+    /**
+     * Removes and runs the jobs that are due now or by that time, including new follow-ups, and returns their number.
+     * It rejects with a handler's first error. Recurring jobs never run.
+     */
+    drain(queue: string | Queue, handler: Handler | JobRouter, until?: Date): Promise<number>;
+    /** Forgets all jobs, the IDs of sendOnce, and the calls of failNextSend. */
+    clear(): void;
+}
+
 /**
  * A method that sends resolves once a majority of the nodes has the job. It retries through a failover without adding
  * the job twice, and rejects with a {@link SendError} after the timeout.
@@ -111,21 +218,21 @@ export interface Queue {
     readonly name: string;
     readonly group?: string;
     /** Adds a job, and returns its ID. */
-    send(fields: Fields): Promise<string>;
+    send<F extends object>(fields: FieldsOf<F>): Promise<string>;
     /** Adds jobs in their order, which is much faster than one by one. */
-    sendAll(jobs: Iterable<Fields>): Promise<string[]>;
+    sendAll<F extends object>(jobs: Iterable<FieldsOf<F>>): Promise<string[]>;
     /**
      * Adds a job, unless any process has recently sent one with this ID. The queue remembers it for its IDMP-DURATION,
      * by default 100 seconds, at a cost of 137 bytes of the nodes' table-bytes.
      */
-    sendOnce(deduplicationId: string, fields: Fields): Promise<string>;
+    sendOnce<F extends object>(deduplicationId: string, fields: FieldsOf<F>): Promise<string>;
     /** Adds a job after a delay, by the cluster's clock. It gets another ID then. */
-    sendIn(delay: number, fields: Fields): Promise<string>;
-    sendAt(time: Date, fields: Fields): Promise<string>;
+    sendIn<F extends object>(delay: number, fields: FieldsOf<F>): Promise<string>;
+    sendAt<F extends object>(time: Date, fields: FieldsOf<F>): Promise<string>;
     /** Adds a job at a time or after a delay, and replaces the job with this key if that still waits. */
-    schedule(key: string, when: Date | number, fields: Fields): Promise<void>;
+    schedule<F extends object>(key: string, when: Date | number, fields: FieldsOf<F>): Promise<void>;
     /** Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run. */
-    repeat(key: string, rule: Rule, fields: Fields): Promise<void>;
+    repeat<F extends object>(key: string, rule: Rule, fields: FieldsOf<F>): Promise<void>;
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one.
@@ -136,6 +243,8 @@ export interface Queue {
      * run.
      */
     scheduled(most: number): Promise<ScheduledJob[]>;
+    /** Counts the jobs by state. It needs the right to read the queue, its scheduled jobs and its dead letters. */
+    counts(): Promise<JobCounts>;
 }
 
 /** Resolving finishes the job, and rejecting fails it; see {@link Retry}, {@link Postpone} and {@link Reject}. */
@@ -154,9 +263,9 @@ export interface Worker {
     /** Why it has failed or waits. */
     readonly problem: string | undefined;
     /** Starts it in the background. It rejects if the cluster answers, and a queue is not usable. */
-    start(handler: Handler): Promise<Worker>;
+    start(handler: Handler | JobRouter): Promise<Worker>;
     /** Runs it until SIGTERM, SIGINT or close, and rejects if it fails. */
-    run(handler: Handler): Promise<void>;
+    run(handler: Handler | JobRouter): Promise<void>;
     /**
      * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back
      * those that stop. It resolves at most five seconds later, even in an outage. In a handler, it does not wait.
@@ -169,6 +278,8 @@ export interface Job {
     readonly queue: string;
     readonly id: string;
     readonly fields: Record<string, Uint8Array>;
+    /** The name of its {@link JobType}, if it has one. */
+    readonly type?: string | undefined;
     /** The key and the time with which it was scheduled. */
     readonly key: string | undefined;
     readonly dueAt: Date | undefined;
@@ -191,12 +302,12 @@ export interface Job {
      * Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. It
      * throws beyond 19,999 follow-ups or 10 MiB.
      */
-    followUp(queue: string, fields: Fields, options?: {delay?: number}): void;
+    followUp<F extends object>(queue: string, fields: FieldsOf<F>, options?: {delay?: number}): void;
 }
 
 export const Job: {
     /** Returns a job with which a test can call a handler without a cluster. */
-    of(fields: Fields, attempt?: number): Job;
+    of<F extends object>(fields: FieldsOf<F>, attempt?: number): Job;
 };
 
 export interface JobResult {

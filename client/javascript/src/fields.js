@@ -10,6 +10,7 @@
 
 const TIME = 'job-at';
 const KEY = 'job-key';
+const TYPE = 'job-type';
 
 /** @param {unknown} payload */
 const asJson = payload => ({data: JSON.stringify(payload)});
@@ -67,11 +68,16 @@ function required(name) {
     return name;
 }
 
-/** @param {import('../api.js').Fields} fields @returns {[string, Buffer][]} */
-function encode(fields) {
+/** @param {unknown} fields */
+function checkObject(fields) {
     if (Object.prototype.toString.call(fields) !== '[object Object]') {
         throw new TypeError('the fields of a job must be an object; see asJson');
     }
+}
+
+/** @param {import('../api.js').Fields} fields @returns {[string, Buffer][]} */
+function encode(fields) {
+    checkObject(fields);
     return Object.entries(fields).map(([name, value]) => {
         if (name === TIME || name === KEY) {
             throw new TypeError(`the field name ${name} is reserved`);
@@ -147,6 +153,7 @@ function addCommand(job, ...options) {
 exports.addCommand = addCommand;
 exports.asJson = asJson;
 exports.asMap = asMap;
+exports.checkObject = checkObject;
 exports.checkOptions = checkOptions;
 exports.encode = encode;
 exports.hasField = hasField;
@@ -158,4 +165,5 @@ exports.scheduledStream = scheduledStream;
 exports.streamOf = streamOf;
 exports.TIME = TIME;
 exports.timeText = timeText;
+exports.TYPE = TYPE;
 exports.withUnits = withUnits;

@@ -3,22 +3,30 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
+const {ClusterBackend} = require('./cluster-backend.js');
 const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
-const {asJson, checkOptions, refuseExtra} = require('./fields.js');
+const {asJson} = require('./fields.js');
 const {Job} = require('./job.js');
+const {JobRouter} = require('./job-router.js');
 const {isInHandler} = require('./job-run.js');
+const {JobType} = require('./job-type.js');
 const {Link} = require('./link.js');
+const {MiddlewareChain} = require('./middleware.js');
 const {Producer} = require('./producer.js');
 const {Queue} = require('./queue.js');
+const {checkNames, checkQueueOptions} = require('./queue-options.js');
 const {readSettings} = require('./settings.js');
 const {Setup} = require('./setup.js');
-const {CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker.js');
+const {TestJobs} = require('./testing.js');
+const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker.js');
 
 /** @implements {api.Jobs} */
 class Jobs {
     #link;
     #setup;
     #producer;
+    #backend;
+    #middleware;
     /** @type {Set<Worker>} */
     #workers = new Set();
 
@@ -27,35 +35,42 @@ class Jobs {
         this.#link = new Link(readSettings(options));
         this.#setup = new Setup(this.#link);
         this.#producer = new Producer(this.#link, this.#setup);
+        this.#backend = new ClusterBackend(this.#link, this.#setup, this.#producer);
+        this.#middleware = new MiddlewareChain(options.middleware);
+    }
+
+    /** @param {string} name @param {api.QueueOptions & {lazy?: boolean}} options @returns {any} */
+    declare(name, options = {}) {
+        if (!options?.lazy) {
+            return this.#declareNow(name, options);
+        }
+        checkQueueOptions(options);
+        const queue = this.queue(name, options.group);
+        this.#setup.declareLater(name, options);
+        return queue;
     }
 
     /** @param {string} name @param {api.QueueOptions} options */
-    async declare(name, options = {}) {
-        checkOptions(options, 'group timeout backoff attempts maxInFlight strictOrder orderBy rate');
+    async #declareNow(name, options) {
+        checkNames(options);
         const queue = this.queue(name, options.group);
-        await this.#link.retry(() => this.#setup.declare(name, options));
+        await this.#link.retry(async () => {
+            await this.#setup.lazyQueues.declare(name);
+            await this.#setup.declare(name, options);
+        });
         return queue;
     }
 
     /** @param {string} name @param {string} [group] */
     queue(name, group) {
-        if (typeof group === 'object') {
-            refuseExtra([group], 'pass the options to declare');
-        }
-        return new Queue(name, group, this.#link, this.#setup, this.#producer);
+        return new Queue(name, group, this.#backend, this.#middleware);
     }
 
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
-        if (typeof options !== 'object') {
-            throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
-        }
-        refuseExtra(extra, 'pass the handler to start or run');
-        const all = [queues].flat();
-        if (!all.length || !all.every(queue => queue instanceof Queue)) {
-            throw new TypeError('a worker needs one or more results of queue() or await declare()');
-        }
-        const worker = new Worker(all, options, this.#link.settings, this.#setup, this.#producer.warnings);
+        const all = checkedQueues(queues, options, extra);
+        const parts = {setup: this.#setup, warnings: this.#producer.warnings, middleware: this.#middleware};
+        const worker = new Worker(all, options, this.#link.settings, parts);
         this.#workers.add(worker);
         void worker.ended.then(() => this.#workers.delete(worker));
         return worker;
@@ -79,11 +94,15 @@ class Jobs {
     }
 }
 
+// Node.js finds the names for `import` only in plain assignments like these.
 exports.asJson = asJson;
 exports.Job = Job;
+exports.JobRouter = JobRouter;
 exports.Jobs = Jobs;
 exports.JobsError = JobsError;
+exports.JobType = JobType;
 exports.Postpone = Postpone;
 exports.Reject = Reject;
 exports.Retry = Retry;
 exports.SendError = SendError;
+exports.TestJobs = TestJobs;

@@ -28,11 +28,10 @@ const FATES = {
 class JobRun {
     /** Names the streams that the follow-ups of a deferred run go to. */
     targets = '';
-    context = new HandlerContext();
     #held;
     #receiver;
     #listener;
-    #warnings;
+    #client;
     #duration = 0;
     /** Whether a transaction with its follow-ups got no reply. */
     #mayBeStored = false;
@@ -41,13 +40,14 @@ class JobRun {
      * @param {import('./held-job.js').HeldJob} held
      * @param {import('./receiver.js').Receiver} receiver
      * @param {api.WorkerOptions['onResult']} listener
-     * @param {import('./warnings.js').Warnings} warnings
+     * @param {import('./worker.js').ClientParts} client
      */
-    constructor(held, receiver, listener, warnings) {
+    constructor(held, receiver, listener, client) {
         this.#held = held;
         this.#receiver = receiver;
         this.#listener = listener;
-        this.#warnings = warnings;
+        this.#client = client;
+        this.context = new HandlerContext(client.middleware);
         this.job = new Job(held.queue, held.id, held.fields, () => this.#attempt(), this.context);
     }
 
@@ -67,6 +67,10 @@ class JobRun {
         let ending = {outcome: 'done', report: COMPLETE};
         try {
             await currentHandler.run(this.context, handler, this.job);
+            if (this.context.followUps.usesMiddleware) {
+                this.context.hasEnded = true;
+                await this.context.followUps.awaitMiddleware();
+            }
         } catch (error) {
             ending = this.#failure(error);
         }
@@ -133,7 +137,15 @@ class JobRun {
         const {jobs} = this.context.followUps;
         const acknowledgment = ['XACK', held.queue, receiver.policies.group, 'IFOWNER', held.consumer, held.id];
         const additions = jobs.map(job => addCommand(job));
+        const {lazyQueues} = this.#client.setup;
+        let isSent = false;
         try {
+            for (const {queue} of jobs) {
+                if (lazyQueues.has(queue)) {
+                    await lazyQueues.declare(queue);
+                }
+            }
+            isSent = true;
             await receiver.transactions.transaction([acknowledgment, ...additions]);
         } catch (error) {
             if (receiver.hasEnded) {
@@ -145,10 +157,10 @@ class JobRun {
             if (!isRetriable(error)) {
                 return failure(error);
             }
-            this.#mayBeStored ||= hasCode(error, 'UNCERTAIN');
+            this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
             throw error;
         }
-        await this.#warnings.onAdded(jobs);
+        await this.#client.warnings.onAdded(jobs);
         return {outcome: 'done'};
     }
 

@@ -3,14 +3,18 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {checkOptions, encode, KEY, required, TIME, timeText} = require('./fields.js');
+const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {FollowUps} = require('./follow-ups.js');
 
 /** What a job shares with its worker. */
 class HandlerContext {
-    followUps = new FollowUps();
     hasEnded = false;
     controller = new AbortController();
+
+    /** @param {import('./middleware.js').MiddlewareChain} [middleware] */
+    constructor(middleware) {
+        this.followUps = new FollowUps(middleware);
+    }
 }
 
 /** @implements {api.Job} */
@@ -28,6 +32,7 @@ class Job {
         this.queue = queue;
         this.id = id;
         this.fields = fields;
+        this.type = fields[TYPE]?.toString();
         this.key = key?.toString();
         this.dueAt = time && /^\d{13,14}$/.test(time.toString()) ? new Date(Number(time)) : undefined;
         this.attempt = attempt;
@@ -72,7 +77,7 @@ class Job {
             throw new Error(`the handler of ${this} has ended, so it can't add a follow-up job`);
         }
         const time = options.delay === undefined ? undefined : timeText(options.delay);
-        this.#context.followUps.add({queue: required(queue), fields: encode(fields), time});
+        this.#context.followUps.add(required(queue), fields, time);
     }
 
     toString() {

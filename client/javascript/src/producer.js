@@ -109,12 +109,7 @@ class Producer {
      * @param {NewJob[]} jobs
      * @param {string} [deduplicationId]
      */
-    send(jobs, deduplicationId) {
-        return this.calls.track(this.#sendBatches(jobs, deduplicationId));
-    }
-
-    /** @param {NewJob[]} jobs @param {string} [deduplicationId] */
-    async #sendBatches(jobs, deduplicationId) {
+    async send(jobs, deduplicationId) {
         /** @type {string[]} */
         const ids = [];
         while (ids.length < jobs.length) {

@@ -3,49 +3,50 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {hasCode, SendError} = require('./errors.js');
-const {
-    asMap,
-    checkOptions,
-    encode,
-    refuseExtra,
-    required,
-    scheduledStream,
-    TIME,
-    timeText,
-    withUnits,
-} = require('./fields.js');
-const {Job} = require('./job.js');
-const {LEVEL_0_8} = require('./setup.js');
+/** @import {NewJob} from './fields.js' */
+const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('./fields.js');
+
+/**
+ * The cluster, or the test client's memory.
+ * @typedef {object} Backend
+ * @property {<T>(call: Promise<T>) => Promise<T>} track makes closing wait for a call
+ * @property {(jobs: NewJob[], deduplicationId?: string) => Promise<string[]>} add
+ * @property {(job: NewJob, overlap?: api.Overlap) => Promise<void>} addRecurring
+ * @property {(queue: string, key: string) => Promise<boolean | null>} cancel
+ * @property {(queue: string, most: number) => Promise<api.ScheduledJob[]>} scheduled
+ * @property {(queue: string, group?: string) => Promise<api.JobCounts>} counts
+ */
 
 const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, sendOnce for an ID, and declare for attempts';
 const OVERLAPS = ['allow', 'skip-if-waiting', 'skip-if-unfinished'];
 
-/** @param {Buffer | undefined} time */
-function ruleOf(time) {
-    const text = String(time);
-    return /^\s*(cron|every)/i.test(text) ? text.replace(/ skip-if-\w+$/, '') : undefined;
-}
-
 /** @implements {api.Queue} */
 class Queue {
-    #link;
-    #setup;
-    #producer;
+    #backend;
+    #middleware;
 
     /**
      * @param {string} name
      * @param {string | undefined} group
-     * @param {import('./link.js').Link} link
-     * @param {import('./setup.js').Setup} setup
-     * @param {import('./producer.js').Producer} producer
+     * @param {Backend} backend
+     * @param {import('./middleware.js').MiddlewareChain} middleware
      */
-    constructor(name, group, link, setup, producer) {
+    constructor(name, group, backend, middleware) {
+        if (typeof group === 'object') {
+            refuseExtra([group], 'pass the options to declare');
+        }
         this.name = required(name);
         this.group = group;
-        this.#link = link;
-        this.#setup = setup;
-        this.#producer = producer;
+        this.#backend = backend;
+        this.#middleware = middleware;
+    }
+
+    /**
+     * For code that stores a queue's jobs elsewhere first.
+     * @param {Queue} queue
+     */
+    static middlewareOf(queue) {
+        return queue.#middleware;
     }
 
     /** @param {api.Fields} fields @param {unknown[]} extra */
@@ -57,19 +58,29 @@ class Queue {
     /** @param {Iterable<api.Fields>} jobs @param {unknown[]} extra */
     async sendAll(jobs, ...extra) {
         refuseExtra(extra, NO_OPTIONS);
-        return this.#producer.send([...jobs].map(fields => ({queue: this.name, fields: encode(fields)})));
+        return this.#backend.track(this.#addAll([...jobs]));
+    }
+
+    /**
+     * The jobs share their requests, so each one's middleware ends before any is sent.
+     * @param {api.Fields[]} jobs
+     */
+    async #addAll(jobs) {
+        const queue = this.name;
+        const encoded = this.#middleware.wrapsSends ? await this.#middleware.applyToAll(queue, jobs) : jobs.map(encode);
+        return this.#backend.add(encoded.map(fields => ({queue, fields})));
     }
 
     /** @param {string} deduplicationId @param {api.Fields} fields @param {unknown[]} extra */
     async sendOnce(deduplicationId, fields, ...extra) {
         refuseExtra(extra, NO_OPTIONS);
-        return (await this.#producer.send([{queue: this.name, fields: encode(fields)}], required(deduplicationId)))[0];
+        return this.#add(fields, {deduplicationId: required(deduplicationId)});
     }
 
     /** @param {number} delay @param {api.Fields} fields @param {unknown[]} extra */
     async sendIn(delay, fields, ...extra) {
         refuseExtra(extra, NO_OPTIONS);
-        return this.#add(fields, timeText(delay));
+        return this.#add(fields, {time: timeText(delay)});
     }
 
     /** @param {Date} time @param {api.Fields} fields @param {unknown[]} extra */
@@ -78,13 +89,13 @@ class Queue {
         if (!(time instanceof Date)) {
             throw new TypeError('sendAt needs a Date; for a delay, use sendIn');
         }
-        return this.#add(fields, timeText(time));
+        return this.#add(fields, {time: timeText(time)});
     }
 
     /** @param {string} key @param {Date | number} when @param {api.Fields} fields @param {unknown[]} extra */
     async schedule(key, when, fields, ...extra) {
         refuseExtra(extra, NO_OPTIONS);
-        await this.#add(fields, timeText(when), required(key));
+        await this.#add(fields, {time: timeText(when), key: required(key)});
     }
 
     /** @param {string} key @param {api.Rule} rule @param {api.Fields} fields @param {unknown[]} extra */
@@ -95,74 +106,32 @@ class Queue {
             throw new TypeError(`the overlap must be one of ${OVERLAPS.join(', ')}, not ${rule.overlap}`);
         }
         const time = 'every' in rule ? `every ${withUnits(rule.every)}` : `cron ${rule.cron} ${rule.zone ?? ''}`;
+        // This skips the middleware, because all runs would share what it adds, such as one trace.
         const job = {queue: this.name, fields: encode(fields), time, key: required(key)};
-        await this.#producer.calls.track(this.#addRecurring(job, rule.overlap));
+        await this.#backend.track(this.#backend.addRecurring(job, rule.overlap));
     }
 
-    /** @param {import('./fields.js').NewJob} job @param {api.Overlap} [chosen] */
-    async #addRecurring(job, chosen) {
-        let overlap;
-        try {
-            overlap = await this.#link.retry(() => this.#setup.overlap(chosen));
-        } catch (error) {
-            throw new SendError(error, [], 0);
-        }
-        const time = overlap === 'allow' ? job.time : `${job.time} ${overlap}`;
-        await this.#producer.send([{...job, time}]);
-    }
-
-    /** @param {api.Fields} fields @param {string} [time] @param {string} [key] */
-    async #add(fields, time, key) {
-        return (await this.#producer.send([{queue: this.name, fields: encode(fields), time, key}]))[0];
+    /** @param {api.Fields} fields @param {{time?: string, key?: string, deduplicationId?: string}} options */
+    async #add(fields, {time, key, deduplicationId} = {}) {
+        const queue = this.name;
+        /** @param {NewJob['fields']} encoded */
+        const add = encoded => this.#backend.add([{queue, fields: encoded, time, key}], deduplicationId);
+        const [id] = await this.#backend.track(this.#middleware.send(queue, fields, add));
+        return id;
     }
 
     /** @param {string} key */
     cancel(key) {
-        return this.#producer.calls.track(this.#cancel(key));
-    }
-
-    /** @param {string} key */
-    async #cancel(key) {
-        let isUncertain = false;
-        await this.#link.retry(() => this.#setup.checked(this.name, true));
-        /** @param {Error} error */
-        const onFailure = error => {
-            isUncertain ||= hasCode(error, 'UNCERTAIN');
-        };
-        const attempt = () => this.#link.call('XCANCEL', scheduledStream(this.name), required(key));
-        const count = await this.#link.retry(attempt, {onFailure});
-        if (count > 0) {
-            return true;
-        }
-        this.#producer.warnings.onNothingCanceled(this.name, key);
-        return isUncertain ? null : false;
+        return this.#backend.track(this.#backend.cancel(this.name, key));
     }
 
     /** @param {number} most */
-    async scheduled(most) {
-        await this.#link.retry(() => this.#setup.checked(this.name, true));
-        const stream = scheduledStream(this.name);
-        const found = new Map();
-        let cursor = '0';
-        const options = this.#setup.knownLevel >= LEVEL_0_8 ? ['FULL'] : [];
-        do {
-            const count = Math.min(100, most - found.size);
-            const command = ['XINFO', 'SCHEDULED', stream, count, 'CURSOR', cursor, ...options];
-            const [next, page] = await this.#link.ask(...command);
-            for (const [id, time, skippedRuns = 0] of page) {
-                for (const [, words] of await this.#link.ask('XRANGE', stream, id, id)) {
-                    const stored = asMap(words);
-                    found.set(String(id), {
-                        job: new Job(this.name, String(id), stored, async () => 0),
-                        nextRun: time === null ? undefined : new Date(time),
-                        rule: ruleOf(stored[TIME]),
-                        skippedRuns,
-                    });
-                }
-            }
-            cursor = String(next);
-        } while (cursor !== '0' && found.size < most);
-        return [...found.values()];
+    scheduled(most) {
+        return this.#backend.scheduled(this.name, most);
+    }
+
+    counts() {
+        return this.#backend.counts(this.name, this.group);
     }
 }
 

@@ -21,7 +21,7 @@ function address(text) {
 
 /** @param {import('../api.js').ConnectionOptions} options */
 function readSettings(options) {
-    checkOptions(options, 'servers user password tlsCa tlsCert tlsKey timeout logger');
+    checkOptions(options, 'servers user password tlsCa tlsCert tlsKey timeout logger middleware');
     /** @param {string} name */
     const variable = name => process.env[`QUORUMLOG_${name}`] || undefined;
     const {user = variable('USER'), password = variable('PASSWORD'), tlsCa = variable('TLS_CA'), tlsCert = variable('TLS_CERT'), tlsKey = variable('TLS_KEY')} = options;

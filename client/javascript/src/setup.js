@@ -6,6 +6,8 @@
 /** @import {QueueOptions} from '../api.js' */
 const {hasCode, JobsError} = require('./errors.js');
 const {asMap, KEY, scheduledStream, TIME} = require('./fields.js');
+const {LazyQueues} = require('./lazy-queues.js');
+const {checkOrder} = require('./queue-options.js');
 
 /**
  * What a worker must know of a group.
@@ -60,9 +62,7 @@ function newGroup(queue, group, options) {
         policy.push('MAXPENDING', maxInFlight);
     }
     if (options.strictOrder === false) {
-        if (maxInFlight === undefined || orderBy !== undefined) {
-            throw new JobsError('turning strictOrder off needs maxInFlight, and excludes orderBy');
-        }
+        checkOrder(options);
         policy.push('UNORDERED');
     }
     if (orderBy !== undefined) {
@@ -78,6 +78,7 @@ function newGroup(queue, group, options) {
 class Setup {
     /** The cluster's feature level as of the last check. */
     knownLevel = 0;
+    lazyQueues = new LazyQueues((queue, options) => this.declare(queue, options));
     #link;
     /**
      * Concurrent sends share one request, and so keep their order.
@@ -112,6 +113,7 @@ class Setup {
 
     /** @param {string} stream @param {string} queue */
     async #check(stream, queue) {
+        await this.lazyQueues.declare(queue);
         await this.#checkLevel();
         const config = await this.#config(stream);
         if (!config) {
@@ -123,8 +125,12 @@ class Setup {
         return config;
     }
 
-    /** @param {string} queue @param {string} [namedGroup] @returns {Promise<Policy>} */
-    async policy(queue, namedGroup) {
+    /**
+     * Checks a queue, and returns the named group, or else its only one.
+     * @param {string} queue
+     * @param {string} [namedGroup]
+     */
+    async group(queue, namedGroup) {
         await this.checked(queue, false);
         const groups = namedGroup ? [namedGroup] : await this.groups(queue);
         if (groups.length === 0) {
@@ -133,13 +139,26 @@ class Setup {
         if (groups.length > 1) {
             throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
         }
-        const words = await this.#link.call('XINFO', 'CONFIG', queue, groups[0]);
+        return groups[0];
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] @returns {Promise<Policy>} */
+    async policy(queue, namedGroup) {
+        const group = await this.group(queue, namedGroup);
+        const words = await this.#link.call('XINFO', 'CONFIG', queue, group);
         const {redeliver, backoff = 0, maxdeliver, maxpending} = asMap(words);
         if (!redeliver || !maxdeliver) {
-            const remedy = `queue create ${queue} --group ${groups[0]} --timeout 30s --attempts 5`;
+            const remedy = `queue create ${queue} --group ${group} --timeout 30s --attempts 5`;
             throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: ${remedy}`);
         }
-        return {queue, group: groups[0], timeout: Number(redeliver), backoff, isLimited: maxpending > 0};
+        return {queue, group, timeout: Number(redeliver), backoff, isLimited: maxpending > 0};
+    }
+
+    /** @param {string} queue @param {QueueOptions} options */
+    declareLater(queue, options) {
+        this.lazyQueues.add(queue, options);
+        this.#known.delete(queue);
+        this.#known.delete(scheduledStream(queue));
     }
 
     /**

@@ -5,16 +5,44 @@
 /** @import * as api from '../api.js' */
 const {JobsError, kindOf} = require('./errors.js');
 const {checkOptions, millis, refuseExtra} = require('./fields.js');
+const {asFunction} = require('./job-router.js');
 const {isInHandler, JobRun} = require('./job-run.js');
 const {Ledger} = require('./ledger.js');
 const {Policies} = require('./policies.js');
+const {Queue} = require('./queue.js');
 const {Receiver} = require('./receiver.js');
+
+/**
+ * What a client shares with its workers.
+ * @typedef {object} ClientParts
+ * @property {import('./setup.js').Setup} setup
+ * @property {import('./warnings.js').Warnings} warnings
+ * @property {import('./middleware.js').MiddlewareChain} middleware
+ */
 
 // When the steps of closing end, after the grace period.
 const HANDLERS_END_MS = 2000;
 const CLOSING_END_MS = 4500;
 
 const DEFAULT_GRACE_MS = 20_000;
+
+/**
+ * Checks the arguments of a client's method `worker`.
+ * @param {api.Queue | readonly api.Queue[]} queues
+ * @param {api.WorkerOptions} options
+ * @param {unknown[]} extra
+ */
+function checkedQueues(queues, options, extra) {
+    if (typeof options !== 'object') {
+        throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
+    }
+    refuseExtra(extra, 'pass the handler to start or run');
+    const all = [queues].flat();
+    if (!all.length || !all.every(queue => queue instanceof Queue)) {
+        throw new TypeError('a worker needs one or more results of queue() or await declare()');
+    }
+    return all;
+}
 
 /** @param {api.WorkerOptions} options */
 function withDefaults(options) {
@@ -40,7 +68,7 @@ class Worker {
     /** @type {Error | undefined} */
     #failure;
     #options;
-    #warnings;
+    #client;
     /** @type {Ledger} */
     #ledger;
     /** @type {Receiver} */
@@ -50,14 +78,13 @@ class Worker {
      * @param {api.Queue[]} queues
      * @param {api.WorkerOptions} options
      * @param {import('./settings.js').Settings} settings
-     * @param {import('./setup.js').Setup} setup
-     * @param {import('./warnings.js').Warnings} warnings
+     * @param {ClientParts} client
      */
-    constructor(queues, options, settings, setup, warnings) {
-        this.#warnings = warnings;
+    constructor(queues, options, settings, client) {
+        this.#client = client;
         this.#options = withDefaults(options);
         this.#ledger = new Ledger(this.#options.concurrency, held => this.#startRun(held), settings.log);
-        const policies = new Policies(setup, queues);
+        const policies = new Policies(client.setup, queues);
         this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, error => this.#fail(error));
     }
 
@@ -82,13 +109,13 @@ class Worker {
         return this.#failure?.message ?? this.#receiver.outages.cause ?? this.#receiver.deferredRuns.problem;
     }
 
-    /** @param {api.Handler} handler @param {unknown[]} extra */
+    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
     async start(handler, ...extra) {
         refuseExtra(extra, 'pass the options to worker');
-        if (typeof handler !== 'function' || this.#handler) {
-            throw new TypeError('a worker needs a function as its handler, and can be started only once');
+        if (this.#handler) {
+            throw new TypeError('a worker can be started only once');
         }
-        this.#handler = handler.bind(this);
+        this.#handler = this.#client.middleware.wrap(asFunction(handler).bind(this));
         try {
             await this.#receiver.start();
         } catch (error) {
@@ -98,7 +125,7 @@ class Worker {
         return this;
     }
 
-    /** @param {api.Handler} handler @param {unknown[]} extra */
+    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
     async run(handler, ...extra) {
         const stop = () => this.stop();
         process.on('SIGTERM', stop);
@@ -134,7 +161,7 @@ class Worker {
     /** @param {import('./held-job.js').HeldJob} held */
     #startRun(held) {
         const handler = /** @type {api.Handler} */ (this.#handler);
-        const run = new JobRun(held, this.#receiver, this.#options.onResult, this.#warnings);
+        const run = new JobRun(held, this.#receiver, this.#options.onResult, this.#client);
         queueMicrotask(() => run.run(handler));
         return run.context.controller;
     }
@@ -169,6 +196,8 @@ class Worker {
     }
 }
 
+exports.checkedQueues = checkedQueues;
 exports.CLOSING_END_MS = CLOSING_END_MS;
 exports.DEFAULT_GRACE_MS = DEFAULT_GRACE_MS;
+exports.withDefaults = withDefaults;
 exports.Worker = Worker;

@@ -137,15 +137,16 @@ class ScriptedLink {
 /**
  * Gives a test a client on a scripted link.
  * @param {import('node:test').TestContext} t
+ * @param {api.Middleware[]} middleware
  */
-function scripted(t) {
+function scripted(t, ...middleware) {
     const link = new ScriptedLink();
     t.mock.method(Link.prototype, 'pipeline', link.pipeline.bind(link));
     /** @type {string[]} */
     const logged = [];
     /** @param {string} message */
     const log = message => logged.push(message);
-    const jobs = new Jobs({servers: '127.0.0.1:1', logger: {info: log, warn: log, error: log}});
+    const jobs = new Jobs({servers: '127.0.0.1:1', logger: {info: log, warn: log, error: log}, middleware});
     t.after(() => jobs.close());
     const mail = jobs.queue('mail');
     /** @type {string[]} */
@@ -158,7 +159,7 @@ function scripted(t) {
 
     /**
      * Runs one job, closes the worker, and returns its reports.
-     * @param {api.Handler} handler
+     * @param {api.Handler | api.JobRouter} handler
      */
     async function reportsOf(handler) {
         link.deliver('1-0');

@@ -1,0 +1,48 @@
+// What an application's compiler must accept and refuse. This file is checked, and never run.
+
+import {type Fields, Job, JobRouter, Jobs, JobType, type Queue, TestJobs} from 'quorumlog';
+
+interface Mail {
+    to: string;
+    urgent?: boolean;
+}
+
+interface Nested {
+    mail: Mail;
+}
+
+const MAIL = new JobType<Mail>('mail');
+
+export function accepted(mail: Mail, fields: Fields) {
+    const jobs: Jobs = new TestJobs();
+    const queue: Queue = jobs.declare('mail', {lazy: true});
+    queue.send(mail);
+    queue.sendAll([mail]);
+    queue.sendAll([{a: 1}, {b: 'x'}, fields, MAIL.job(mail)]);
+    queue.schedule('key', 5, mail);
+    Job.of(mail).followUp('mail', mail);
+    jobs.worker(queue).start(new JobRouter().on(MAIL, payload => payload.to.length));
+}
+
+export function acceptedSinceRelease07(jobs: Jobs, sent: Fields[]): Pick<Queue, 'send'> {
+    const declared: ReturnType<Jobs['declare']> = jobs.declare('mail', JSON.parse('{}'));
+    declared.then(queue => queue.name);
+    return {send: async fields => `${sent.push(fields)} ${fields.to}`};
+}
+
+export function refused(queue: Queue, nested: Nested) {
+    // @ts-expect-error A field can't be an object.
+    queue.send(nested);
+    // @ts-expect-error A field can't be a date.
+    queue.send({at: new Date()});
+    // @ts-expect-error An array has no field names.
+    queue.send(['a']);
+    // @ts-expect-error Neither has a text.
+    queue.send('a');
+    // @ts-expect-error The payload has another type.
+    MAIL.job({to: 1});
+    // @ts-expect-error The handler expects another payload.
+    new JobRouter().on(MAIL, (payload: Nested) => payload);
+    // @ts-expect-error The handler expects more than the payload has.
+    new JobRouter().on(MAIL, (payload: Mail & Nested) => payload);
+}
