@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 from unittest.mock import patch
 
-from quorumlog import Job, Jobs, JobsError, Worker
+from quorumlog import Job, Jobs, JobsError, Middleware, Worker
 from quorumlog._fields import Command
 from quorumlog._link import Link, checked, require_before
 from quorumlog._settings import Settings
@@ -126,8 +126,11 @@ class ScriptedTest(unittest.TestCase):
 
     def setUp(self) -> None:
         self.link = ScriptedLink()
+        self.connect()
+
+    def connect(self, *middleware: Middleware) -> None:
         with patch("quorumlog._jobs.Link", return_value=self.link):
-            self.jobs = Jobs()
+            self.jobs = Jobs(middleware=middleware)
         self.addCleanup(self.jobs.close)
         self.mail = self.jobs.queue("mail")
         self.outcomes: list[str] = []

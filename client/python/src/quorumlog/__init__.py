@@ -9,20 +9,29 @@ A job is added once, and runs at least once, so a handler must be safe to repeat
 of seconds. The library logs to the logger "quorumlog".
 """
 
+from ._counts import JobCounts
 from ._errors import Canceled, ErrorKind, JobsError, Postpone, Reject, Retry, SendError
 from ._fields import as_json
 from ._job import Job, JobResult, ScheduledJob
+from ._job_type import JobType
 from ._jobs import Jobs
+from ._middleware import Middleware, OutgoingJob
 from ._queue import Queue
+from ._router import JobRouter
 from ._worker import Worker
 
 __all__ = [
     "Canceled",
     "ErrorKind",
     "Job",
+    "JobCounts",
     "JobResult",
+    "JobRouter",
+    "JobType",
     "Jobs",
     "JobsError",
+    "Middleware",
+    "OutgoingJob",
     "Postpone",
     "Queue",
     "Reject",

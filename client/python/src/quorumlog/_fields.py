@@ -8,12 +8,14 @@ from datetime import datetime, timedelta
 from typing import Any
 
 Duration = float | timedelta
-Fields = Mapping[str, str | bytes | float | bool]
+Value = str | bytes | float | bool
+Fields = Mapping[str, Value]
 Word = str | bytes | int
 Command = Sequence[Word]
 
 TIME = "job-at"
 KEY = "job-key"
+TYPE = "job-type"
 
 
 def as_json(payload: object) -> dict[str, str]:

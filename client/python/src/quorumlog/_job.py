@@ -1,18 +1,40 @@
 """What a handler and a listener get."""
 
+import inspect
 import json
 import re
 import threading
 from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Literal
 
+from ._awaitables import in_own_thread
 from ._errors import Canceled
-from ._fields import KEY, TIME, Duration, Fields, NewJob, encode, seconds, time_text
+from ._fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
 from ._follow_ups import FollowUps
+from ._middleware import Chain
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
+Handler = Callable[["Job"], object]
+
+_NO_MIDDLEWARE = Chain()
+
+
+def check_handler(handler: object) -> None:
+    if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise TypeError("a handler must not be a generator, because calling one runs nothing; remove its yield")
+
+
+class _CancellationEvent(threading.Event):
+    listener: Callable[[], None] | None = None
+
+    def set(self) -> None:
+        super().set()
+        listener = self.listener
+        if listener is not None:
+            listener()
 
 
 class Job:
@@ -27,11 +49,14 @@ class Job:
         self.id = job_id
         self.fields = {name: value for name, value in stored.items() if name not in (TIME, KEY)}
         self.key = stored[KEY].decode(errors="replace") if KEY in stored else None
-        self.canceled = threading.Event()
+        self._cancellation = _CancellationEvent()
+        self.canceled: threading.Event = self._cancellation
         self._time = stored.get(TIME, b"").decode(errors="replace")
         self._attempt = attempt
         self._follow_ups = FollowUps()
         self._has_ended = False
+        self._chain = _NO_MIDDLEWARE
+        self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 
     @staticmethod
     def of(fields: Fields, attempt: int = 1) -> "Job":
@@ -47,6 +72,11 @@ class Job:
         return json.loads(self.fields["data"])
 
     @property
+    def type(self) -> str | None:
+        """The name of its JobType."""
+        return self.fields[TYPE].decode(errors="replace") if TYPE in self.fields else None
+
+    @property
     def due_at(self) -> datetime | None:
         """The time for which it was scheduled."""
         return utc(int(self._time)) if re.fullmatch(r"\d{13,14}", self._time) else None
@@ -54,6 +84,10 @@ class Job:
     def attempt(self) -> int:
         """Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is not pending."""
         return self._attempt()
+
+    async def aattempt(self) -> int:
+        """Like `attempt`, but it does not block the event loop."""
+        return await in_own_thread(self._attempt)
 
     def sleep(self, duration: Duration = 0) -> None:
         """Waits, and raises Canceled once the run is canceled. A long handler should call this now and then."""
@@ -69,7 +103,8 @@ class Job:
             raise RuntimeError(f"the handler of {self} has ended, so it can't add a follow-up job")
         if not isinstance(queue, str):
             raise TypeError("a follow-up job needs the name of its queue")
-        self._follow_ups.add(NewJob(queue, encode(fields), None if delay is None else time_text(delay)))
+        time = None if delay is None else time_text(delay)
+        self._chain.send(queue, fields, lambda encoded: self._follow_ups.add(NewJob(queue, encoded, time)))
 
     @property
     def follow_ups(self) -> list["Job"]:

@@ -1,18 +1,24 @@
 """The library's entry point."""
 
+import contextvars
 import threading
 import time
 import weakref
 from collections.abc import Callable, Sequence
+from typing import TypeVar
 
+from ._awaitables import awaitable, in_own_thread
 from ._fields import Duration, millis, seconds
 from ._job import JobResult
 from ._link import Link
+from ._middleware import Chain, Middleware
 from ._producer import Producer
 from ._queue import Queue
 from ._settings import Settings
-from ._setup import Setup
+from ._setup import Options, Setup
 from ._worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
+
+_Self = TypeVar("_Self", bound="Jobs")
 
 
 class Jobs:
@@ -20,7 +26,11 @@ class Jobs:
 
     The servers are host:port, or redis:// or rediss:// URLs. They, the user and the TLS files default to the variables
     that the CLI reads, such as QUORUMLOG_SERVERS. During an outage, a call is retried until the timeout.
+
+    The middleware wraps each send and each run, and the first one is outermost.
     """
+
+    _worker_class = Worker
 
     def __init__(
         self,
@@ -32,9 +42,14 @@ class Jobs:
         tls_cert: str | None = None,
         tls_key: str | None = None,
         timeout: Duration = 30,
+        middleware: Sequence[Middleware] = (),
     ) -> None:
         settings = Settings(servers, user=user, password=password, tls_ca=tls_ca, tls_cert=tls_cert, tls_key=tls_key)
-        self._link = Link(settings, seconds(timeout))
+        self._assemble(Link(settings, seconds(timeout)), middleware)
+
+    def _assemble(self, link: Link, middleware: Sequence[Middleware]) -> None:
+        self._link = link
+        self._chain = Chain(middleware)
         self._setup = Setup(self._link)
         self._producer = Producer(self._link, self._setup)
         self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
@@ -51,6 +66,7 @@ class Jobs:
         strict_order: bool = True,
         order_by: str | None = None,
         rate: tuple[int, Duration] | None = None,
+        lazy: bool = False,
     ) -> Queue:
         """Creates what a queue lacks. It never changes what exists, and logs a difference instead.
 
@@ -61,6 +77,8 @@ class Jobs:
 
         A `max_in_flight` of 1 means strict order, so a failed or postponed job stops the queue until its next run. With
         `strict_order=False`, which needs feature level 10, later jobs overtake it.
+
+        With `lazy`, this returns at once, and the client declares the queue when it first uses that name.
         """
         given: dict[str, str | int | None] = {
             "redeliver": None if timeout is None else millis(timeout),
@@ -72,12 +90,24 @@ class Jobs:
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
         options = {option: value for option, value in given.items() if value is not None}
-        self._link.retry(lambda: self._setup.declare(name, group, options))
+        if lazy:
+            self._setup.declare_later(name, group, options)
+        else:
+            self._declare(name, group, options)
         return self.queue(name, group)
+
+    adeclare = awaitable(declare)
+
+    def _declare(self, name: str, group: str | None, options: Options) -> None:
+        def attempt() -> None:
+            self._setup.declare_if_lazy(name)
+            self._setup.declare(name, group, options)
+
+        self._link.retry(attempt)
 
     def queue(self, name: str, group: str | None = None) -> Queue:
         """Opens a queue without creating anything. A worker needs the group only if the stream has several."""
-        return Queue(name, group, self._link, self._setup, self._producer)
+        return Queue(name, group, self._link, self._setup, self._producer, self._chain)
 
     def worker(
         self,
@@ -102,7 +132,8 @@ class Jobs:
             raise ValueError("a worker needs a queue, a concurrency from 1 to 10,000, and no time limit below 0")
         if fail_when_hung and limit is None:
             raise ValueError("fail_when_hung needs a time limit")
-        worker = Worker(queues, concurrency, rotate, limit, max(0, seconds(grace_period)), on_result, fail_when_hung)
+        grace = max(0, seconds(grace_period))
+        worker = self._worker_class(queues, concurrency, rotate, limit, grace, on_result, fail_when_hung)
         self._workers.add(worker)
         return worker
 
@@ -118,14 +149,24 @@ class Jobs:
         for worker in workers:
             worker.stop()
         if is_in_handler():
-            threading.Thread(target=self.close, daemon=False).start()
+            threading.Thread(target=contextvars.Context().run, args=[self.close], daemon=False).start()
             return
         for worker in workers:
             worker.close()
         self._producer.calls.wait(deadline)
         self._link.close()
 
-    def __enter__(self) -> "Jobs":
+    async def aclose(self) -> None:
+        """Like `close`, but the event loop keeps running, so that async handlers can finish."""
+        await in_own_thread(self.close)
+
+    async def __aenter__(self: _Self) -> _Self:
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.aclose()
+
+    def __enter__(self: _Self) -> _Self:
         return self
 
     def __exit__(self, *error: object) -> None:

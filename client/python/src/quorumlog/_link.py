@@ -1,6 +1,7 @@
 """Sends commands to the leader. Only `retry` repeats one that may have run, so callers see every lost reply."""
 
 import contextlib
+import contextvars
 import itertools
 import logging
 import os
@@ -19,6 +20,9 @@ from ._settings import Address, Settings, address
 
 log = logging.getLogger("quorumlog")
 T = TypeVar("T")
+
+# For how many seconds an awaited call has waited for a thread, which counts toward its timeout.
+time_queued = contextvars.ContextVar("time_queued", default=0.0)
 
 # A node that is silent for so many seconds is given up. A greeting has less time, because other nodes may answer.
 _SILENCE = 3.0
@@ -109,7 +113,10 @@ class Link:
 
     def retry(self, attempt: Callable[[], T], on_failure: Callable[[JobsError], object] = lambda error: None) -> T:
         """Repeats an attempt through an outage, until the timeout."""
-        deadline = time.monotonic() + self._timeout
+        queued = time_queued.get()
+        if queued > max(self._timeout, 1):  # With a very short timeout, a call still gets its first attempt.
+            raise JobsError("earlier calls have kept the client busy until the timeout", kind="unavailable")
+        deadline = time.monotonic() + self._timeout - queued
         failures = itertools.count()
         while True:
             try:

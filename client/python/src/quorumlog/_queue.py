@@ -1,14 +1,18 @@
 """Sends the jobs of one queue."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
+from functools import partial
 from typing import get_args
 
+from ._awaitables import awaitable
+from ._counts import JobCounts, read_counts
 from ._errors import JobsError, has_code
 from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
 from ._job import Job, ScheduledJob, utc
 from ._link import Link
+from ._middleware import Chain
 from ._producer import Producer, send_error
 from ._setup import LEVEL_0_8, Overlap, Setup
 
@@ -19,14 +23,19 @@ class Queue:
     A job is a mapping of fields. Text is stored as UTF-8, bytes as they are, and a number or a boolean as in JSON;
     other values are refused. A method that sends returns once a majority of the nodes has the job. It retries through a
     failover without adding the job twice, and raises a SendError after the timeout.
+
+    Each method has a twin for async code, such as `asend`. If that is canceled, its job may still be added.
     """
 
-    def __init__(self, name: str, group: str | None, link: Link, setup: Setup, producer: Producer) -> None:
+    def __init__(
+        self, name: str, group: str | None, link: Link, setup: Setup, producer: Producer, chain: Chain
+    ) -> None:
         self.name = name
         self._group = group
         self._link = link
         self._setup = setup
         self._producer = producer
+        self._chain = chain
 
     def send(self, fields: Fields) -> str:
         """Adds a job, and returns its ID."""
@@ -34,14 +43,15 @@ class Queue:
 
     def send_all(self, jobs: Iterable[Fields]) -> list[str]:
         """Adds jobs in their order, which is much faster than one by one. A SendError tells which were added."""
-        return self._producer.send([NewJob(self.name, encode(fields)) for fields in jobs])
+        new_job = partial(NewJob, self.name)
+        return self._store([self._chain.send(self.name, fields, new_job) for fields in jobs])
 
     def send_once(self, deduplication_id: str, fields: Fields) -> str:
         """Adds a job, unless any process has recently sent one with this ID.
 
         The queue remembers it for its IDMP-DURATION, by default 100 seconds, at a cost of 137 bytes of table-bytes.
         """
-        return self._producer.send([NewJob(self.name, encode(fields))], _required(deduplication_id))[0]
+        return self._add(fields, deduplication_id=_required(deduplication_id))
 
     def send_in(self, delay: Duration, fields: Fields) -> str:
         """Adds a job after a delay, by the cluster's clock. It gets another ID then."""
@@ -72,6 +82,8 @@ class Queue:
         By default, a run is skipped while no worker has received the previous one, which is the overlap
         "skip-if-waiting". "skip-if-unfinished" also skips it while that one runs or waits for a retry, and "allow" adds
         every run. Below feature level 10, "allow" is the default and the only choice.
+
+        Middleware does not see this call, because a field that differs at every start would replace the job.
         """
         if (cron is None) != (zone is None) or (cron is None) == (every is None):
             raise ValueError("a recurring job needs either cron and zone, or every")
@@ -79,7 +91,12 @@ class Queue:
             raise ValueError(f"the overlap must be one of {get_args(Overlap)}, not {overlap!r}")
         _required(key)
         rule = f"cron {cron} {zone}" if every is None else f"every {with_units(every)}"
-        self._producer.calls.track(lambda: self._add(fields, self._with_overlap(rule, overlap), key))
+        encoded = encode(fields)
+
+        def store() -> None:
+            self._store([NewJob(self.name, encoded, self._with_overlap(rule, overlap), key)])
+
+        self._producer.calls.track(store)
 
     def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
         try:
@@ -120,8 +137,31 @@ class Queue:
                 break
         return list(found.values())
 
-    def _add(self, fields: Fields, time: str | None = None, key: str | None = None) -> str:
-        return self._producer.send([NewJob(self.name, encode(fields), time, key)])[0]
+    def counts(self) -> JobCounts:
+        """Counts its jobs by state. That needs the right to read the queue, its scheduled jobs and its dead letters."""
+        return self._link.retry(lambda: read_counts(self._link, self.name, self._setup.group(self.name, self._group)))
+
+    asend = awaitable(send)
+    asend_all = awaitable(send_all)
+    asend_once = awaitable(send_once)
+    asend_in = awaitable(send_in)
+    asend_at = awaitable(send_at)
+    aschedule = awaitable(schedule)
+    arepeat = awaitable(repeat)
+    acancel = awaitable(cancel)
+    ascheduled = awaitable(scheduled)
+    acounts = awaitable(counts)
+
+    def _add(
+        self, fields: Fields, time: str | None = None, key: str | None = None, deduplication_id: str | None = None
+    ) -> str:
+        def store(encoded: dict[str, bytes]) -> str:
+            return self._store([NewJob(self.name, encoded, time, key)], deduplication_id)[0]
+
+        return self._chain.send(self.name, fields, store)
+
+    def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
+        return self._producer.send(jobs, deduplication_id)
 
 
 def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob:

@@ -32,6 +32,7 @@ class Receiver:
         longest_hang: float | None = None,
     ) -> None:
         self.link = queues[0]._link
+        self.setup = queues[0]._setup
         self.warnings = queues[0]._producer.warnings
         self.ledger = ledger
         self.policies = Policies(queues)

@@ -1,6 +1,5 @@
 """Calls the handler for one job, and decides what the worker reports."""
 
-import inspect
 import time
 from collections.abc import Callable
 from functools import partial
@@ -61,9 +60,7 @@ class JobRun:
     def _call_handler(self, handler: Callable[[Job], object]) -> None:
         started = time.monotonic()
         try:
-            returned = handler(self.job)
-            if inspect.isawaitable(returned):
-                raise TypeError("the handler has returned an awaitable; pass that to asyncio.run")
+            handler(self.job)
         except BaseException as error:
             self._error = error
         self._duration = time.monotonic() - started
@@ -126,11 +123,15 @@ class JobRun:
         follow_ups = self.job._follow_ups.jobs
         acknowledgment = ["XACK", held.queue, self._receiver.policies.group, "IFOWNER", held.consumer, held.id]
         additions = [job.command() for job in follow_ups]
+        is_sent = False
         try:
+            for job in follow_ups:
+                self._receiver.setup.declare_if_lazy(job.queue)
+            is_sent = True
             self._receiver.link.transaction([acknowledgment, *additions])
         except JobsError as error:
             if is_retriable(error):
-                self._may_be_stored |= has_code(error, "UNCERTAIN")
+                self._may_be_stored |= is_sent and has_code(error, "UNCERTAIN")
                 raise
             if has_code(error, "CONFLICT"):
                 self._end_without_report("done" if self._may_be_stored else "lost")

@@ -64,9 +64,16 @@ def _check_purpose(queue: str, config: dict[str, Any]) -> None:
         raise JobsError(f"the stream {stream!r} serves another purpose; delete it, or give the queue another name")
 
 
-def _new_group(queue: str, group: str, options: Options) -> list[Command]:
+def check_options(options: Options) -> None:
+    for name, argument in (("maxdeliver", "attempts"), ("maxpending", "max_in_flight"), ("rate", "rate")):
+        if isinstance(options.get(name), float) or str(options.get(name)).startswith("-"):
+            raise JobsError(f"{argument} needs a whole number that is not negative, not {options[name]!r}")
     if "unordered" in options and ("maxpending" not in options or "orderby" in options):
         raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
+
+
+def _new_group(queue: str, group: str, options: Options) -> list[Command]:
+    check_options(options)
     timeout = int(options.get("redeliver", 30_000))
     policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
     words = [word for option in policy.items() if not option[0].startswith("rate") for word in option]
@@ -84,9 +91,11 @@ class Setup:
         self.known_level = 0  # The cluster's feature level as of the last check.
         self._link = link
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
+        self._lazy: dict[str, dict[str | None, Options]] = {}  # The pending declarations, by queue and group.
 
     def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
         """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
+        self.declare_if_lazy(queue)
         stream = scheduled_stream(queue) if is_scheduled else queue
         read_at, config = self._known.get(stream, (0, {}))
         if config and time.monotonic() - read_at < REFRESH:
@@ -102,20 +111,35 @@ class Setup:
         self._known[stream] = time.monotonic(), config
         return config
 
-    def policy(self, queue: str, group: str | None) -> Policy:
+    def group(self, queue: str, group: str | None) -> str:
+        """Checks the queue, and returns the named group, or else its only one."""
         self.checked(queue, False)
         groups = self.groups(queue) if group is None else [group]
         if not groups:
             raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
         if len(groups) > 1:
             raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
-        policy = as_map(self._link.call("XINFO", "CONFIG", queue, groups[0]))
+        return groups[0]
+
+    def policy(self, queue: str, named_group: str | None) -> Policy:
+        group = self.group(queue, named_group)
+        policy = as_map(self._link.call("XINFO", "CONFIG", queue, group))
         if not policy["redeliver"] or not policy["maxdeliver"]:
-            remedy = f"queue create {queue} --group {groups[0]} --timeout 30s --attempts 5"
+            remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
             raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
-        return Policy(
-            queue, groups[0], policy["redeliver"] / 1000, policy.get("backoff", 0) / 1000, "maxpending" in policy
-        )
+        return Policy(queue, group, policy["redeliver"] / 1000, policy.get("backoff", 0) / 1000, "maxpending" in policy)
+
+    def declare_later(self, queue: str, group: str | None, options: Options) -> None:
+        check_options(options)
+        self._lazy.setdefault(queue, {}).setdefault(group, options)
+
+    def declare_if_lazy(self, queue: str) -> None:
+        """Several threads may declare a queue at once, as several processes may."""
+        pending = self._lazy.get(queue)
+        if pending:
+            for group, options in pending.copy().items():
+                self.declare(queue, group, options)
+                pending.pop(group, None)
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""

@@ -1,18 +1,22 @@
 """Runs handlers in threads, and closes in order."""
 
-import inspect
+import asyncio
 import os
 import signal
 import threading
 import time
 from collections.abc import Callable, Sequence
+from contextvars import ContextVar
+from functools import partial
 from queue import SimpleQueue
 from typing import Literal
 
+from ._awaitables import in_own_thread
 from ._deferred_runs import DeferredRuns
 from ._errors import JobsError
+from ._event_loop import HandlerCaller, running_loop
 from ._held_job import ACTIVE, HeldJob
-from ._job import Job, JobResult
+from ._job import Handler, Job, JobResult, check_handler
 from ._ledger import Ledger
 from ._queue import Queue
 from ._receiver import Receiver, spawn
@@ -21,11 +25,11 @@ from ._run import JobRun
 DEFAULT_GRACE_PERIOD = 20
 CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
 
-_thread = threading.local()
+_runs_handlers = ContextVar("runs_handlers", default=False)
 
 
 def is_in_handler() -> bool:
-    return hasattr(_thread, "runs_handlers")
+    return _runs_handlers.get()
 
 
 class Worker:
@@ -33,6 +37,9 @@ class Worker:
 
     It outlasts any outage, and no job ends it. A wrong password, a missing right or a deleted queue does. A handler
     finishes its job by returning, and fails it by raising anything; see Retry, Postpone and Reject.
+
+    A handler may be async, or return an awaitable. That runs as a task, which is canceled when the job is. Its event
+    loop is that of the caller of `astart`, or else one that all workers share, and that lasts as long as the process.
     """
 
     def __init__(
@@ -53,13 +60,33 @@ class Worker:
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
         self._pid: int | None = None  # A forked child does not have its threads.
         self._is_stopping = False
+        self._chain = queues[0]._chain
+        self._loop: asyncio.AbstractEventLoop | None = None
 
     def start(self, handler: Callable[[Job], object]) -> "Worker":
         """Starts it in daemon threads. Close it before the program ends, or its running jobs time out."""
-        if inspect.iscoroutinefunction(handler) or inspect.isgeneratorfunction(handler):
-            raise TypeError("a handler must be an ordinary function; for a coroutine, call asyncio.run in one")
+        self._start(handler, None)
+        return self
+
+    async def astart(self, handler: Handler) -> "Worker":
+        """Like `start`, but async handlers run on the caller's event loop. Await `aclose` before that loop ends."""
+        loop = asyncio.get_running_loop()
+        try:
+            await in_own_thread(lambda: self._start(handler, loop))
+        except asyncio.CancelledError:
+            self.stop()
+            raise
+        return self
+
+    def _start(self, handler: Handler, loop: asyncio.AbstractEventLoop | None) -> None:
+        check_handler(handler)
         if self._pid is not None:
             raise RuntimeError("a worker can be started only once")
+        self._loop = loop
+        caller = HandlerCaller(handler, loop, self._on_loop_closed)
+        self._launch(partial(self._chain.run, handler=caller.call))
+
+    def _launch(self, handler: Handler) -> None:
         self._receiver.start()
         self._pid = os.getpid()
         for _ in range(self._ledger.slots):
@@ -67,7 +94,10 @@ class Worker:
         spawn("follow-ups", self._serve_deferred_runs)
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
-        return self
+
+    def _on_loop_closed(self) -> None:
+        """The worker must not go on to fail every job in the queue."""
+        self._receiver._on_error(JobsError("the event loop of its handlers has ended; await aclose before that"))
 
     def run(self, handler: Callable[[Job], object]) -> None:
         """Runs it until it is closed, and raises a JobsError if it fails.
@@ -134,8 +164,21 @@ class Worker:
         even in an outage. In a handler, it does not wait.
         """
         self.stop()
-        if self._pid == os.getpid() and not is_in_handler():
-            self._receiver.ended.wait()
+        if self._pid != os.getpid() or is_in_handler() or self._receiver.ended.is_set():
+            return
+        if self._loop is not None and self._loop is running_loop():
+            raise RuntimeError("close would block the event loop that the handlers need to finish; await aclose")
+        self._receiver.ended.wait()
+
+    async def aclose(self) -> None:
+        """Like `close`, but the event loop keeps running, so that async handlers can finish."""
+        await in_own_thread(self.close)
+
+    async def __aenter__(self) -> "Worker":
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.aclose()
 
     def __enter__(self) -> "Worker":
         return self
@@ -152,7 +195,7 @@ class Worker:
         return run.job
 
     def _serve(self, handler: Callable[[Job], object]) -> None:
-        _thread.runs_handlers = True
+        _runs_handlers.set(True)
         for run in iter(self._runs.get, None):
             refusal = run.run(handler)
             if refusal is not None:
@@ -160,7 +203,7 @@ class Worker:
         self._runs.put(None)
 
     def _serve_deferred_runs(self) -> None:
-        _thread.runs_handlers = True  # This thread calls the listener, which may close the worker.
+        _runs_handlers.set(True)  # This thread calls the listener, which may close the worker.
         self._receiver.repeat(self._deferred_runs.step, self._receiver.ended.is_set)
 
     def _holds_up_closing(self, job: HeldJob) -> bool:

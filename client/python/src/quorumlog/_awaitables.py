@@ -1,0 +1,43 @@
+"""Lets async code await the blocking calls.
+
+They avoid the loop's default executor, because during an outage they would fill it, and so stop its DNS lookups.
+"""
+
+import asyncio
+import contextvars
+import functools
+from collections.abc import Callable, Coroutine
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar
+
+from ._link import T
+from ._producer import Producer
+
+
+class _Sender(Protocol):
+    _producer: Producer
+
+
+S = TypeVar("S", bound=_Sender)
+P = ParamSpec("P")
+
+
+def awaitable(method: Callable[Concatenate[S, P], T]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
+    """Returns an async method that runs this one, or what overrides it, in one of the client's threads."""
+
+    @functools.wraps(method, assigned=["__doc__"])
+    async def call(self: S, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        bound: Callable[P, T] = getattr(self, method.__name__)
+        future = self._producer.calls.submit(lambda: bound(*args, **kwargs))
+        return await asyncio.wrap_future(future)
+
+    call.__qualname__ = "a" + method.__name__  # The warning about a missing await shows this name.
+    return call
+
+
+async def in_own_thread(call: Callable[[], T]) -> T:
+    """Runs a call that must not queue behind sends. It runs to its end even if the caller is canceled."""
+    executor = ThreadPoolExecutor(1, "quorumlog-call")
+    future = executor.submit(contextvars.copy_context().run, call)
+    executor.shutdown(wait=False)
+    return await asyncio.shield(asyncio.wrap_future(future))

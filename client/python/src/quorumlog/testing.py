@@ -1,0 +1,180 @@
+"""Lets an application test the code that sends jobs, without a cluster.
+
+jobs = FakeJobs()
+sign_up(jobs, "ada")
+assert jobs.recorded("mail")[0].job.text("to") == "ada"
+jobs.drain("mail", send_mail)
+"""
+
+import asyncio
+import math
+import os
+import threading
+from collections import defaultdict, deque
+from collections.abc import Sequence
+from datetime import datetime, timedelta, timezone
+from typing import Any, get_args
+
+from ._awaitables import in_own_thread
+from ._counts import JobCounts
+from ._errors import ErrorKind, JobsError
+from ._event_loop import HandlerCaller
+from ._fields import Command, Duration, NewJob, time_text
+from ._job import Handler, Job, ScheduledJob, check_handler
+from ._jobs import Jobs
+from ._link import Link
+from ._middleware import Middleware
+from ._producer import send_error
+from ._queue import Queue
+from ._recording import RecordedJob, Recording, is_scheduled, parse_time
+from ._setup import Options, Overlap, check_options
+from ._worker import Worker
+
+__all__ = ["FakeJobs", "RecordedJob"]
+
+
+class _IdleWorker(Worker):
+    def _launch(self, handler: Handler) -> None:
+        self._pid = os.getpid()
+
+    def stop(self) -> None:
+        super().stop()
+        self._receiver.ended.set()
+
+
+class _NoLink(Link):
+    def __init__(self) -> None:
+        self._is_closed = False
+
+    def pipeline(self, commands: Sequence[Command], not_after: float = math.inf) -> list[Any]:
+        raise JobsError("the test client has no cluster")
+
+    def close(self) -> None:
+        self._is_closed = True
+
+
+class FakeJobs(Jobs):
+    """A client that records jobs instead of sending them. It is thread-safe, and its workers run nothing.
+
+    It refuses what the library refuses, but not what only a cluster would, such as a wrong cron rule. Every queue
+    exists, and has no limits or retries.
+    """
+
+    _worker_class = _IdleWorker
+
+    def __init__(self, *, middleware: Sequence[Middleware] = ()) -> None:
+        self._assemble(_NoLink(), middleware)
+        self._lock = threading.RLock()
+        self._recordings: defaultdict[str, Recording] = defaultdict(Recording)
+        self._failures: deque[ErrorKind] = deque()
+        self._skipped_time = timedelta()
+
+    def queue(self, name: str, group: str | None = None) -> Queue:
+        return _FakeQueue(name, group, self)
+
+    def recorded(self, queue: Queue | str) -> list[RecordedJob]:
+        """Lists the jobs that have not been drained, replaced or canceled, in the order in which they were sent."""
+        with self._lock:
+            return list(self._recording(queue).jobs.values())
+
+    def fail_next_send(self, kind: ErrorKind = "unavailable") -> None:
+        """Makes one call raise a SendError instead of adding its jobs."""
+        if kind not in get_args(ErrorKind):
+            raise ValueError(f"the kind must be one of {get_args(ErrorKind)}, not {kind!r}")
+        self._failures.append(kind)
+
+    def drain(self, queue: Queue | str, handler: Handler, until: datetime | Duration = 0) -> int:
+        """Runs the jobs that are due through the middleware and the handler, and returns their number.
+
+        That includes the jobs that they add to this queue, but no recurring job. With `until`, a time or a delay, the
+        client's clock advances to each job that is due by then. A handler's error is raised, and its job is removed.
+        """
+        return self._drain(queue, handler, until, None)
+
+    async def adrain(self, queue: Queue | str, handler: Handler, until: datetime | Duration = 0) -> int:
+        """Like `drain`, but async handlers run on the caller's event loop."""
+        loop = asyncio.get_running_loop()
+        return await in_own_thread(lambda: self._drain(queue, handler, until, loop))
+
+    def clear(self) -> None:
+        """Forgets all jobs, deduplication IDs and planned failures, and resets the clock."""
+        with self._lock:
+            self._recordings.clear()
+            self._failures.clear()
+            self._skipped_time = timedelta()
+
+    def _declare(self, name: str, group: str | None, options: Options) -> None:
+        check_options(options)
+
+    def _recording(self, queue: Queue | str) -> Recording:
+        return self._recordings[queue if isinstance(queue, str) else queue.name]
+
+    def _now(self) -> datetime:
+        return datetime.now(timezone.utc) + self._skipped_time
+
+    def _record(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
+        with self._lock:
+            return [self._recording(job.queue).add(job, self._now(), deduplication_id) for job in jobs]
+
+    def _send(self, jobs: Sequence[NewJob], deduplication_id: str | None) -> list[str]:
+        with self._lock:
+            if self._link._is_closed:
+                raise send_error(JobsError("the client is closed", kind="closed"), [], 0)
+            if jobs and self._failures:
+                raise send_error(JobsError("the test has failed this send", kind=self._failures.popleft()), [], 0)
+            return self._record(jobs, deduplication_id)
+
+    def _drain(
+        self, queue: Queue | str, handler: Handler, until: datetime | Duration, loop: asyncio.AbstractEventLoop | None
+    ) -> int:
+        check_handler(handler)
+        caller = HandlerCaller(handler, loop)
+        end = parse_time(time_text(until), self._now())
+        count = 0
+        for job in iter(lambda: self._take(queue, end), None):
+            try:
+                self._chain.run(job, caller.call)
+            finally:
+                job._has_ended = True
+            self._record(job._follow_ups.jobs)
+            count += 1
+        return count
+
+    def _take(self, queue: Queue | str, end: datetime) -> Job | None:
+        with self._lock:
+            now = self._now()
+            recorded = self._recording(queue).take(max(now, end))
+            if recorded is None:
+                return None
+            if recorded.due_at is not None and recorded.due_at > now:
+                self._skipped_time += recorded.due_at - now
+            return recorded.job
+
+
+class _FakeQueue(Queue):
+    def __init__(self, name: str, group: str | None, client: FakeJobs) -> None:
+        super().__init__(name, group, client._link, client._setup, client._producer, client._chain)
+        self._client = client
+
+    def scheduled(self, most: int) -> list[ScheduledJob]:
+        waiting = filter(self._is_scheduled, self._client.recorded(self))
+        in_order = sorted(waiting, key=lambda each: each.due_at.timestamp() if each.due_at else math.inf)
+        return [ScheduledJob(each.job, each.due_at, each.rule) for each in in_order[: max(0, most)]]
+
+    def counts(self) -> JobCounts:
+        recorded = self._client.recorded(self)
+        scheduled = sum(map(self._is_scheduled, recorded))
+        return JobCounts(scheduled=scheduled, ready=len(recorded) - scheduled)
+
+    def _is_scheduled(self, recorded: RecordedJob) -> bool:
+        return is_scheduled(recorded, self._client._now())
+
+    def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
+        return self._client._send(jobs, deduplication_id)
+
+    def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
+        return rule
+
+    def _cancel(self, key: str) -> bool:
+        with self._client._lock:
+            return self._client._recording(self).cancel(key, self._client._now())
