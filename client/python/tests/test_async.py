@@ -72,16 +72,17 @@ class SharedLoopTest(ScriptedTest):
 
 class ApplicationLoopTest(ScriptedTest, unittest.IsolatedAsyncioTestCase):
     async def test_handler_finishes_on_the_callers_loop_while_it_closes(self) -> None:
-        started = asyncio.get_running_loop().create_future()
+        loops = []
 
         async def handler(job: Job) -> None:
-            started.set_result(asyncio.get_running_loop())
+            loops.append(asyncio.get_running_loop())
             await asyncio.to_thread(until, lambda: worker.state == "stopped")
 
         self.link.deliver("1-0")
         worker = self.worker(grace_period=20)
         async with await worker.astart(handler):
-            self.assertIs(asyncio.get_running_loop(), await asyncio.wait_for(started, 20))
+            await asyncio.to_thread(until, lambda: loops)
+            self.assertEqual([asyncio.get_running_loop()], loops)
             self.assertRaisesRegex(RuntimeError, "await aclose", worker.close)
         self.assertEqual([DONE], self.link.requests(REPORTS))
 

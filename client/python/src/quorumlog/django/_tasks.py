@@ -1,0 +1,116 @@
+"""Stores a Django task as a job whose type is the task's dotted path, and runs such jobs."""
+
+import os
+import socket
+import sys
+import traceback
+import uuid
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from functools import partial
+from types import ModuleType
+from typing import Any
+
+from django.tasks import Task, TaskContext, TaskResult, TaskResultStatus, signals
+from django.tasks.base import DEFAULT_TASK_PRIORITY, TaskError
+from django.utils import timezone
+
+from .._event_loop import HandlerCaller
+from .._fields import TYPE, Fields, as_json
+from .._job import Job, check_handler
+from .._job_type import JobType
+from .._payloads import to_json
+from .._router import JobRouter
+
+
+@dataclass
+class _Call:
+    """A job's payload. A recurring job, or one from another language, may leave out any of it."""
+
+    args: list[Any] = field(default_factory=list)
+    kwargs: dict[str, Any] = field(default_factory=dict)
+    id: str | None = None
+    enqueued_at: datetime | None = None
+
+
+def new_result(task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
+    return TaskResult(
+        task=task,
+        id=uuid.uuid4().hex,
+        status=TaskResultStatus.READY,
+        enqueued_at=timezone.now(),
+        started_at=None,
+        last_attempted_at=None,
+        finished_at=None,
+        args=args,
+        kwargs=kwargs,
+        backend=task.backend,
+        errors=[],
+        worker_ids=[],
+    )
+
+
+def job_fields(result: TaskResult) -> Fields:
+    call = _Call(result.args, result.kwargs, result.id, result.enqueued_at)
+    return {TYPE: result.task.module_path, **as_json(to_json(call))}
+
+
+def imported_tasks() -> dict[str, Task]:
+    """Includes the tasks of other backends, because `using` can send those here."""
+    modules = [module for module in sys.modules.copy().values() if issubclass(type(module), ModuleType)]
+    tasks = {}
+    for module in modules:
+        # Both vars and isinstance would load lazy modules and objects.
+        for value in object.__getattribute__(module, "__dict__").copy().values():
+            if issubclass(type(value), Task):
+                tasks[value.module_path] = value
+    return tasks
+
+
+def task_router(alias: str, tasks: Mapping[str, Task]) -> JobRouter:
+    router = JobRouter()
+    for path, task in tasks.items():
+        router.on(JobType(path, _Call), partial(_run, alias, task))
+    return router
+
+
+def _run(alias: str, defined: Task, call: _Call, job: Job) -> None:
+    """The signals are sent in the job's thread, so their receivers can use the ORM even for an async task."""
+    check_handler(defined.func)
+    task = defined.using(backend=alias, queue_name=job.queue, priority=DEFAULT_TASK_PRIORITY, run_after=job.due_at)
+    sender = type(task.get_backend())
+    result = _running_result(task, call, job)
+    context = [TaskContext(task_result=result)] if task.takes_context else []
+    caller = HandlerCaller(lambda job: task.func(*context, *call.args, **call.kwargs), None)
+    signals.task_started.send(sender, task_result=result)
+    try:
+        value = caller.call(job)
+    except BaseException as error:
+        failed = replace(result, status=TaskResultStatus.FAILED, finished_at=timezone.now(), errors=[_describe(error)])
+        signals.task_finished.send_robust(sender, task_result=failed)
+        raise
+    successful = replace(result, status=TaskResultStatus.SUCCESSFUL, finished_at=timezone.now())
+    object.__setattr__(successful, "_return_value", value)
+    # A receiver's error must not make a finished task run again.
+    signals.task_finished.send_robust(sender, task_result=successful)
+
+
+def _running_result(task: Task, call: _Call, job: Job) -> TaskResult:
+    # Django counts attempts by their workers. The number costs a request, so only a task with a context gets it.
+    earlier_attempts = job.attempt() - 1 if task.takes_context else 0
+    now = timezone.now()
+    return replace(
+        new_result(task, call.args, call.kwargs),
+        id=call.id or job.id,
+        status=TaskResultStatus.RUNNING,
+        enqueued_at=call.enqueued_at,
+        started_at=now,
+        last_attempted_at=now,
+        worker_ids=["unknown"] * earlier_attempts + [f"{socket.gethostname()}:{os.getpid()}"],
+    )
+
+
+def _describe(error: BaseException) -> TaskError:
+    path = f"{type(error).__module__}.{type(error).__qualname__}"
+    return TaskError(exception_class_path=path, traceback="".join(traceback.format_exception(error)))

@@ -1,0 +1,148 @@
+import asyncio
+import sys
+import tempfile
+import threading
+import unittest
+from datetime import datetime, timedelta
+from typing import Any
+from unittest.mock import patch
+
+import django
+from asgiref.sync import sync_to_async
+from django.conf import settings
+from django.core.management import CommandError, call_command
+from django.db import connections, transaction
+from django.tasks import TaskContext, TaskResult, default_task_backend, signals, task
+from django.tasks.exceptions import InvalidTask
+from django.test import override_settings
+from django.utils import timezone
+
+from quorumlog import Job, Jobs
+from quorumlog.django import DatabaseConnections
+from quorumlog.django._tasks import imported_tasks, task_router
+from quorumlog.testing import FakeJobs
+
+BACKEND = {"BACKEND": "quorumlog.django.backend.Backend", "QUEUES": ["default", "urgent"]}
+directory = tempfile.TemporaryDirectory()
+settings.configure(
+    INSTALLED_APPS=["quorumlog.django"],
+    TASKS={"default": BACKEND},
+    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{directory.name}/db"}},
+)
+django.setup()
+
+
+def tearDownModule() -> None:
+    directory.cleanup()
+
+
+def divide(dividend: int, divisor: int) -> float:
+    return dividend / divisor
+
+
+async def identify(context: TaskContext) -> list[int]:
+    return [id(asyncio.get_running_loop()), context.attempt]
+
+
+division = task(divide)
+identification = task(identify, takes_context=True)
+
+
+class BackendTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.jobs = FakeJobs()
+        self.enterContext(override_settings(TASKS={"default": BACKEND}))
+        self.enterContext(patch.dict("quorumlog.django.backend._clients", default=self.jobs))
+        self.router = task_router("default", imported_tasks())
+        self.results: list[TaskResult] = []
+        signals.task_finished.connect(self.on_finished)
+        self.addCleanup(signals.task_finished.disconnect, self.on_finished)
+
+    def on_finished(self, task_result: TaskResult, **details: object) -> None:
+        self.results.append(task_result)
+        raise RuntimeError("a receiver's error must not change the outcome")
+
+    def test_deferred_task_runs_in_its_queue_under_its_id(self) -> None:
+        sent = division.using(queue_name="urgent", run_after=timezone.now() + timedelta(hours=1)).enqueue(6, divisor=3)
+        self.assertEqual(0, self.jobs.drain("urgent", self.router, 3500))
+        self.jobs.drain("urgent", self.router, 3600)
+        self.assertEqual([(sent.id, 2)], [(result.id, result.return_value) for result in self.results])
+
+    def test_time_without_a_zone_is_local(self) -> None:
+        with override_settings(USE_TZ=False, TIME_ZONE="Asia/Tokyo"):
+            division.using(run_after=datetime(2130, 1, 1)).enqueue(1, 1)
+        self.assertEqual("2130-01-01 00:00:00+09:00", str(self.jobs.recorded("default")[0].due_at))
+
+    def test_async_tasks_share_a_loop_and_know_their_attempt(self) -> None:
+        asyncio.run(identification.aenqueue())
+        self.jobs.drain("default", self.router)
+        self.router(Job("default", "1-0", {"job-type": identification.module_path.encode(), "data": b"{}"}, lambda: 3))
+        first, second = (result.return_value for result in self.results)
+        self.assertEqual([first[0], 3], second)
+
+    def test_failure_reaches_the_signal_and_the_worker(self) -> None:
+        division.enqueue(1, 0)
+        self.assertRaises(ZeroDivisionError, self.jobs.drain, "default", self.router)
+        self.assertIs(ZeroDivisionError, self.results[0].errors[0].exception_class)
+
+    def test_job_can_neither_import_nor_call_what_is_no_task(self) -> None:
+        for path in ("this.s", "os.getpid"):
+            self.assertRaisesRegex(LookupError, path, self.router, Job.of({"job-type": path, "data": "{}"}))
+        self.assertNotIn("this", sys.modules)
+
+    def test_what_it_lacks_is_refused(self) -> None:
+        self.assertRaises(InvalidTask, division.using, priority=1)
+        self.assertRaises(InvalidTask, division.using, queue_name="other")
+        self.assertRaises(TypeError, division.enqueue, timezone.now(), 1)
+        self.assertEqual([], self.jobs.recorded("default"))
+        self.assertRaises(NotImplementedError, division.enqueue(1, 1).refresh)
+
+    def test_threads_share_a_client(self) -> None:
+        with override_settings(TASKS={"default": BACKEND}):
+            clients: list[Jobs] = []
+            thread = threading.Thread(target=lambda: clients.append(default_task_backend.jobs))
+            thread.start()
+            thread.join()
+            self.assertEqual([default_task_backend.jobs], clients)
+            self.assertIsNot(self.jobs, clients[0])
+
+    def test_wrong_options_fail_the_system_check(self) -> None:
+        cases: list[object] = [{"typo": 1}, {"queues": {"typo": {}}}, {"queues": {"urgent": {"typo": 1}}}]
+        for options in cases:
+            with override_settings(TASKS={"default": {**BACKEND, "OPTIONS": options}}):
+                self.assertRaisesRegex(CommandError, "typo", call_command, "check")
+
+    def test_command_names_a_wrong_argument(self) -> None:
+        self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", "typo")
+        self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", backend="typo")
+        self.assertRaisesRegex(CommandError, "concurrency", call_command, "quorumlog_worker", concurrency=0)
+
+
+class ConnectionsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.jobs = FakeJobs(middleware=[DatabaseConnections()])
+        self.jobs.queue("mail").send_all([{}, {}])
+        self.used: list[Any] = []
+        self.addCleanup(connections.close_all)
+
+    def query(self, job: Job) -> None:
+        connections["default"].cursor().execute("SELECT 1")
+        self.used.append(connections["default"])
+
+    def test_old_connection_is_closed_before_and_after_a_job(self) -> None:
+        def handler(job: Job) -> None:
+            self.assertIsNone(connections["default"].connection)
+            self.query(job)
+
+        connections["default"].connect()
+        self.jobs.drain("mail", handler)
+        self.assertIsNone(connections["default"].connection)
+
+    def test_each_async_job_has_its_own_connection_and_closes_it(self) -> None:
+        self.jobs.drain("mail", sync_to_async(self.query))
+        self.assertIsNot(self.used[0], self.used[1])
+        self.assertEqual([None, None], [each.connection for each in self.used])
+
+    def test_transaction_of_a_test_case_stays_open(self) -> None:
+        with transaction.atomic():
+            self.assertEqual(2, self.jobs.drain("mail", self.query))
