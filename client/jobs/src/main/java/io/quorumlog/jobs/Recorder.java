@@ -71,11 +71,22 @@ final class Recorder implements Backend {
         final RecordedJob recorded = new RecordedJob(job, lastNumber, now());
         final Contents contents = contents(job.queue());
         if (job.key() != null) {
+            checkReplacement(contents.byKey.get(job.key()), recorded);
             cancel(job.queue(), job.key());
             contents.byKey.put(job.key(), recorded);
         }
         contents.jobs.add(recorded);
         return recorded.id();
+    }
+
+    private void checkReplacement(final @Nullable RecordedJob old, final RecordedJob next) {
+        if (old != null
+                && old.isScheduledAfter(now())
+                && old.rule().isPresent() != next.rule().isPresent()) {
+            final JobsException refusal = new JobsException(
+                    "a recurring and a one-time job can't replace each other; use another key, or cancel it first");
+            throw new SendException(refusal, List.of(), 0);
+        }
     }
 
     /** Recurring jobs never run here, so their rules need no suffix. */
@@ -92,7 +103,8 @@ final class Recorder implements Backend {
         if (job == null || !job.isScheduledAfter(now())) {
             return Cancellation.NOT_FOUND;
         }
-        return contents.jobs.remove(job) ? Cancellation.CANCELED : Cancellation.NOT_FOUND;
+        contents.jobs.remove(job);
+        return Cancellation.CANCELED;
     }
 
     @Override
@@ -124,8 +136,10 @@ final class Recorder implements Backend {
                 .filter(job -> !job.isScheduledAfter(now) || !job.isScheduledAfter(until))
                 .findFirst();
         if (first.isPresent()) {
-            jobs.remove(first.get());
-            runningAt = first.get().readyAt;
+            final RecordedJob job = first.get();
+            jobs.remove(job);
+            job.key().ifPresent(key -> contents(queue).byKey.remove(key, job));
+            runningAt = job.readyAt;
         }
         return first;
     }

@@ -54,6 +54,17 @@ class TestJobsTest {
     }
 
     @Test
+    void recurringAndOneTimeJobsDoNotReplaceEachOther() throws Exception {
+        final Rule hourly = Rule.every(HOUR);
+        mail.schedule("key", HOUR, to("once"));
+        assertThrows(SendException.class, () -> mail.repeat("key", hourly, to("refused")));
+        test.drain("mail", Instant.MAX, job -> {});
+        mail.repeat("key", hourly, to("recurring"));
+        assertThrows(SendException.class, () -> mail.schedule("key", HOUR, to("refused")));
+        assertEquals(List.of("recurring"), recipients());
+    }
+
+    @Test
     void sendOnceRemembersAnIdUntilItIsCleared() {
         assertEquals(mail.sendOnce("id", to("ada")), mail.sendOnce("id", to("bob")));
         assertEquals(List.of("ada"), recipients());
