@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +54,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>In a static field, all tests of the class share the cluster and its log. In an instance field, each test gets a
  * new cluster with an empty log. Nodes that a test has killed are restarted before the next test. Without JUnit, call
  * {@link #start} and {@link #close} yourself.
+ *
+ * <p>Spring tests that inherit a static field also share the cluster across classes, as with {@link #keepRunning},
+ * unless they have {@code @DirtiesContext}.
  */
 public final class QuorumLogCluster
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, AutoCloseable {
@@ -59,6 +64,7 @@ public final class QuorumLogCluster
     private static final int WRITERS_LEVEL = 3;
     private static final long PAUSE_NS = 20_000_000;
     private static final int OUTPUT_LINES = 40;
+    private static final int SHUTDOWN_WAIT_SECONDS = 10;
 
     private final int size;
     private final Map<String, String> settings = new LinkedHashMap<>(Map.of("warm-up", "off"));
@@ -70,9 +76,11 @@ public final class QuorumLogCluster
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
     private NodeFiles files;
     private final Set<Integer> killed = new HashSet<>();
-    private final Thread endWithTheTests = new Thread(this::end);
+    private final Thread endWithTheTests = new Thread(this::endAtShutdown);
     private int firstPort;
     private int testClasses;
+    private boolean keepsRunning;
+    private volatile CountDownLatch applicationsClosed = new CountDownLatch(0);
 
     private QuorumLogCluster(final int size) {
         this.size = size;
@@ -91,6 +99,12 @@ public final class QuorumLogCluster
     /** Configures a setting on all nodes by its flag name: {@code setting("max-entry-bytes", 4_000_000)}. */
     public QuorumLogCluster setting(final String name, final Object value) {
         settings.put(name, value.toString());
+        return this;
+    }
+
+    /** Keeps the cluster of a static field and its data until the JVM exits, so that several test classes can share it. */
+    public QuorumLogCluster keepRunning() {
+        keepsRunning = true;
         return this;
     }
 
@@ -312,7 +326,16 @@ public final class QuorumLogCluster
         }
     }
 
-    /** No node outlives a test run that was interrupted. */
+    /** No node outlives a test run. Cached applications close first, because their workers would wait for the cluster. */
+    private void endAtShutdown() {
+        try {
+            applicationsClosed.await(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        end();
+    }
+
     private void end() {
         nodes.values().forEach(NodeProcess::close);
         nodes.clear();
@@ -346,7 +369,14 @@ public final class QuorumLogCluster
     @Override
     public void afterAll(final ExtensionContext context) {
         testClasses--;
-        if (testClasses == 0) {
+        if (testClasses > 0) {
+            return;
+        }
+        // A cached application needs the cluster whichever classes run in between.
+        keepsRunning |= SpringTests.sharesApplication(context.getRequiredTestClass());
+        if (keepsRunning) {
+            applicationsClosed = SpringTests.applicationsClosed();
+        } else {
             close();
         }
     }
