@@ -80,6 +80,7 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-framework.version>7.1.0</spring-framework.version>
 
     <!-- Test libraries -->
     <archunit.version>1.5.1</archunit.version>

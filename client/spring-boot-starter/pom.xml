@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-jackson</artifactId>
+      <artifactId>spring-boot-starter-json</artifactId>
       <version>${spring-boot.version}</version>
     </dependency>
     <dependency>
@@ -36,6 +36,24 @@
       <artifactId>micrometer-core</artifactId>
       <version>${micrometer.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -71,6 +89,10 @@
             <includes>
               <include>io.quorumlog.spring</include>
             </includes>
+            <excludes>
+              <!-- japicmp takes a new element of an annotation for an abstract method, although it has a default. -->
+              <exclude>io.quorumlog.spring.JobListener#type()</exclude>
+            </excludes>
           </parameter>
         </configuration>
       </plugin>

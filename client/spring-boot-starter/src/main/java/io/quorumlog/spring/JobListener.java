@@ -9,21 +9,26 @@ import java.lang.annotation.Target;
 /**
  * Makes a bean's method the handler of a worker, and declares its queues. The method returns {@code void}. It can take the {@code Job},
  * and one other parameter, which is read from the JSON in the field {@code data}. The values may have placeholders such as {@code
- * ${mail.concurrency}}.
+ * ${mail.concurrency}}, and expressions such as {@code #{@settings.queues}}.
+ *
+ * <p>Listeners with the same queues share one worker, and need different {@linkplain #type types}.
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface JobListener {
-    /** The queues, in the order of their priority. */
+    /** The queues, in the order of their priority. A value may resolve to several: a comma-separated text, an array or a collection. */
     String[] queues();
 
-    /** How many jobs run at once. */
-    String concurrency() default "1";
+    /** The name of the job type that it handles. By default, it gets every job that no other listener takes. */
+    String type() default "";
 
-    /** Whether the queues take turns instead. */
+    /** How many jobs its worker runs at once, by default 1. Only one listener of a worker needs to set it. */
+    String concurrency() default "";
+
+    /** Whether the queues take turns instead. Only one listener of a worker needs to set it. */
     boolean rotate() default false;
 
-    /** The time after which the method is interrupted, such as {@code 5m}. By default there is no limit. */
+    /** The time after which the method is interrupted, such as {@code 5m}. By default there is no limit. A worker's listeners need the same. */
     String timeLimit() default "";
 }

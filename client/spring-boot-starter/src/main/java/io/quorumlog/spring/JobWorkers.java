@@ -1,53 +1,53 @@
 package io.quorumlog.spring;
 
 import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
-import io.quorumlog.jobs.Rule;
+import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.Worker;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.Assert;
 
-/** Finds the methods with {@link JobListener}, starts their workers once the application is ready, and closes them before anything else. */
+/** Declares the queues, starts the listeners' workers once the application is ready, and closes them before anything else. */
 final class JobWorkers
-        implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ApplicationEvent>, Ordered {
+        implements SmartInitializingSingleton,
+                SmartLifecycle,
+                ApplicationListener<ApplicationEvent>,
+                Ordered,
+                DisposableBean {
     private final ConfigurableApplicationContext context;
     private final Jobs jobs;
-    private final JobJson json;
+    private final JobListeners listeners;
     private final QuorumLogProperties properties;
-    private final List<Supplier<Worker>> listeners = new ArrayList<>();
-    private final Map<String, Method> methodsByQueue = new HashMap<>();
+    private final List<Supplier<Worker>> starters = new ArrayList<>();
+    private final ClusterSetup setup = new ClusterSetup();
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean isReady;
     private volatile boolean isRunning;
+    private boolean isDeclared;
 
     JobWorkers(
             final ConfigurableApplicationContext context,
             final Jobs jobs,
-            final JobJson json,
+            final JobListeners listeners,
             final QuorumLogProperties properties) {
         this.context = context;
         this.jobs = jobs;
-        this.json = json;
+        this.listeners = listeners;
         this.properties = properties;
     }
 
@@ -55,64 +55,82 @@ final class JobWorkers
         return workers;
     }
 
+    Optional<String> setupProblem() {
+        return setup.problem();
+    }
+
     @Override
     public void afterSingletonsInstantiated() {
-        properties.queues().keySet().forEach(this::declare);
-        for (final String bean : context.getBeanNamesForType(Object.class)) {
-            final Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), bean);
-            if (type != null
-                    && !ScopedProxyUtils.isScopedTarget(bean)
-                    && !type.getName().startsWith("org.springframework.")) {
-                final MethodIntrospector.MetadataLookup<JobListener> lookup =
-                        method -> AnnotatedElementUtils.findMergedAnnotation(method, JobListener.class);
-                MethodIntrospector.selectMethods(type, lookup).forEach((method, listener) -> {
-                    try {
-                        add(context.getBean(bean), method, listener);
-                    } catch (RuntimeException e) {
-                        throw new IllegalStateException(
-                                "@JobListener on " + method + " can't be used: " + e.getMessage(), e);
-                    }
-                });
+        final List<ListenerGroup> groups = listeners.scan();
+        properties.recurring().forEach((key, job) -> job.check(key));
+        final Set<String> queues = new LinkedHashSet<>(properties.queues().keySet());
+        groups.forEach(group -> queues.addAll(group.queues));
+        properties.recurring().values().forEach(job -> queues.add(job.queue()));
+        if (queues.isEmpty() || isMock(jobs)) {
+            return;
+        }
+        queues.forEach(this::declareLazily);
+        if (properties.workersEnabled()) {
+            groups.forEach(this::prepareWorker);
+        }
+        setup.add(this::connect);
+        queues.forEach(queue -> setup.add(() -> jobs.declare(queue, properties.optionsOf(queue))));
+        properties
+                .recurring()
+                .forEach((key, job) ->
+                        setup.add(() -> jobs.queue(job.queue()).repeat(key, job.rule(key), job.fields())));
+        setup.add(this::onDeclared);
+        // Without a web server, only the workers keep the JVM running, and they have yet to start.
+        setup.start(!starters.isEmpty());
+    }
+
+    /** A mock, unlike a spy, has a text of its own. Any other call would count as an interaction in the application's test. */
+    static boolean isMock(final Jobs jobs) {
+        return !String.valueOf((Object) jobs).startsWith(Jobs.class.getName() + "@");
+    }
+
+    /** This is a step of its own, so that a slow handshake does not shorten the time for the first queue. */
+    private void connect() {
+        try {
+            jobs.ping();
+        } catch (JobsException e) {
+            if (e.kind() != JobsException.Kind.FORBIDDEN) {
+                throw e;
             }
         }
-        properties.recurring().forEach((key, job) -> {
-            final Rule rule = job.rule(key);
-            declare(job.queue()).repeat(key, rule, job.fields());
-        });
     }
 
-    private JobQueue declare(final String queue) {
-        return jobs.declare(queue, properties.optionsOf(queue));
+    private JobQueue declareLazily(final String queue) {
+        return jobs.declare(queue, properties.optionsOf(queue).lazy());
     }
 
-    private void add(final Object bean, final Method method, final JobListener listener) {
-        final ListenerMethod handler = new ListenerMethod(bean, method, json);
-        final List<String> queues =
-                Arrays.stream(listener.queues()).map(this::resolve).toList();
-        for (final String queue : queues) {
-            Assert.hasText(queue, "a queue's name is empty");
-            final Method other = methodsByQueue.put(queue, method);
-            Assert.isNull(
-                    other, () -> other + " listens to '" + queue + "' too, and each job would reach only one of them");
-        }
-        final Worker.Builder worker = jobs.worker(
-                        queues.stream().map(this::declare).toArray(JobQueue[]::new))
-                .concurrency(Integer.parseInt(resolve(listener.concurrency())))
-                .gracePeriod(properties.gracePeriod());
-        if (listener.rotate()) {
-            worker.rotate();
-        }
-        final String timeLimit = resolve(listener.timeLimit());
-        if (!timeLimit.isEmpty()) {
-            Assert.isTrue(!timeLimit.matches("\\d+"), "timeLimit needs a unit, such as 30s");
-            worker.timeLimit(DurationStyle.detectAndParse(timeLimit));
-        }
-        worker.onResult(result -> context.publishEvent(result));
-        listeners.add(() -> worker.start(handler));
+    private void prepareWorker(final ListenerGroup group) {
+        final JobQueue[] queues = group.queues.stream().map(this::declareLazily).toArray(JobQueue[]::new);
+        final Worker.Builder worker =
+                jobs.worker(queues).gracePeriod(properties.gracePeriod()).onResult(this::onResult);
+        group.configure(worker);
+        starters.add(() -> worker.start(group.router));
     }
 
-    private String resolve(final String value) {
-        return context.getEnvironment().resolveRequiredPlaceholders(value);
+    private void onResult(final JobResult result) {
+        try {
+            context.publishEvent(result);
+        } finally {
+            // An application's own client may lack the middleware.
+            LogContext.clear();
+        }
+    }
+
+    private synchronized void onDeclared() {
+        isDeclared = true;
+        startWorkers();
+    }
+
+    /** After an error, the next call continues with the worker that has failed to start. */
+    private void startWorkers() {
+        while (isRunning && isReady && isDeclared && workers.size() < starters.size()) {
+            workers.add(starters.get(workers.size()).get());
+        }
     }
 
     /** Spring's executors refuse tasks from the ContextClosedEvent on, which precedes {@link #stop}. So this is its first listener. */
@@ -125,6 +143,7 @@ final class JobWorkers
         } else if (event instanceof ContextClosedEvent closed
                 && closed.getApplicationContext().equals(context)) {
             isReady = false;
+            setup.close();
             stop();
         }
     }
@@ -142,9 +161,7 @@ final class JobWorkers
     @Override
     public synchronized void start() {
         isRunning = true;
-        if (isReady && properties.workersEnabled() && workers.isEmpty()) {
-            listeners.forEach(listener -> workers.add(listener.get()));
-        }
+        startWorkers();
     }
 
     @Override
@@ -158,5 +175,11 @@ final class JobWorkers
     @Override
     public boolean isRunning() {
         return isRunning;
+    }
+
+    /** A failed start has no ContextClosedEvent. */
+    @Override
+    public void destroy() {
+        setup.close();
     }
 }

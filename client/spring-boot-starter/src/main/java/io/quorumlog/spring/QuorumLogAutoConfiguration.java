@@ -1,12 +1,13 @@
 package io.quorumlog.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
-import io.quorumlog.jobs.JobsException;
-import io.quorumlog.jobs.Worker;
+import io.quorumlog.jobs.Middleware;
 import java.util.Locale;
 import java.util.Optional;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,20 +19,28 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
-import tools.jackson.databind.json.JsonMapper;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** Provides {@code Jobs} and {@link JobJson}, runs the listeners, and with Actuator adds a health indicator and a timer. */
 @AutoConfiguration
 @EnableConfigurationProperties(QuorumLogProperties.class)
+@Import(Boot3Health.class)
 public final class QuorumLogAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
-    Jobs quorumlogJobs(final QuorumLogProperties properties) {
-        final Jobs jobs = Jobs.connect(properties.connection(), properties.sendTimeout());
+    Jobs quorumlogJobs(final QuorumLogProperties properties, final ObjectProvider<Middleware> middleware) {
+        final Jobs jobs = Jobs.connect(
+                properties.connection(),
+                properties.sendTimeout(),
+                middleware.orderedStream().toList());
         try {
             // Another bean's constructor may send to a queue, or declare it with the defaults.
-            properties.queues().forEach((name, queue) -> jobs.declare(name, queue.options()));
+            properties
+                    .queues()
+                    .forEach((name, queue) -> jobs.declare(name, queue.options().lazy()));
         } catch (RuntimeException e) {
             jobs.close();
             throw e;
@@ -41,17 +50,34 @@ public final class QuorumLogAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    JobJson quorumlogJson(final ObjectProvider<JsonMapper> mapper) {
-        return new JobJson(mapper.getIfAvailable(JsonMapper::shared));
+    JobJson quorumlogJson(final BeanFactory beans) {
+        return Libraries.USES_JACKSON_2 ? Jackson2Json.fromBeans(beans) : Jackson3Json.fromBeans(beans);
+    }
+
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    Middleware quorumlogLogContext() {
+        return new LogContext();
+    }
+
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE + 1)
+    Middleware quorumlogObservations(final ObjectProvider<ObservationRegistry> registries) {
+        return new JobObservations(registries);
+    }
+
+    @Bean
+    JobListeners quorumlogListeners(final ConfigurableApplicationContext context, final JobJson json) {
+        return new JobListeners(context, json);
     }
 
     @Bean
     JobWorkers quorumlogWorkers(
             final ConfigurableApplicationContext context,
             final Jobs jobs,
-            final JobJson json,
+            final JobListeners listeners,
             final QuorumLogProperties properties) {
-        return new JobWorkers(context, jobs, json, properties);
+        return new JobWorkers(context, jobs, listeners, properties);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -59,27 +85,12 @@ public final class QuorumLogAutoConfiguration {
     static final class HealthConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("quorumlog")
-        HealthIndicator quorumlogHealthIndicator(final Jobs jobs, final JobWorkers workers) {
+        HealthIndicator quorumlogHealthIndicator(final BeanFactory beans) {
             return () -> {
-                final Health.Builder health = Health.up();
-                for (final Worker worker : workers.workers()) {
-                    final Worker.State state = worker.state();
-                    health.withDetail(
-                            worker.toString(),
-                            state
-                                    + worker.problem()
-                                            .map(problem -> ": " + problem)
-                                            .orElse(""));
-                    if (state == Worker.State.FAILED || state == Worker.State.UNHEALTHY) {
-                        health.down();
-                    }
-                }
-                try {
-                    jobs.ping();
-                } catch (JobsException e) {
-                    health.down(e);
-                }
-                return health.build();
+                final JobHealth health = JobHealth.check(beans);
+                return Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
             };
         }
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.spring;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,9 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.test.QuorumLogCluster;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -53,7 +56,8 @@ abstract class Applications {
     }
 
     List<String> arguments(final String... properties) {
-        return Stream.concat(
+        final Map<String, String> byName = new LinkedHashMap<>();
+        Stream.concat(
                         Stream.of(
                                 "q=" + queue,
                                 "quorumlog.servers=" + cluster.servers(),
@@ -64,10 +68,21 @@ abstract class Applications {
                                 "logging.level.root=off"),
                         Stream.of(properties))
                 .map(property -> "--" + property.replace("${q}", queue))
-                .toList();
+                .forEach(argument -> byName.put(argument.split("=", 2)[0], argument));
+        return List.copyOf(byName.values());
     }
 
+    /** On a busy machine, the setup may continue in the background, so this waits for it. */
     ConfigurableApplicationContext start(final Class<?> bean, final String... properties) {
+        final ConfigurableApplicationContext context = launch(bean, properties);
+        final JobWorkers workers = context.getBean(JobWorkers.class);
+        await().pollDelay(Duration.ZERO)
+                .forever()
+                .until(() -> workers.setupProblem().isEmpty());
+        return context;
+    }
+
+    ConfigurableApplicationContext launch(final Class<?> bean, final String... properties) {
         final ConfigurableApplicationContext context = new SpringApplication(bean, Automatic.class)
                 .run(arguments(properties).toArray(String[]::new));
         started.add(context);
@@ -76,7 +91,7 @@ abstract class Applications {
 
     void assertStartFails(final String expected, final Class<?> bean, final String... properties) {
         final StringBuilder causes = new StringBuilder();
-        for (Throwable e = assertThrows(RuntimeException.class, () -> start(bean, properties));
+        for (Throwable e = assertThrows(RuntimeException.class, () -> launch(bean, properties));
                 e != null;
                 e = e.getCause()) {
             causes.append(e).append('\n');

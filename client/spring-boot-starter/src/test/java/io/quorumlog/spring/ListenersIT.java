@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobFailure;
+import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
 import java.util.List;
@@ -73,6 +74,31 @@ class ListenersIT extends Applications {
         send(context, "1");
         send(context, "2");
         assertEvents(outcome, outcome);
+    }
+
+    static class TwoTypes extends Results {
+        private final CyclicBarrier both = new CyclicBarrier(2);
+
+        @JobListener(queues = "${q}", type = "a", concurrency = "2")
+        void first() throws Exception {
+            both.await();
+        }
+
+        @JobListener(queues = "${q}", type = "b")
+        void second() throws Exception {
+            both.await();
+        }
+    }
+
+    @Test
+    void typedListenersShareOneWorkerThatFailsAnUnknownType() throws InterruptedException {
+        final var context = start(TwoTypes.class);
+        final JobQueue target = context.getBean(Jobs.class).queue(queue);
+        target.send(Map.of("job-type", "c"));
+        assertEvents("FAILED");
+        target.sendAll(List.of(Map.of("job-type", "a"), Map.of("job-type", "b")));
+        assertEvents("DONE", "DONE");
+        assertEquals(1, context.getBean(JobWorkers.class).workers().size());
     }
 
     static class InOrder {

@@ -1,0 +1,92 @@
+package io.quorumlog.spring;
+
+import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobType;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.Assert;
+
+/**
+ * The values of a {@link JobListener}, after placeholders and expressions.
+ *
+ * @param type empty for the listener of all other jobs
+ */
+record ListenerOptions(
+        List<String> queues,
+        String type,
+        Optional<Integer> concurrency,
+        boolean rotates,
+        Optional<Duration> timeLimit) {
+    private static final int MAX_CONCURRENCY = 10_000;
+
+    static ListenerOptions of(final JobListener listener, final ConfigurableApplicationContext context) {
+        final List<String> queues = Stream.of(listener.queues())
+                .flatMap(value -> names(resolve(value, context)))
+                .distinct()
+                .toList();
+        Assert.notEmpty(queues, "it needs at least one queue");
+        queues.forEach(queue -> Assert.hasText(queue, "a queue's name is empty"));
+        final Object type = resolve(listener.type(), context);
+        final String typeName = type instanceof JobType<?> defined ? defined.name() : type.toString();
+        Assert.isTrue(listener.type().isEmpty() || !typeName.isEmpty(), "its type " + listener.type() + " is empty");
+        return new ListenerOptions(
+                queues,
+                typeName,
+                optional(listener.concurrency(), context).map(ListenerOptions::parseConcurrency),
+                listener.rotate(),
+                optional(listener.timeLimit(), context).map(ListenerOptions::parseTimeLimit));
+    }
+
+    private static Object resolve(final String value, final ConfigurableApplicationContext context) {
+        final String text = context.getEnvironment().resolveRequiredPlaceholders(value);
+        final ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        final BeanExpressionResolver resolver = beans.getBeanExpressionResolver();
+        final Object result = resolver == null ? text : resolver.evaluate(text, new BeanExpressionContext(beans, null));
+        return Objects.requireNonNullElse(result, "");
+    }
+
+    private static Optional<String> optional(final String value, final ConfigurableApplicationContext context) {
+        return Optional.of(resolve(value, context).toString()).filter(text -> !text.isEmpty());
+    }
+
+    private static Stream<String> names(final Object value) {
+        if (value instanceof String text) {
+            return text.contains(",") ? names(text.split(",", -1)) : Stream.of(text);
+        }
+        if (value instanceof Collection<?> collection) {
+            return names(collection.toArray());
+        }
+        return value instanceof Object[] array ? Stream.of(array).map(ListenerOptions::name) : Stream.of(name(value));
+    }
+
+    private static String name(final Object value) {
+        if (value instanceof JobQueue queue) {
+            return queue.name();
+        }
+        Assert.isTrue(value instanceof String, "a queue must be a name or a JobQueue, but is " + value);
+        return value.toString().strip();
+    }
+
+    private static int parseConcurrency(final String text) {
+        final int count = Integer.parseInt(text);
+        Assert.isTrue(
+                count >= 1 && count <= MAX_CONCURRENCY, "the concurrency must be from 1 to 10,000, but is " + count);
+        return count;
+    }
+
+    private static Duration parseTimeLimit(final String text) {
+        Assert.isTrue(!text.matches("\\d+"), "timeLimit needs a unit, such as 30s");
+        final Duration limit = DurationStyle.detectAndParse(text);
+        Assert.isTrue(limit.compareTo(Duration.ZERO) > 0, "the time limit must be positive, but is " + text);
+        return limit;
+    }
+}

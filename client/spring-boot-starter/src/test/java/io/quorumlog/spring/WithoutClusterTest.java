@@ -1,0 +1,173 @@
+package io.quorumlog.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobType;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.TestJobs;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.MDC;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Starts applications with the test client. */
+@ExtendWith(OutputCaptureExtension.class)
+class WithoutClusterTest {
+    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+    @AutoConfigureTestJobs
+    static class Recording {}
+
+    record Mail(String to) {}
+
+    static class Mailer {
+        final List<String> seen = new ArrayList<>();
+
+        @Bean
+        JobType<Mail> welcome(final JobJson json) {
+            return json.type("welcome", Mail.class);
+        }
+
+        @JobListener(queues = "${queues:urgent,bulk}", type = "#{@welcome}", concurrency = "#{2 * 4}")
+        void greet(final Mail mail) {
+            seen.add("welcome " + mail.to());
+            MDC.put("user", mail.to());
+        }
+
+        @JobListener(
+                queues = {"urgent", "bulk"},
+                concurrency = "${threads:}",
+                timeLimit = "${limit:}")
+        void other(final Mail mail) {
+            seen.add("other " + mail.to() + " " + MDC.get("user"));
+        }
+
+        @JobListener(queues = "urgent,bulk", type = "${type:digest}")
+        void digest() {
+            seen.add("digest");
+        }
+    }
+
+    private void start(final Class<?> bean, final String... properties) {
+        TestPropertyValues.of(properties).applyTo(context);
+        context.register(bean, Recording.class);
+        context.refresh();
+    }
+
+    @AfterEach
+    void closeApplication() {
+        context.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "urgent, bulk",
+                "#{'urgent;bulk'.split(';')}",
+                "#{{'urgent', 'bulk'}}",
+                "urgent,#{true ? 'bulk' : 'x'}"
+            })
+    void listenersShareTheirQueuesByTypeAndNotByParameter(final String queues) throws Exception {
+        start(Mailer.class, "queues=" + queues);
+        final JobJson json = context.getBean(JobJson.class);
+        final JobQueue bulk = context.getBean(Jobs.class).queue("bulk");
+        bulk.send(json.type("welcome", Mail.class).job(new Mail("zoë")));
+        bulk.send(json.fields(new Mail("bob")));
+        bulk.send(Map.of("job-type", "digest"));
+        context.getBean(TestJobs.class).drain("bulk", context.getBean(JobListeners.class)::handle);
+        assertEquals(List.of("welcome zoë", "other bob null", "digest"), context.getBean(Mailer.class).seen);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "queues=bulk,the same queues",
+        "queues=#{null},name is empty",
+        "queues=#{@welcome},a name or a JobQueue",
+        "threads=1,another concurrency",
+        "limit=1s,another timeLimit",
+        "type=welcome,different types",
+        "type=,is empty"
+    })
+    void wrongOrConflictingListenersFailTheStart(final String property, final String expected) {
+        final Exception error = assertThrows(IllegalStateException.class, () -> start(Mailer.class, property));
+        assertTrue(error.toString().contains(expected), error::toString);
+    }
+
+    @EnableTransactionManagement
+    @Transactional
+    static class Transactions {
+        @JobListener(queues = "a")
+        void commits() throws Exception {}
+
+        @JobListener(queues = "b")
+        @Transactional(rollbackFor = IOException.class)
+        void alsoCommits() throws InterruptedException {}
+
+        @JobListener(queues = "c")
+        @Transactional(rollbackFor = Exception.class)
+        void safeByRule() throws Exception {}
+
+        @JobListener(queues = "d")
+        void safeBySignature() throws IOException {}
+
+        @JobListener(queues = "e")
+        @Transactional(readOnly = true)
+        void safeByReading() throws Exception {}
+    }
+
+    @Test
+    void onlyListenersThatWouldCommitOnAnInterruptGetAWarning(final CapturedOutput output) {
+        start(Transactions.class);
+        assertTrue(Stream.of(".commits()", ".alsoCommits()", "rollbackFor").allMatch(output.getAll()::contains));
+        assertFalse(output.getAll().contains("safeBy"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"to\": \"staff\"}", "[1, 2]", "'{\"to\": \"staff\"}'"})
+    void onlyUnquotedJsonInYamlGetsAWarning(final String data, final CapturedOutput output) throws IOException {
+        final String yaml = "quorumlog.recurring.digest: {queue: bulk, every: 1h, fields: {data: " + data + "}}";
+        new YamlPropertySourceLoader()
+                .load("yaml", new ByteArrayResource(yaml.getBytes(UTF_8)))
+                .forEach(context.getEnvironment().getPropertySources()::addFirst);
+        start(Mailer.class);
+        assertEquals(!data.startsWith("'"), output.getAll().contains("put the JSON in quotes"));
+        assertEquals(
+                Optional.of("digest"),
+                context.getBean(TestJobs.class).recorded("bulk").get(0).key());
+    }
+
+    @Test
+    void equalPayloadsGiveEqualFieldsThatAreStillBytes() {
+        final JobJson json = new JobJson(JsonMapper.shared());
+        final Map<String, Object> fields = json.fields(new Mail("ada"));
+        assertEquals(fields, json.fields(new Mail("ada")));
+        assertEquals(fields.hashCode(), json.fields(new Mail("ada")).hashCode());
+        assertNotEquals(fields, json.fields(new Mail("bob")));
+        assertTrue(fields.get("data") instanceof byte[]);
+    }
+}
