@@ -16,6 +16,14 @@
       <version>0.8.0</version>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-otel</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-test</artifactId>
       <version>0.8.0</version>
@@ -27,4 +35,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <!-- For Spring Boot 3.5, change the parent's version, and delete this profile. -->
+    <profile>
+      <id>boot-4</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -3,10 +3,13 @@ quorumlog:
     mail:
       attempts: 10
       rate: 10
+      order-by: account
   recurring:
     digest:
       queue: mail
       cron: 0 9 * * MON-FRI
       zone: Europe/Berlin
       fields:
-        data: '{"to": "staff", "subject": "Digest"}'
+        job-type: digest
+        account: staff
+        data: '["ada", "bob"]'

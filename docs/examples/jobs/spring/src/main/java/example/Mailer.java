@@ -1,25 +1,32 @@
 package example;
 
-import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.JobType;
 import io.quorumlog.spring.JobJson;
-import io.quorumlog.spring.JobListener;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
+/** Runs three types of job from one queue. Each argument signs up an account. */
 @SpringBootApplication
 public class Mailer {
-    record Mail(String to, String subject) {}
+    record Welcome(String account) {}
 
-    @JobListener(queues = "mail", concurrency = "8")
-    void deliver(Mail mail) {
-        System.out.println("delivering " + mail.subject() + " to " + mail.to());
+    record Coupon(String account, int percentOff) {}
+
+    @Bean
+    JobType<Welcome> welcome(JobJson json) {
+        return json.type("welcome", Welcome.class).field("account", Welcome::account);
     }
 
     @Bean
-    ApplicationRunner welcome(Jobs jobs, JobJson json) {
-        return arguments -> jobs.queue("mail").send(json.fields(new Mail("ada", "Welcome")));
+    JobType<Coupon> coupon(JobJson json) {
+        return json.type("coupon", Coupon.class).field("account", Coupon::account);
+    }
+
+    @Bean
+    ApplicationRunner signUpArguments(SignUp signUp) {
+        return arguments -> arguments.getNonOptionArgs().forEach(signUp::register);
     }
 
     public static void main(String[] args) {

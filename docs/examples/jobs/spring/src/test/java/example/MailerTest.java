@@ -1,25 +1,48 @@
 package example;
 
-import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.mockito.Mockito.verify;
 
-import io.quorumlog.test.QuorumLogCluster;
-import java.time.Duration;
+import example.Mailer.Coupon;
+import example.Mailer.Welcome;
+import io.quorumlog.jobs.JobType;
+import io.quorumlog.jobs.TestJobs;
+import io.quorumlog.spring.AutoConfigureTestJobs;
+import io.quorumlog.spring.JobListeners;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
-@ExtendWith(OutputCaptureExtension.class)
+/** Needs no cluster. */
+@SpringBootTest(properties = "spring.jackson.property-naming-strategy=SNAKE_CASE")
+@AutoConfigureTestJobs
 class MailerTest {
-    @RegisterExtension
-    static final QuorumLogCluster cluster = QuorumLogCluster.ofOne();
+    @Autowired
+    TestJobs test;
+
+    @Autowired
+    JobListeners listeners;
+
+    @MockitoSpyBean
+    MailListeners mail;
+
+    @BeforeEach
+    void forgetJobs() {
+        test.clear();
+    }
 
     @Test
-    void deliversTheWelcomeMail(CapturedOutput output) {
-        try (var application = SpringApplication.run(Mailer.class, "--quorumlog.servers=" + cluster.servers())) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> output.getOut().contains("delivering Welcome to ada"));
-        }
+    void aSignUpLeadsToACoupon(@Autowired SignUp signUp, @Autowired JobType<Welcome> welcome) throws Exception {
+        signUp.register("ada");
+        assertEquals(new Welcome("ada"), welcome.payload(test.recorded("mail").get(0).job()));
+        test.drain("mail", listeners::handle);
+        verify(mail).offer(new Coupon("ada", 10));
+    }
+
+    @Test
+    void payloadsFollowTheJacksonProperties(@Autowired JobType<Coupon> coupon) {
+        assertEquals("{\"account\":\"ada\",\"percent_off\":5}", coupon.job(new Coupon("ada", 5)).get("data"));
     }
 }
