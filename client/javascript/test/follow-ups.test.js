@@ -62,6 +62,10 @@ for (const [bytes, most] of [
         link.always('XCLAIM', ids);
         link.always('XREADGROUP .* STREAMS mail', () => delivery('mail', `${handler.mock.callCount()}-0`, value));
         await jobs.worker([mail, jobs.queue('other')]).start(handler);
+        // On a busy machine, all of the jobs together can outlast one wait.
+        for (let count = 1; count <= most; count++) {
+            await until(() => handler.mock.callCount() >= count);
+        }
         await link.waitFor('XREADGROUP .* STREAMS other >$');
         assert.equal(handler.mock.callCount(), most);
     });
