@@ -177,6 +177,10 @@ class RecordingBackend {
             if (isDue(entry, until) && entry.readyAt < (first?.readyAt ?? Infinity)) {
                 first = entry;
             }
+            // No later job overtakes one that was ready at once.
+            if (entry.dueAt === undefined && entry.rule === undefined) {
+                break;
+            }
         }
         if (first) {
             entries.delete(first);
