@@ -3,7 +3,9 @@
 import {existsSync, readFileSync, unlinkSync} from 'node:fs';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {asJson, Jobs, Postpone, Reject, Retry, SendError} from 'quorumlog';
+import {asJson, JobRouter, Jobs, JobType, Postpone, Reject, Retry, SendError} from 'quorumlog';
+
+const WELCOME = new JobType('welcome', {fields: ({account}) => ({account})});
 
 let jobs;
 let worker;
@@ -15,7 +17,7 @@ const raise = error => Promise.reject(error);
 
 const options = given => Object.fromEntries(Object.entries(given).map(([name, value]) => [
     {limit: 'timeLimit', grace: 'gracePeriod'}[name] ?? name,
-    {group: value, orderBy: value, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
+    {group: value, orderBy: value, lazy: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
 ]));
 
 function call(words) {
@@ -31,6 +33,7 @@ function call(words) {
         sendValues: () => queue.send({number: 17, flag: true}),
         sendObject: () => queue.send({thing: {}}),
         sendJson: () => queue.send(asJson(JSON.parse(fields.data))),
+        sendTyped: () => queue.send(WELCOME.job({account: first})),
         sendOnce: () => queue.sendOnce(first, fields),
         sendAll: () => queue.sendAll(Array.from({length: +first}, (_, n) => ({n, pad: 'x'.repeat(+second)}))),
         sendTogether: () => Promise.all(['a', 'b'].map(n => queue.send({n}))),
@@ -43,6 +46,8 @@ function call(words) {
         cancel: async () => ({true: 'CANCELED', false: 'NOT_FOUND', null: 'UNKNOWN'})[await queue.cancel(first)],
         scheduled: async () => (await queue.scheduled(1000)).map(({job, nextRun}) => `${job.key ?? '-'}@${+nextRun}`).join(' '),
         start: async () => worker = await newWorker().start(handle),
+        route: () => newWorker().start(new JobRouter().on(WELCOME, ({account}) => say('welcome', account))),
+        counts: async () => Object.entries(await queue.counts()).map(pair => pair.join('=')).join(' '),
         run: () => newWorker().run(handle),
         state: () => worker.state.toUpperCase(),
         problem: () => worker.problem,

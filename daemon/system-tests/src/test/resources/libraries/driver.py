@@ -6,12 +6,21 @@ import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict, dataclass
 from datetime import datetime, timezone
 from pathlib import Path
 
-from quorumlog import Jobs, JobsError, Postpone, Reject, Retry, SendError, as_json
+from quorumlog import JobRouter, Jobs, JobsError, JobType, Postpone, Reject, Retry, SendError, as_json
 
 FORK = multiprocessing.get_context("fork")
+
+
+@dataclass
+class Welcome:
+    account: str
+
+
+WELCOME = JobType("welcome", Welcome, fields=asdict)
 
 
 def say(*words):
@@ -37,6 +46,7 @@ def options(given):
         "orderBy": ("order_by", str),
         "rate": ("rate", lambda count: (int(count), 1)),
         "concurrency": ("concurrency", int),
+        "lazy": ("lazy", bool),
         "rotate": ("rotate", bool),
         "limit": ("time_limit", seconds),
         "failWhenHung": ("fail_when_hung", bool),
@@ -73,6 +83,7 @@ def call(words):
         "sendValues": lambda: queue.send({"number": 17, "flag": True}),
         "sendObject": lambda: queue.send({"thing": object()}),
         "sendJson": lambda: queue.send(as_json(json.loads(fields["data"]))),
+        "sendTyped": lambda: queue.send(WELCOME.job(Welcome(first))),
         "sendOnce": lambda: queue.send_once(first, fields),
         "sendAll": lambda: len(queue.send_all({"n": n, "pad": "x" * int(second)} for n in range(int(first)))),
         "sendTogether": lambda: list(ThreadPoolExecutor().map(queue.send, [{"n": "a"}, {"n": "b"}])),
@@ -84,6 +95,8 @@ def call(words):
         "yearly": lambda: queue.repeat(first, fields, cron="0 9 1 7 *", zone=second),
         "cancel": lambda: {True: "CANCELED", False: "NOT_FOUND", None: "UNKNOWN"}[queue.cancel(first)],
         "scheduled": lambda: " ".join(f"{one.job.key or '-'}@{unix_ms(one.next_run)}" for one in queue.scheduled(1000)),
+        "route": lambda: new_worker().start(JobRouter().on(WELCOME, lambda one, job: say("welcome", one.account))),
+        "counts": lambda: " ".join(f"{state}={count}" for state, count in asdict(queue.counts()).items()),
         "run": lambda: new_worker().run(handle),
         "state": lambda: worker.state.upper(),
         "problem": lambda: worker.problem,

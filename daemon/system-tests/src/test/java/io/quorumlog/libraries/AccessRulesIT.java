@@ -55,6 +55,7 @@ final class AccessRulesIT extends Scenarios {
                 admin admin HASH
                 sender streams HASH add=q*
                 reader streams HASH read=q*
+                chainer streams HASH consume=q*[0-9] add=q*-other add=q*-other:scheduled
                 worker streams certificate consume=q*
                 """.replace("HASH", Users.hash(PASSWORD.getBytes(UTF_8))));
         CLUSTER.setting("tls-cert", node.cert())
@@ -113,6 +114,19 @@ final class AccessRulesIT extends Scenarios {
         assertEquals(0, worker.exit());
         assertFinds("NOPERM", values(dead, "dead-letter-reason"));
         assertEquals(0, consumers());
+    }
+
+    @Test
+    void followUpsNeedOnlyAddAndCountsOnlyRead() {
+        final Driver admin = as("admin");
+        admin.call("declare", queue);
+        admin.call("declare", other);
+        add("a", "follow:" + other + ",followLater:" + other);
+        final Driver chainer = as("chainer");
+        chainer.call("declare", other, "lazy=yes");
+        chainer.call("start", queue);
+        chainer.await("result a DONE");
+        assertFinds("scheduled=1 ready=1", as("reader").call("counts", other));
     }
 
     @Test

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobCodec;
 import io.quorumlog.jobs.JobFailure;
 import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobRouter;
+import io.quorumlog.jobs.JobType;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.Overlap;
@@ -29,12 +32,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Makes one call of the library for each line of its input, and prints "reply ok …" or "reply error …". A line has a command, its
  * arguments, and fields or options as name=value. A job's field "n" names it, and "do" lists the steps of its handler.
  */
 final class JavaDriver {
+    record Welcome(String account) {}
+
+    private static final JobCodec<Welcome> CODEC = JobCodec.of(
+            welcome -> JsonMapper.shared().writeValueAsString(welcome),
+            text -> JsonMapper.shared().readValue(text, Welcome.class));
+    private static final JobType<Welcome> WELCOME = JobType.of("welcome", CODEC).field("account", Welcome::account);
+
     private Jobs jobs;
     private Worker worker;
 
@@ -82,6 +93,7 @@ final class JavaDriver {
             case "sendValues" -> queue.send(Map.of("number", 17, "flag", true));
             case "sendObject" -> queue.send(Map.of("thing", new Object()));
             case "sendJson" -> queue.send(Map.of("data", fields.get("data")));
+            case "sendTyped" -> queue.send(WELCOME.job(new Welcome(words[2])));
             case "sendOnce" -> result = queue.sendOnce(words[2], fields);
             case "sendAll" ->
                 queue.sendAll(IntStream.range(0, Integer.parseInt(words[2]))
@@ -109,6 +121,10 @@ final class JavaDriver {
                                 + next.nextRun().orElseThrow().toEpochMilli())
                         .collect(Collectors.joining(" "));
             case "start" -> worker = worker(words[1], fields).start(this::handle);
+            case "route" ->
+                worker(words[1], fields)
+                        .start(new JobRouter().on(WELCOME, (welcome, job) -> say("welcome " + welcome.account())));
+            case "counts" -> result = queue.counts().toString().replaceAll(".*\\[|[,\\]]", "");
             case "run" -> worker(words[1], fields).run(this::handle);
             case "state" -> result = worker.state();
             case "problem" -> result = worker.problem().orElse("");
@@ -130,6 +146,7 @@ final class JavaDriver {
                 case "attempts" -> options.attempts(Integer.parseInt(value));
                 case "maxInFlight" -> options.maxInFlight(Integer.parseInt(value));
                 case "strictOrder" -> options.strictOrder(value.equals("yes"));
+                case "lazy" -> options.lazy();
                 case "orderBy" -> options.orderBy(value);
                 case "rate" -> options.rate(Integer.parseInt(value), Duration.ofSeconds(1));
                 default -> throw new AssertionError(option);
