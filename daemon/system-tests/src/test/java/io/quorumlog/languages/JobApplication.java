@@ -75,10 +75,10 @@ enum JobApplication {
         return buildIn(directory, false);
     }
 
-    /** Builds lines of the manual instead. In Java, those after the imports are the body of the main method. */
+    /** Builds lines of the manual instead. In Java, all but the imports are the body of the main method. */
     Built buildLines(final Path parent, final String lines) throws IOException {
-        final String body = lines.replaceFirst("^(import .*\n)*", "");
-        final String imports = lines.substring(0, lines.length() - body.length());
+        final String body = lines.replaceAll("(?m)^import .*", "");
+        final String imports = lines.replaceAll("(?m)^(?!import ).*", "").strip();
         return build(parent, source -> this != JAVA ? lines : """
                 %s
                 import static org.junit.jupiter.api.Assertions.assertEquals;

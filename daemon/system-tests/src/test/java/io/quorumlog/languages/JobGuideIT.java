@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -83,12 +84,27 @@ class JobGuideIT {
         }
     }
 
-    /** Adds the functions that the page leaves to its reader, and waits for a file before the shutdown. */
-    private static String program(final JobApplication language) throws IOException {
-        final String page = Files.readString(Version.ROOT.resolve("docs/develop/jobs.md"));
-        final String[] parts = page.split("## Shut down", -1);
-        final String block = "(?si)```" + language + "\n(.*?)```";
-        final String start = switch (language) {
+    /** Only Python's workers do not keep their process alive by themselves. */
+    @Test
+    void firstExampleKeepsRunningAsAScript() throws IOException {
+        final JobApplication language = JobApplication.PYTHON;
+        final String lines = preamble(language) + blocks(language, page().split("## Delay a job", -1)[0]);
+        final JobApplication.Built script = language.buildLines(cluster.directory(), lines);
+        try (RunningProgram program = script.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            program.awaitLines("first mail", all -> all.contains("to ada"));
+            call("XADD mail * to bob");
+            program.awaitLines("later mail", all -> all.contains("to bob"));
+        }
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(Version.ROOT.resolve("docs/develop/jobs.md"));
+    }
+
+    /** Returns the imports, and the functions that the page leaves to its reader. */
+    private static String preamble(final JobApplication language) throws IOException {
+        final String page = page();
+        return switch (language) {
             case PYTHON ->
                 find("`(from quorumlog .*)`", page)
                         + "\nimport os, time\npost = int\ndef deliver(to): os.write(1, f'to {to}\\n'.encode())\n";
@@ -97,13 +113,22 @@ class JobGuideIT {
                         + "const post = Number, deliver = to => console.log('to', to);";
             default -> "";
         };
+    }
+
+    /** Starts the first worker in the background, as the page says, and waits for a file before the shutdown. */
+    private static String program(final JobApplication language) throws IOException {
+        final String[] parts = page().replace(".run(send", ".start(send").split("## Shut down", -1);
         final String pause = switch (language) {
             case PYTHON -> "while not os.path.exists('stop'): time.sleep(0.1)\n";
             case JAVASCRIPT -> "while (!fs.existsSync('stop')) await new Promise(wake => setTimeout(wake, 100));";
             default -> "while (!new java.io.File(\"stop\").exists()) Thread.sleep(100);";
         };
-        return start + find(block, parts[0]) + "deliver(\"started\");\n" + pause + find(block, parts[1])
-                + "deliver(\"ended\");";
+        return preamble(language) + blocks(language, parts[0]) + "deliver(\"started\");\n" + pause
+                + blocks(language, parts[1]) + "deliver(\"ended\");";
+    }
+
+    static String blocks(final JobApplication language, final String text) {
+        return find("(?si)```" + language + "\n(.*?)```", text);
     }
 
     private static String find(final String regex, final String text) {
