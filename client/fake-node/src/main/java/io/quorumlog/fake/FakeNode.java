@@ -30,6 +30,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private final ServerSocket server;
+    private final Thread acceptor;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final List<String> received = Collections.synchronizedList(new ArrayList<>());
     private final List<String> log;
@@ -68,7 +69,7 @@ public final class FakeNode implements AutoCloseable {
             throw new AssertionError(e);
         }
         leads();
-        daemon(this::acceptAll);
+        acceptor = daemon(this::acceptAll);
     }
 
     /** Another node with the same log. */
@@ -209,6 +210,10 @@ public final class FakeNode implements AutoCloseable {
     public void close() {
         try {
             server.close();
+            // The port still accepts a connection until this thread has returned from its system call.
+            acceptor.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -235,10 +240,11 @@ public final class FakeNode implements AutoCloseable {
         }
     }
 
-    private static void daemon(Runnable work) {
+    private static Thread daemon(Runnable work) {
         Thread thread = new Thread(work, "fake-node");
         thread.setDaemon(true);
         thread.start();
+        return thread;
     }
 
     /** One connection. */
