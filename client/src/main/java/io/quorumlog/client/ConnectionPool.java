@@ -2,17 +2,21 @@ package io.quorumlog.client;
 
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.ServerAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 
 /** Connections that no call uses at the moment. Thread-safe. */
 final class ConnectionPool {
-    private static final int MOST = 8;
-    private static final long OLDEST_NS = TimeUnit.SECONDS.toNanos(30);
-
+    private final int most;
+    private final long oldestNs;
     private final Deque<NodeConnection> idle = new ArrayDeque<>();
     private boolean closed;
+
+    ConnectionPool(int most, Duration oldest) {
+        this.most = most;
+        this.oldestNs = oldest.toNanos();
+    }
 
     /** An idle connection to this node that still seems to work, or null. */
     NodeConnection take(ServerAddress address) {
@@ -21,9 +25,20 @@ final class ConnectionPool {
             if (connection == null) {
                 return null;
             }
-            if (System.nanoTime() - connection.lastHeardNs() < OLDEST_NS && connection.isQuiet()) {
+            if (!isTooOld(connection) && connection.isQuiet()) {
                 return connection;
             }
+            connection.close();
+        }
+    }
+
+    private boolean isTooOld(NodeConnection connection) {
+        return System.nanoTime() - connection.lastHeardNs() >= oldestNs;
+    }
+
+    /** Closes the idle connections to a node. */
+    void drop(ServerAddress address) {
+        for (NodeConnection connection = remove(address); connection != null; connection = remove(address)) {
             connection.close();
         }
     }
@@ -51,7 +66,7 @@ final class ConnectionPool {
             return connection;
         }
         idle.addFirst(connection);
-        return idle.size() > MOST ? idle.removeLast() : null;
+        return idle.size() > most || isTooOld(idle.getLast()) ? idle.removeLast() : null;
     }
 
     synchronized void close() {

@@ -34,6 +34,7 @@ final class KnownMembers {
     private final List<ServerAddress> seeds;
     private final Map<ServerAddress, Integer> ids = new HashMap<>(); // A seed may be another name for a member.
     private final Set<ServerAddress> unreachable = new HashSet<>();
+    private final Set<ServerAddress> answered = new HashSet<>();
     private Map<Integer, ServerAddress> members = Map.of();
     private Set<Integer> learners = Set.of();
     private String clusterId = "";
@@ -65,6 +66,8 @@ final class KnownMembers {
             ids.put(address, nodeId);
         }
         unreachable.remove(address);
+        answered.add(address);
+        answered.removeIf(this::isForgotten);
         ids.keySet().removeIf(this::isForgotten);
         unreachable.removeIf(this::isForgotten);
     }
@@ -93,6 +96,20 @@ final class KnownMembers {
         learners = hasVoters ? listedLearners : Set.of(nodeId);
         listed.forEach((id, address) -> ids.put(address, id));
         return true;
+    }
+
+    /** The best address of a member, or null. A seed comes first, because the advertised one may be out of reach. */
+    ServerAddress addressOf(int id) {
+        return seeds.stream().filter(seed -> isOf(seed, id)).findFirst().orElse(members.get(id));
+    }
+
+    boolean isOf(ServerAddress address, int id) {
+        return ids.getOrDefault(address, -1) == id;
+    }
+
+    /** Whether the address is a seed, or a node of the cluster has answered there. */
+    boolean isVerified(ServerAddress address) {
+        return seeds.contains(address) || answered.contains(address);
     }
 
     void onUnreachable(ServerAddress address) {

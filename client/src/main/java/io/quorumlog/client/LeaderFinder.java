@@ -7,6 +7,7 @@ import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.RefusedException;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.StatusText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /**
  * Knows which node is believed to lead, and finds the one that does. Thread-safe; each search runs in its caller's
@@ -63,11 +66,21 @@ final class LeaderFinder {
     private ServerAddress leader; // believed to lead, or null
     private ServerAddress named; // as the leader, by the node that was asked last; or null
     private int first; // of servers: where a round begins, so that one dead server isn't asked first each time
+    private ServerAddress namedBy; // the follower that named the leader, until it fails; or null
+    private final boolean isForJobs;
+    private long newestTerm; // the highest one for which a node has named a leader
+    private int newestLeaderId;
 
     LeaderFinder(List<ServerAddress> servers, Access access) {
+        this(servers, access, false);
+    }
+
+    /** @param isForJobs whether the rules of docs/internals/job-connections.md for cluster IDs and refusals apply. */
+    LeaderFinder(List<ServerAddress> servers, Access access, boolean isForJobs) {
+        this.isForJobs = isForJobs;
         this.servers = List.copyOf(servers);
         this.access = access;
-        this.cluster = new MeantCluster(servers);
+        this.cluster = new MeantCluster(servers, isForJobs);
         this.members = new KnownMembers(this.servers);
     }
 
@@ -80,14 +93,45 @@ final class LeaderFinder {
     synchronized void leaderIs(ServerAddress address) {
         leader = address;
         named = address;
+        namedBy = null;
+    }
+
+    /** Returns whether another node leads in a higher term than the connection's. That one is then tried first. */
+    synchronized boolean leaveIfDeposed(NodeConnection connection) {
+        if (newestTerm <= StatusText.number(connection.status(), "term") || newestLeaderId == nodeId(connection)) {
+            return false;
+        }
+        if (leader == null || leader.equals(connection.address()) && !members.isOf(leader, newestLeaderId)) {
+            suspect(connection.address(), "is no longer the leader");
+            leaderIs(members.addressOf(newestLeaderId));
+        }
+        return true;
+    }
+
+    /** The addresses that are not known to lead to the connection's node. */
+    synchronized List<ServerAddress> othersThan(NodeConnection connection) {
+        return Stream.concat(servers.stream(), members.addresses().stream())
+                .filter(address -> !members.isOf(address, nodeId(connection)))
+                .toList();
+    }
+
+    private static int nodeId(NodeConnection connection) {
+        return (int) StatusText.number(connection.status(), "node_id");
     }
 
     /** The connection to a node failed: see {@link #suspect(ServerAddress, String)}. */
     synchronized void suspect(ServerAddress address, IOException e) {
         suspect(address, inWords(e));
-        if (e instanceof RefusedException) {
-            refusals.put(address, address + " " + e.getMessage());
+        if (!(e instanceof RefusedException)) {
+            return;
         }
+        boolean isOfTls = e.getCause() instanceof SSLException;
+        // A refusal ends a worker, so it must come from the right cluster, and not from half-written files.
+        if (isForJobs && (!members.isVerified(address) || isOfTls && access.isRenewingTls())) {
+            return;
+        }
+        String files = isForJobs && isOfTls ? access.describeTlsFiles() : "";
+        refusals.put(address, address + " " + e.getMessage() + files);
     }
 
     /** A node failed. For a second it is asked only if there is no other, and is not believed to lead. */
@@ -99,6 +143,9 @@ final class LeaderFinder {
         note(address, trouble);
         if (address.equals(leader)) {
             leader = null;
+        }
+        if (address.equals(namedBy)) {
+            namedBy = null;
         }
         if (servers.get(first).equals(address)) {
             first = (first + 1) % servers.size();
@@ -227,6 +274,10 @@ final class LeaderFinder {
             if (connection != null) {
                 connection.close();
             }
+            if (e instanceof IOException
+                    && (connection == null || connection.status().isEmpty())) {
+                cluster.onNoAnswer(address);
+            }
             onUnreachable(address);
             throw e;
         }
@@ -244,11 +295,22 @@ final class LeaderFinder {
             cluster.switchTo(clusterId);
         }
         if (!cluster.includes(address, clusterId, !members.hasLeftSeeds())) {
+            if (clusterId == null || clusterId.isEmpty() || cluster.id().isEmpty()) {
+                throw new IOException("is not known to belong to this cluster yet");
+            }
             throw new IOException("belongs to another cluster, with id " + clusterId + " instead of " + cluster.id());
         }
         survivor.onAccepted(status);
         members.learn(address, status);
         hasConnected = true;
+        long term = StatusText.number(status, "term");
+        int leaderId = (int) StatusText.number(status, "leader_id");
+        // A leader is believed even in a lower term, because a restore takes the term back.
+        boolean isNews = term > newestTerm || "leader".equals(status.get("role"));
+        if (leaderId != 0 && isNews && cluster.id().equals(clusterId)) {
+            newestTerm = term;
+            newestLeaderId = leaderId;
+        }
     }
 
     private synchronized void onUnreachable(ServerAddress address) {
@@ -286,9 +348,17 @@ final class LeaderFinder {
                 return found;
             }
             if (!next(rounds)) {
-                throw new UnavailableException("no leader found" + because());
+                throw noLeaderFound();
             }
         }
+    }
+
+    synchronized UnavailableException noLeaderFound() {
+        String advice = named == null || namedBy == null
+                ? ""
+                : "; the leader advertises " + named + ". If this client cannot reach it there, list every member"
+                        + " in its servers, or use a load balancer's route to the leader";
+        return new UnavailableException("no leader found" + because() + advice);
     }
 
     /** {@code : } and what went wrong, or nothing. */
@@ -335,15 +405,23 @@ final class LeaderFinder {
         }
         connection.close();
         ServerAddress other = believed(connection.status().get("leader_address"));
-        onNamed(other);
+        onNamed(other, address);
         answered(address, other == null ? "reports no leader" : "reports " + other + " as the leader");
-        if (other != null && !isSuspectNow(other)) {
+        if (other != null && !isSuspectNow(other) && !isInDoubt(other)) {
             toAsk.addFirst(other);
+        } else if (other != null && !isSuspectNow(other)) {
+            toAsk.addLast(other);
         }
         return null;
     }
 
-    private synchronized void onNamed(ServerAddress other) {
+    /** Such an address may be out of reach, so the given ones come first. */
+    private synchronized boolean isInDoubt(ServerAddress address) {
+        return isForJobs && !members.isVerified(address);
+    }
+
+    private synchronized void onNamed(ServerAddress other, ServerAddress follower) {
+        namedBy = follower;
         named = other;
     }
 

@@ -23,7 +23,15 @@ final class MeantCluster {
     private String id = ""; // empty: none was named yet
     private boolean isReplaced;
 
+    /** Whether learned addresses must name the ID, and given ones that do not answer have no say. */
+    private final boolean isForJobs;
+
     MeantCluster(Collection<ServerAddress> given) {
+        this(given, false);
+    }
+
+    MeantCluster(Collection<ServerAddress> given, boolean isForJobs) {
+        this.isForJobs = isForJobs;
         this.given = new HashSet<>(given);
     }
 
@@ -40,7 +48,11 @@ final class MeantCluster {
      * @param givenDecide false once the cluster has moved away from the given addresses.
      */
     synchronized boolean includes(ServerAddress address, String clusterId, boolean givenDecide) {
+        if (isForJobs && !given.contains(address)) {
+            return !id.isEmpty() && id.equals(clusterId);
+        }
         if (clusterId == null || clusterId.isEmpty()) {
+            onNoAnswer(address);
             return true;
         }
         if (!givenDecide || !given.contains(address)) {
@@ -52,7 +64,7 @@ final class MeantCluster {
         }
         if (!id.equals(clusterId)
                 && named.size() == given.size()
-                && Set.of(clusterId).containsAll(named.values())) {
+                && Set.of(clusterId, "").containsAll(named.values())) {
             LOG.log(
                     Level.WARNING,
                     "the cluster was re-created: {0} has cluster ID {1} instead of {2}",
@@ -62,7 +74,17 @@ final class MeantCluster {
             id = clusterId;
             isReplaced = true;
         }
+        if (isForJobs && id.equals(clusterId)) {
+            named.clear();
+        }
         return id.equals(clusterId);
+    }
+
+    /** This counts only after a new ID has appeared, because an older failure says nothing about the node today. */
+    synchronized void onNoAnswer(ServerAddress address) {
+        if (isForJobs && given.contains(address) && !named.isEmpty()) {
+            named.put(address, "");
+        }
     }
 
     /** This cluster is meant from now on, and the client has not used the previous one. */

@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,9 +29,14 @@ final class NodeCalls implements AutoCloseable {
 
     private final LeaderFinder finder;
     private final CallTime callTime;
-    private final ConnectionPool pool = new ConnectionPool();
+    private final ConnectionPool pool;
 
     NodeCalls(LeaderFinder finder, CallTime callTime) {
+        this(finder, callTime, new ConnectionPool(8, Duration.ofSeconds(30)));
+    }
+
+    NodeCalls(LeaderFinder finder, CallTime callTime, ConnectionPool pool) {
+        this.pool = pool;
         this.finder = finder;
         this.callTime = callTime;
     }
@@ -51,7 +57,8 @@ final class NodeCalls implements AutoCloseable {
             }
             Reply reply;
             try {
-                reply = exchange(connection, frame, repeatable ? rounds.attemptNs() : Deadlines.NEVER_NS, time, rounds);
+                reply = exchange(
+                        connection, frame, 1, repeatable ? rounds.attemptNs() : Deadlines.NEVER_NS, time, rounds);
             } catch (UnavailableException e) {
                 throw repeatable ? e : new UncertainException("interrupted, so the request may or may not take effect");
             }
@@ -90,11 +97,14 @@ final class NodeCalls implements AutoCloseable {
     /** A leader that has just answered. On an idle connection to a dead one, the outcome would be needlessly unknown. */
     private NodeConnection liveLeader(CallTime time, LeaderFinder.Rounds rounds) {
         NodeConnection connection = pooledLeader(true);
-        if (connection != null
-                && (System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS || stillLeads(connection, rounds))) {
+        if (connection != null && isLive(connection, rounds)) {
             return connection;
         }
         return finder.connectToLeader(time);
+    }
+
+    boolean isLive(NodeConnection connection, LeaderFinder.Rounds rounds) {
+        return System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS || stillLeads(connection, rounds);
     }
 
     /** Asks the node as a new connection would. Closes the connection unless the result is true. */
@@ -115,7 +125,7 @@ final class NodeCalls implements AutoCloseable {
         return leads;
     }
 
-    private List<Reply> exchangeOnce(NodeConnection connection, List<byte[]> frames, CallTime time) {
+    List<Reply> exchangeOnce(NodeConnection connection, List<byte[]> frames, CallTime time) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         frames.forEach(all::writeBytes);
         List<Reply> replies = new ArrayList<>();
@@ -141,7 +151,7 @@ final class NodeCalls implements AutoCloseable {
         return replies;
     }
 
-    private NodeConnection pooledLeader(boolean repeatable) {
+    NodeConnection pooledLeader(boolean repeatable) {
         ServerAddress leader = finder.leader();
         return repeatable && leader != null ? pooled(leader) : null;
     }
@@ -157,12 +167,12 @@ final class NodeCalls implements AutoCloseable {
 
     /** A command that any node carries out, or for which any node names the one that does. */
     Reply any(byte[] frame) {
-        return any(frame, 0, false);
+        return any(frame, 1, 0, false);
     }
 
     /** The same for a command that may block for this long. */
     Reply any(final byte[] frame, final long blockNs) {
-        return any(frame, blockNs, false);
+        return any(frame, 1, blockNs, false);
     }
 
     /**
@@ -170,10 +180,20 @@ final class NodeCalls implements AutoCloseable {
      * are here.
      */
     Reply read(byte[] frame, long blockMs) {
-        return any(frame, TimeUnit.MILLISECONDS.toNanos(blockMs), true);
+        return any(frame, 1, TimeUnit.MILLISECONDS.toNanos(blockMs), true);
     }
 
-    private Reply any(byte[] frame, long blockNs, boolean isRead) {
+    /** See {@link QuorumLogClient#commands}. */
+    List<Reply> anyPipelined(List<byte[]> frames) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        frames.forEach(all::writeBytes);
+        Reply reply = any(all.toByteArray(), frames.size(), 0, false);
+        return frames.size() > 1 && reply instanceof Reply.Array array
+                ? array.values()
+                : Collections.nCopies(frames.size(), reply);
+    }
+
+    private Reply any(byte[] frame, int count, long blockNs, boolean isRead) {
         finder.survivor().check();
         CallTime time = callTime.begin(blockNs);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
@@ -188,7 +208,7 @@ final class NodeCalls implements AutoCloseable {
                 if (connection == null || isRead && !beginRead(connection, nodes)) {
                     continue;
                 }
-                Reply reply = exchange(connection, frame, rounds.attemptNs() + blockNs, time, rounds);
+                Reply reply = exchange(connection, frame, count, rounds.attemptNs() + blockNs, time, rounds);
                 if (reply == null && isRead) {
                     reply = part(connection);
                 }
@@ -244,15 +264,22 @@ final class NodeCalls implements AutoCloseable {
     /**
      * One request, one reply; null if there is none, and then the node is suspect.
      *
+     * @param count the number of commands in the frame
      * @param silenceNs for how long nothing may come
      * @throws UnavailableException if interrupted; the node may have got the request.
      */
     private Reply exchange(
-            NodeConnection connection, byte[] frame, long silenceNs, CallTime time, LeaderFinder.Rounds rounds) {
+            NodeConnection connection,
+            byte[] frame,
+            int count,
+            long silenceNs,
+            CallTime time,
+            LeaderFinder.Rounds rounds) {
         long endNs = time.endNs();
         try {
             connection.send(frame, time.endNs());
-            Reply reply = connection.receive(time, silenceNs);
+            Reply reply =
+                    count == 1 ? connection.receive(time, silenceNs) : receiveAll(connection, count, time, silenceNs);
             finder.answered(connection.address(), Replies.isNoLeader(reply) ? "reports no leader" : null);
             if (Replies.isLoggedOut(reply)) {
                 connection.close();
@@ -269,6 +296,19 @@ final class NodeCalls implements AutoCloseable {
             finder.failed(connection.address(), e, rounds);
             return null;
         }
+    }
+
+    /** The replies as one array, or else the error that concerns the whole connection. */
+    private static Reply receiveAll(NodeConnection connection, int count, CallTime time, long silenceNs)
+            throws IOException {
+        List<Reply> replies = new ArrayList<>();
+        while (replies.size() < count) {
+            replies.add(connection.receive(time, silenceNs));
+        }
+        return replies.stream()
+                .filter(reply -> Replies.isNotLeader(reply) || Replies.isNoLeader(reply) || Replies.isLoggedOut(reply))
+                .findFirst()
+                .orElse(new Reply.Array(replies));
     }
 
     private boolean mustBeRepeated(Reply reply) {

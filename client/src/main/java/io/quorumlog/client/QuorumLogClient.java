@@ -534,6 +534,31 @@ public final class QuorumLogClient implements AutoCloseable {
      *     effect.
      */
     public List<Reply> commandsOnce(List<byte[][]> commands) {
+        checkPipeline(commands);
+        final long blockNs = commands.stream()
+                .mapToLong(BlockTime::ns)
+                .reduce(0, (sum, ns) -> Math.min(sum + ns, Deadlines.NEVER_NS));
+        return calls().leaderOnce(commands.stream().map(Requests::of).toList(), blockNs);
+    }
+
+    /**
+     * Pipelines commands that are safe to repeat, such as reads. Like {@link #command(byte[][])}, it uses any node, and may
+     * send all of them more than once.
+     *
+     * @param commands 1 to {@link #MAX_BATCH_ENTRIES} short commands that do not block.
+     * @return a reply for each command.
+     * @throws IllegalArgumentException if one of them is XADD or blocks, or as for {@link #commandsOnce}.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     */
+    public List<Reply> commands(List<byte[][]> commands) {
+        checkPipeline(commands);
+        if (commands.stream().anyMatch(words -> name(words).equals("XADD") || BlockTime.ns(words) > 0)) {
+            throw new IllegalArgumentException("use commandsOnce for XADD and for commands that block");
+        }
+        return calls().anyPipelined(commands.stream().map(Requests::of).toList());
+    }
+
+    private static void checkPipeline(List<byte[][]> commands) {
         if (commands.isEmpty() || commands.size() > MAX_BATCH_ENTRIES) {
             throw new IllegalArgumentException(commands.size() + " commands: must be 1 to " + MAX_BATCH_ENTRIES);
         }
@@ -543,10 +568,6 @@ public final class QuorumLogClient implements AutoCloseable {
                 throw new IllegalArgumentException(refusal.message());
             }
         }
-        final long blockNs = commands.stream()
-                .mapToLong(BlockTime::ns)
-                .reduce(0, (sum, ns) -> Math.min(sum + ns, Deadlines.NEVER_NS));
-        return calls().leaderOnce(commands.stream().map(Requests::of).toList(), blockNs);
     }
 
     /**
@@ -863,6 +884,16 @@ public final class QuorumLogClient implements AutoCloseable {
          */
         public QuorumLogClient build() {
             return new QuorumLogClient(this, accessWithTls());
+        }
+
+        /**
+         * Creates the connections of the job library, with the servers, the user and the TLS settings of this builder. Its
+         * timeout counts as an {@link #idleTimeout}.
+         *
+         * @throws IllegalArgumentException if a TLS file can't be used; the message gives the file and the reason.
+         */
+        public JobConnections buildForJobs() {
+            return new JobConnections(servers, accessWithTls(), timeout);
         }
 
         private Access accessWithTls() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 
 /** Who the client is and whom it trusts, for each connection that it opens. Immutable but for files that change. */
@@ -15,6 +16,10 @@ public final class Access {
 
     private static final Logger LOG = System.getLogger("io.quorumlog.client.QuorumLogClient");
 
+    /** For this long after a change, the files may be valid and yet incomplete, such as a chain without its end. */
+    private static final Duration RENEWAL = Duration.ofSeconds(30);
+
+    private volatile long renewalEndNs = System.nanoTime();
     private final Login login; // or null
     private final SSLContext tls; // what the program has made; or null
     private final TlsContext tlsFiles; // or null
@@ -96,6 +101,20 @@ public final class Access {
         return login != null || hasCertificate;
     }
 
+    public boolean isRenewingTls() {
+        return renewalEndNs - System.nanoTime() > 0;
+    }
+
+    /** Names the files, for the end of an error message. */
+    public String describeTlsFiles() {
+        if (tlsFiles == null) {
+            return "";
+        }
+        TlsFiles files = tlsFiles.files();
+        String trust = files.ca() == null ? "Java's default trust store" : "tls-ca=" + files.ca();
+        return "; this client uses " + trust + (files.cert() == null ? "" : " and tls-cert=" + files.cert());
+    }
+
     boolean verifiesHost() {
         return verifiesHost;
     }
@@ -111,10 +130,12 @@ public final class Access {
             return tls;
         }
         try {
-            if (!tlsFiles.renew()) {
-                tlsFiles.renew(); // It takes what it finds twice.
+            boolean isRenewed = tlsFiles.renew();
+            if (isRenewed || tlsFiles.renew()) { // It takes what it finds twice.
+                renewalEndNs = Deadlines.after(RENEWAL);
             }
         } catch (IOException e) {
+            renewalEndNs = Deadlines.after(RENEWAL);
             LOG.log(Level.WARNING, "TLS reload failed, keeping the previous certificates: {0}", e.getMessage());
         }
         return tlsFiles.current();

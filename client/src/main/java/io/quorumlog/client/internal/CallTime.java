@@ -35,6 +35,11 @@ public final class CallTime {
         return new CallTime(timeoutNs, whileMoving, System.nanoTime() + timeoutNs + moreNs);
     }
 
+    /** The same with a longer timeout. */
+    public CallTime longerBy(long moreNs) {
+        return new CallTime(timeoutNs + moreNs, whileMoving, endNs + moreNs);
+    }
+
     /** When the time is up, unless bytes that move before then extend it. */
     public long endNs() {
         return endNs;

@@ -37,6 +37,13 @@ public final class NodeConnection implements AutoCloseable {
     private static final List<String> REFUSALS =
             List.of("NOAUTH", "WRONGPASS", "NOPERM", "DENIED", "ERR AUTH", "ERR this port speaks TLS only");
 
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Is called repeatedly while a request is overdue, and ends the wait by throwing. */
+    public interface OverdueCheck {
+        void check(NodeConnection connection) throws IOException;
+    }
+
     private final ServerAddress address;
     private final SocketChannel channel;
     private ByteChannel stream; // the same, or TLS on it
@@ -53,6 +60,8 @@ public final class NodeConnection implements AutoCloseable {
     private Reply.Failure loginFailure; // of an optional login; null: there was none
     private long lastHeardNs = System.nanoTime();
     private Map<String, String> status = Map.of();
+    private OverdueCheck overdueCheck; // or null
+    private long overdueNs;
 
     private NodeConnection(
             ServerAddress address, Access.Login login, SocketChannel channel, Selector selector, SelectionKey key) {
@@ -183,6 +192,12 @@ public final class NodeConnection implements AutoCloseable {
     /** The id of the node's cluster as of {@link #greet}; null or empty if it names none. */
     public String clusterId() {
         return status.get("cluster_id");
+    }
+
+    /** Sets the time from which the next request is overdue. */
+    public void watch(long overdueNs, OverdueCheck check) {
+        this.overdueNs = overdueNs;
+        overdueCheck = check;
     }
 
     /** Sends all the bytes, or throws. */
@@ -388,6 +403,13 @@ public final class NodeConnection implements AutoCloseable {
         if (leftNs <= 0) {
             throw new SocketTimeoutException(
                     operation == SelectionKey.OP_CONNECT ? "can't be reached" : "does not answer");
+        }
+        if (overdueCheck != null) {
+            long untilOverdueNs = overdueNs - System.nanoTime();
+            if (untilOverdueNs <= 0) {
+                overdueCheck.check(this);
+            }
+            leftNs = Math.min(leftNs, Math.max(untilOverdueNs, CHECK_INTERVAL_NS));
         }
         selector.select(TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
         selector.selectedKeys().clear();

@@ -65,6 +65,10 @@ public final class TlsContext {
         return new TlsContext(files, use, Contents.read(files));
     }
 
+    public TlsFiles files() {
+        return files;
+    }
+
     /** What new connections are to use. */
     public SSLContext current() {
         return current.context();

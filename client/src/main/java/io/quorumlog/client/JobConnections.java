@@ -1,0 +1,116 @@
+package io.quorumlog.client;
+
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Deadlines;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The connections on which {@code quorumlog-jobs} is built. Applications use that library or {@link QuorumLogClient} instead.
+ *
+ * <p>The job library can repeat any request whose reply is lost. So unlike a client, this leaves a silent leader as soon as another one
+ * is elected. It is thread-safe.
+ */
+@NullMarked
+public final class JobConnections implements AutoCloseable {
+    private static final int MAX_IDLE = 256;
+
+    /** Gateways commonly forget a connection after four idle minutes. */
+    private static final Duration MAX_IDLE_TIME = Duration.ofMinutes(3);
+
+    private final ConnectionPool pool = new ConnectionPool(MAX_IDLE, MAX_IDLE_TIME);
+    private final ReentrantLock search = new ReentrantLock();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final LeaderFinder finder;
+    private final CallTime callTime;
+    private final NodeCalls calls;
+    private final LeaderWatch watch;
+    private final MemberRefresh refresh;
+
+    JobConnections(final List<ServerAddress> servers, final Access access, final Duration idleTimeout) {
+        finder = new LeaderFinder(servers, access, true);
+        callTime = CallTime.of(idleTimeout, true);
+        calls = new NodeCalls(finder, callTime, pool);
+        watch = new LeaderWatch(finder);
+        refresh = new MemberRefresh(finder, MemberRefresh.UNUSED);
+        refresh.retain();
+    }
+
+    /**
+     * Pipelines commands to the leader, and repeats none. They may form a transaction.
+     *
+     * @param extraWait how much longer than the timeout the leader may be silent once it has the commands
+     * @return a reply for each command, which is the error UNCERTAIN if it is lost
+     * @throws UnavailableException if no leader was found within the timeout, so that nothing was sent
+     * @throws AccessException if the cluster refuses this client
+     */
+    public List<Reply> send(final List<byte[][]> commands, final Duration extraWait) {
+        finder.survivor().check();
+        final List<byte[]> frames = commands.stream().map(Requests::of).toList();
+        final long blockNs = BlockTime.ns(commands.get(0));
+        final NodeConnection connection = leader();
+        watch.guard(connection, blockNs);
+        final CallTime time = callTime.begin(blockNs).longerBy(Deadlines.ns(extraWait));
+        final List<Reply> replies = calls.exchangeOnce(connection, frames, time);
+        if (replies.stream().anyMatch(reply -> Replies.isNotLeader(reply) || Replies.isNoLeader(reply))) {
+            finder.leaderIs(null);
+            pool.drop(connection.address());
+        }
+        return replies;
+    }
+
+    private NodeConnection leader() {
+        final CallTime time = callTime.begin(0);
+        final NodeConnection idle = calls.pooledLeader(true);
+        if (idle != null) {
+            watch.guard(idle, 0);
+            if (!finder.leaveIfDeposed(idle) && calls.isLive(idle, new LeaderFinder.Rounds(time))) {
+                return idle;
+            }
+            idle.close();
+            pool.drop(idle.address());
+        }
+        // One search at a time is enough, and the other calls then connect to its result.
+        if (finder.leader() == null) {
+            awaitTurn(time);
+            try {
+                if (finder.leader() == null) {
+                    return finder.connectToLeader(time);
+                }
+            } finally {
+                search.unlock();
+            }
+        }
+        return finder.connectToLeader(time);
+    }
+
+    private void awaitTurn(final CallTime time) {
+        try {
+            if (!search.tryLock(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw finder.noLeaderFound();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException("interrupted");
+        }
+    }
+
+    /** Closes the idle connections, and the others when their calls end. */
+    @Override
+    public void close() {
+        if (!isClosed.getAndSet(true)) {
+            refresh.release();
+            watch.close();
+            calls.close();
+        }
+    }
+}
