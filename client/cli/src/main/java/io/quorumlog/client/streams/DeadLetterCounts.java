@@ -16,6 +16,12 @@ public final class DeadLetterCounts {
         public static final Count NONE = new Count(0, true);
     }
 
+    /** Tells each group's share of one dead-letter stream. */
+    interface Counter {
+        @Nullable
+        Count of(byte[] stream, byte[] group);
+    }
+
     /** The names are byte strings. */
     private record Origin(String stream, String group) {}
 
@@ -34,20 +40,28 @@ public final class DeadLetterCounts {
     /** Null if the user may not read the dead-letter stream. */
     public @Nullable Count of(
             final QuorumLogClient client, final byte[] deadLetters, final byte[] stream, final byte[] group) {
+        return in(client, deadLetters).of(stream, group);
+    }
+
+    Counter in(final QuorumLogClient client, final byte[] deadLetters) {
         final Reply length = client.command(StreamReplies.words("XLEN", deadLetters));
         if (length instanceof Reply.Failure failure && failure.code().equals("NOPERM")) {
-            return null;
+            return (stream, group) -> null;
         }
         final StreamInfo info = StreamReplies.number(length) == 0 ? null : new StreamReader(client, deadLetters).info();
         if (info == null) {
-            return Count.NONE;
+            return (stream, group) -> Count.NONE;
         }
-        final Origin wanted = new Origin(text(stream), text(group));
-        final long count = tally(client, deadLetters, info).counts().entrySet().stream()
-                .filter(each -> each.getKey().equals(wanted) || isRenamed(each.getKey(), wanted, client, deadLetters))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
-        return new Count(count, info.length() <= mostExamined);
+        final Tally tally = tally(client, deadLetters, info);
+        return (stream, group) -> {
+            final Origin wanted = new Origin(text(stream), text(group));
+            final long count = tally.counts().entrySet().stream()
+                    .filter(each ->
+                            each.getKey().equals(wanted) || isRenamed(each.getKey(), wanted, client, deadLetters))
+                    .mapToLong(Map.Entry::getValue)
+                    .sum();
+            return new Count(count, info.length() <= mostExamined);
+        };
     }
 
     /** An import with a prefix renames both streams, but not the one that a dead letter names. */

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,10 +83,11 @@ public final class ScheduledJobs {
 
     private List<Job> jobs(final Reply entries) {
         final List<Job> jobs = new ArrayList<>();
+        final Iterator<Reply> messages =
+                Pipelines.ask(client, array(entries, 0), this::lookup).iterator();
         for (final Reply entry : array(entries, 0)) {
             final List<Reply> parts = array(entry, 2);
-            final Message message = new StreamReader(client, stream).message(StreamReplies.id(parts.get(0)));
-            if (message != null) {
+            for (final Message message : StreamReplies.messages(messages.next())) {
                 final int keyAt = valueAt(message, settings.keyField());
                 jobs.add(new Job(
                         message,
@@ -96,6 +98,11 @@ public final class ScheduledJobs {
             }
         }
         return jobs;
+    }
+
+    private byte[][] lookup(final Reply entry) {
+        final MessageId id = StreamReplies.id(array(entry, 2).get(0));
+        return words("XRANGE", stream, id, id, "COUNT", 1);
     }
 
     private static int valueAt(final Message message, final byte @Nullable [] field) {

@@ -45,10 +45,15 @@ public record StreamNames(List<byte[]> names, String next) {
 
     /** Visits the streams that match. It sorts each page, so that a short list is sorted and a long one takes no memory. */
     public static void forEach(final QuorumLogClient client, final byte[] pattern, final Consumer<byte[]> visitor) {
+        forEachPage(client, pattern, names -> names.forEach(visitor));
+    }
+
+    public static void forEachPage(
+            final QuorumLogClient client, final byte[] pattern, final Consumer<List<byte[]>> visitor) {
         StreamNames page = null;
         while (page == null || !page.isLast()) {
             page = scan(client, page == null ? START : page.next(), pattern, MAX_COUNT);
-            page.names().stream().sorted(Arrays::compareUnsigned).forEach(visitor);
+            visitor.accept(page.names().stream().sorted(Arrays::compareUnsigned).toList());
         }
     }
 }

@@ -9,15 +9,9 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
-import io.quorumlog.client.streams.StreamNames;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.client.streams.StreamSettings;
+import io.quorumlog.client.streams.QueueSummaries;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** {@code queue list}: prints the jobs of each consumer group by their state. */
@@ -26,11 +20,6 @@ final class QueueList {
 
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
-    private final DeadLetterCounts deadLetters = new DeadLetterCounts(Long.MAX_VALUE);
-
-    /** The scheduled messages, by their target. */
-    private final Map<byte[], Long> delayed = new TreeMap<>(Arrays::compareUnsigned);
-
     private boolean hasPrinted;
 
     QueueList(final QuorumLogClient client, final ReplyPrinter printer) {
@@ -39,30 +28,19 @@ final class QueueList {
     }
 
     void print(final byte[] pattern) {
-        StreamNames.forEach(client, new byte[] {'*'}, stream -> {
-            final byte[] target = StreamSettings.of(client, stream).scheduleTarget();
-            if (target != null) {
-                delayed.merge(
-                        target, StreamReplies.number(client.command(StreamReplies.words("XLEN", stream))), Long::sum);
-            }
-        });
-        StreamNames.forEach(client, pattern, stream -> {
-            final GroupReader reader = new GroupReader(client, stream);
-            Objects.requireNonNullElse(reader.groups(), List.<GroupReader.Group>of())
-                    .forEach(group -> print(stream, group, reader));
-        });
+        QueueSummaries.forEach(client, pattern, this::printRow);
         if (!hasPrinted) {
             printer.none("queues");
         }
     }
 
-    private void print(final byte[] stream, final GroupReader.Group group, final GroupReader reader) {
-        final GroupCounts counts = reader.counts(group);
-        final byte[] target = reader.policy(group.name()).deadLetters();
-        final DeadLetterCounts.Count letters =
-                target == null ? DeadLetterCounts.Count.NONE : deadLetters.of(client, target, stream, group.name());
+    private void printRow(final QueueSummaries.Summary summary) {
+        final byte[] stream = summary.stream;
+        final GroupReader.Group group = summary.group;
+        final GroupCounts counts = summary.counts;
+        final DeadLetterCounts.Count letters = summary.deadLetters;
         final Long dead = letters == null ? null : letters.value() + counts.exhausted();
-        final long later = delayed.getOrDefault(stream, 0L);
+        final long later = summary.delayed;
         final Object[] columns = {
             escaped(stream),
             escaped(group.name()),

@@ -1,0 +1,128 @@
+package io.quorumlog.client.streams;
+
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the jobs of many consumer groups, with a few round trips for each page of streams. */
+public final class QueueSummaries {
+    /** Dead letters must be read page by page, so several streams are read at once. */
+    private static final int DEAD_LETTER_READERS = 8;
+
+    /** The jobs of one group. */
+    public static final class Summary {
+        public final byte[] stream;
+        public final GroupReader.Group group;
+        public GroupCounts counts = GroupCounts.NONE;
+        public long delayed;
+
+        /** Null if the user may not read them. */
+        public DeadLetterCounts.@Nullable Count deadLetters = DeadLetterCounts.Count.NONE;
+
+        private Summary(final byte[] stream, final GroupReader.Group group) {
+            this.stream = stream;
+            this.group = group;
+        }
+    }
+
+    private final QuorumLogClient client;
+    private final DeadLetterCounts deadLetters = new DeadLetterCounts(Long.MAX_VALUE);
+
+    /** The scheduled messages, by their target. */
+    private final Map<byte[], Long> delayed = new TreeMap<>(Arrays::compareUnsigned);
+
+    private QueueSummaries(final QuorumLogClient client) {
+        this.client = client;
+    }
+
+    /** Visits the groups of the streams that match a pattern. */
+    public static void forEach(final QuorumLogClient client, final byte[] pattern, final Consumer<Summary> visitor) {
+        final QueueSummaries reader = new QueueSummaries(client);
+        StreamNames.forEachPage(client, new byte[] {'*'}, reader::countDelayed);
+        StreamNames.forEachPage(client, pattern, streams -> reader.read(streams).forEach(visitor));
+    }
+
+    private void countDelayed(final List<byte[]> streams) {
+        final List<Reply> settings = Pipelines.ask(client, streams, stream -> words("XINFO", "CONFIG", stream));
+        final List<Reply> lengths = Pipelines.ask(client, streams, stream -> words("XLEN", stream));
+        for (int i = 0; i < streams.size(); i++) {
+            final byte[] target = StreamSettings.of(settings.get(i)).scheduleTarget();
+            if (target != null) {
+                delayed.merge(target, StreamReplies.number(lengths.get(i)), Long::sum);
+            }
+        }
+    }
+
+    private List<Summary> read(final List<byte[]> streams) {
+        final List<Summary> all = groups(streams);
+        final List<Reply> counts =
+                Pipelines.ask(client, all, each -> words("XINFO", "WAITING", each.stream, each.group.name(), "FULL"));
+        final List<Reply> policies =
+                Pipelines.ask(client, all, each -> words("XINFO", "CONFIG", each.stream, each.group.name()));
+        final Map<byte[], List<Summary>> byTarget = new TreeMap<>(Arrays::compareUnsigned);
+        for (int i = 0; i < all.size(); i++) {
+            final Summary summary = all.get(i);
+            final Reply reply = counts.get(i);
+            summary.counts = GroupCounts.isRefused(reply) ? GroupCounts.of(summary.group) : GroupCounts.of(reply);
+            summary.delayed = delayed.getOrDefault(summary.stream, 0L);
+            final byte[] target = GroupReader.Policy.of(policies.get(i)).deadLetters();
+            if (target != null) {
+                byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(summary);
+            }
+        }
+        countDeadLetters(byTarget);
+        return all;
+    }
+
+    private List<Summary> groups(final List<byte[]> streams) {
+        final List<Summary> all = new ArrayList<>();
+        final Iterator<byte[]> names = streams.iterator();
+        for (final Reply reply : Pipelines.ask(client, streams, stream -> words("XINFO", "GROUPS", stream))) {
+            final byte[] stream = names.next();
+            if (!StreamReplies.isNoStream(reply)) {
+                GroupReader.groupsOf(reply).forEach(group -> all.add(new Summary(stream, group)));
+            }
+        }
+        return all;
+    }
+
+    private void countDeadLetters(final Map<byte[], List<Summary>> byTarget) {
+        final List<byte[]> targets = List.copyOf(byTarget.keySet());
+        final Iterator<Reply> lengths =
+                Pipelines.ask(client, targets, target -> words("XLEN", target)).iterator();
+        final ExecutorService readers = Executors.newFixedThreadPool(DEAD_LETTER_READERS);
+        try {
+            final List<CompletableFuture<Void>> reads = new ArrayList<>();
+            byTarget.forEach((target, groups) -> {
+                if (!lengths.next().equals(new Reply.Number(0))) {
+                    reads.add(CompletableFuture.runAsync(() -> countIn(target, groups), readers));
+                }
+            });
+            reads.forEach(CompletableFuture::join);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            readers.shutdownNow();
+        }
+    }
+
+    private void countIn(final byte[] target, final List<Summary> groups) {
+        final DeadLetterCounts.Counter counter = deadLetters.in(client, target);
+        for (final Summary summary : groups) {
+            summary.deadLetters = counter.of(summary.stream, summary.group.name());
+        }
+    }
+}
