@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,9 +81,11 @@ final class ClusterBackend implements Backend {
                 command.add("FULL");
             }
             final List<Reply> page = read(command.toArray());
+            final Iterator<Reply> messages =
+                    readMessages(stream, Replies.list(page.get(1))).iterator();
             for (final Reply entry : Replies.list(page.get(1))) {
                 final String id = Replies.text(Replies.list(entry).get(0));
-                for (final Reply message : read("XRANGE", stream, id, id)) {
+                for (final Reply message : Replies.list(messages.next())) {
                     final Job job = new Job(
                             queue, id, Fields.decode(Replies.list(message).get(1)), () -> 0);
                     found.put(id, describe(job, Replies.list(entry)));
@@ -91,6 +94,14 @@ final class ClusterBackend implements Backend {
             cursor = Replies.text(page.get(0));
         } while (!cursor.equals("0") && found.size() < most);
         return List.copyOf(found.values());
+    }
+
+    private List<Reply> readMessages(final String stream, final List<Reply> entries) {
+        final List<List<Object>> commands = entries.stream()
+                .map(entry -> Replies.text(Replies.list(entry).get(0)))
+                .map(id -> List.<Object>of("XRANGE", stream, id, id))
+                .toList();
+        return jobs.link.retry(() -> jobs.link.callAll(commands));
     }
 
     private static ScheduledJob describe(final Job job, final List<Reply> entry) {

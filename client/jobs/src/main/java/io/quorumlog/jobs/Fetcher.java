@@ -4,7 +4,10 @@ import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Fills a worker's free slots, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
 final class Fetcher {
@@ -147,35 +150,43 @@ final class Fetcher {
         ledger.retired().forEach((name, sinceNs) -> {
             final boolean isDone = (ledger.isClosing() || Link.since(sinceNs).compareTo(LATE_READ) > 0)
                     && !ledger.any(job -> job.consumer.equals(name));
-            for (final String queue : order) {
-                releaseUnknown(queue, name);
-                if (isDone) {
-                    link.call("XGROUP", "DELCONSUMER", queue, policies.group(), name);
-                }
-            }
+            releaseUnknown(name);
             if (isDone) {
+                final List<List<Object>> deletions = new ArrayList<>();
+                order.forEach(queue -> deletions.add(List.of("XGROUP", "DELCONSUMER", queue, policies.group(), name)));
+                link.callAll(deletions).forEach(Replies::checked);
                 ledger.forget(name);
             }
         });
     }
 
     /** Reading the consumer's history instead would use up attempts. */
-    private void releaseUnknown(final String queue, final String name) {
-        List<String> page = List.of("0");
-        do {
-            page = Replies.list(link.call(
-                            "XPENDING", queue, policies.group(), "(" + page.get(page.size() - 1), "+", PAGE, name))
-                    .stream()
-                    .map(entry -> Replies.text(Replies.list(entry).get(0)))
-                    .toList();
-            final List<String> unknown = page.stream()
-                    .filter(id -> !ledger.holds(new HeldJob.Id(queue, id), name))
-                    .toList();
-            if (!unknown.isEmpty()) {
-                link.call(Report.RELEASE
-                        .command(policies.of(queue), name, unknown)
-                        .toArray());
+    private void releaseUnknown(final String name) {
+        final Map<String, String> lastIds = new LinkedHashMap<>();
+        order.forEach(queue -> lastIds.put(queue, "0"));
+        while (!lastIds.isEmpty()) {
+            final List<List<Object>> reads = new ArrayList<>();
+            lastIds.forEach(
+                    (queue, id) -> reads.add(List.of("XPENDING", queue, policies.group(), "(" + id, "+", PAGE, name)));
+            final Iterator<Reply> pages = link.callAll(reads).iterator();
+            final List<List<Object>> releases = new ArrayList<>();
+            for (final String queue : List.copyOf(lastIds.keySet())) {
+                final List<String> ids = Replies.list(pages.next()).stream()
+                        .map(entry -> Replies.text(Replies.list(entry).get(0)))
+                        .toList();
+                final List<String> unknown = ids.stream()
+                        .filter(id -> !ledger.holds(new HeldJob.Id(queue, id), name))
+                        .toList();
+                if (!unknown.isEmpty()) {
+                    releases.add(Report.RELEASE.command(policies.of(queue), name, unknown));
+                }
+                if (ids.size() < PAGE) {
+                    lastIds.remove(queue);
+                } else {
+                    lastIds.put(queue, ids.get(PAGE - 1));
+                }
             }
-        } while (page.size() == PAGE);
+            link.callAll(releases).forEach(Replies::checked);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.AccessException;
+import io.quorumlog.client.JobConnections;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UnavailableException;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,31 +26,48 @@ import java.util.function.Supplier;
 class Link {
     static final System.Logger LOG = System.getLogger("io.quorumlog.jobs");
 
-    /** The longest pause, the search for the leader, and the wait for its reply. */
-    static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(10);
+    /** The longest pause, wait for a connection, and search for the leader. */
+    private static final Duration LONGEST_PREPARATION = Duration.ofSeconds(7);
 
-    /** A node that is silent for this long is given up. */
-    private static final Duration SILENCE = Duration.ofSeconds(3);
+    private static final String BUSY = "TRYAGAIN all connections of this client wait for replies";
+    private static final int PAGE = 1000;
 
     private static final long LONGEST_PAUSE_MS = 500;
 
-    private final QuorumLogClient client;
+    private final JobConnections connections;
+    private final ConnectionLimit limit = new ConnectionLimit();
+    private final Map<String, Patience> patienceByCommand = new ConcurrentHashMap<>();
+    private final Duration idleTimeout;
     private final Duration timeout;
     private final AtomicLong answers = new AtomicLong();
     private volatile boolean isClosed;
 
+    /** What a call reports if it gets no connection. In an outage, that is the error of the calls before it. */
+    private volatile String busyReason = BUSY;
+
     Link(final QuorumLogClient.Builder connection, final Duration timeout) {
         this.timeout = timeout;
-        client = connection
-                .idleTimeout(timeout.compareTo(SILENCE) < 0 ? timeout : SILENCE)
-                .build();
+        idleTimeout = Collections.min(List.of(timeout, Patience.USUAL));
+        connections = connection.idleTimeout(idleTimeout).buildForJobs();
     }
 
     /** Returns a reply for each command, which may be an error. */
     List<Reply> pipeline(final List<List<Object>> commands) {
-        final List<Reply> replies = new ArrayList<>(translate(() -> client.commandsOnce(encode(commands))));
-        replies.addAll(Collections.nCopies(
-                commands.size() - replies.size(), new Reply.Failure("NOLEADER the leader has changed")));
+        return send(commands.get(0).get(0).toString(), commands);
+    }
+
+    /** Does the same for any number of short commands, with one round trip per thousand. It throws if a reply tells of an outage. */
+    List<Reply> callAll(final List<List<Object>> commands) {
+        final List<Reply> replies = new ArrayList<>();
+        while (replies.size() < commands.size()) {
+            final int end = Math.min(commands.size(), replies.size() + PAGE);
+            for (final Reply reply : pipeline(commands.subList(replies.size(), end))) {
+                if (reply instanceof Reply.Failure failure && new JobsException(failure.text()).isRetriable()) {
+                    throw new JobsException(failure.text());
+                }
+                replies.add(reply);
+            }
+        }
         return replies;
     }
 
@@ -56,8 +76,12 @@ class Link {
     }
 
     List<Reply> transaction(final List<List<Object>> commands) {
-        return Replies.list(
-                translate(() -> List.of(client.transaction(encode(commands)))).get(0));
+        final List<List<Object>> all = new ArrayList<>(commands);
+        all.add(0, List.of("MULTI"));
+        all.add(List.of("EXEC"));
+        final List<Reply> replies = send(commands.get(0).get(0).toString(), all);
+        replies.forEach(Replies::checked);
+        return Replies.list(replies.get(replies.size() - 1));
     }
 
     private static List<byte[][]> encode(final List<List<Object>> commands) {
@@ -74,28 +98,54 @@ class Link {
         return word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8);
     }
 
-    private List<Reply> translate(final Supplier<List<Reply>> request) {
+    private List<Reply> send(final String name, final List<List<Object>> commands) {
         if (isClosed) {
             throw new JobsException(JobsException.Kind.CLOSED, "the client is closed");
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new JobsException("the thread is interrupted");
         }
+        if (!limit.acquire(name, idleTimeout)) {
+            throw new JobsException(busyReason);
+        }
         try {
-            final List<Reply> replies = request.get();
-            // The client returns UNCERTAIN in place of each reply that is missing at the end.
-            if (!(replies.get(replies.size() - 1) instanceof Reply.Failure last
-                    && last.code().equals("UNCERTAIN"))) {
-                answers.incrementAndGet();
-            }
-            return replies;
+            return exchange(commands, patienceOf(name));
         } catch (UnavailableException e) {
-            throw new JobsException("NOLEADER " + e.getMessage()).causedBy(e);
+            final String reason = "NOLEADER " + e.getMessage();
+            busyReason = reason;
+            throw new JobsException(reason).causedBy(e);
         } catch (AccessException e) {
             throw new JobsException(JobsException.Kind.UNAUTHENTICATED, String.valueOf(e.getMessage())).causedBy(e);
         } catch (QuorumLogException e) {
             throw new JobsException(String.valueOf(e.getMessage())).causedBy(e);
+        } finally {
+            limit.release(name);
         }
+    }
+
+    private List<Reply> exchange(final List<List<Object>> commands, final Patience patience) {
+        final Duration granted = patience.current();
+        final long startNs = System.nanoTime();
+        final List<Reply> replies = connections.send(encode(commands), granted.minus(Patience.USUAL));
+        // UNCERTAIN stands in place of each reply that is missing at the end.
+        final String error = replies.get(replies.size() - 1) instanceof Reply.Failure last ? last.text() : "";
+        if (!error.startsWith("UNCERTAIN") && !error.startsWith("NOTLEADER") && !error.startsWith("NOLEADER")) {
+            answers.incrementAndGet();
+            busyReason = BUSY;
+        }
+        if (since(startNs).compareTo(Patience.USUAL) >= 0) {
+            patience.onSlow(granted, error.endsWith("does not answer"));
+        }
+        return replies;
+    }
+
+    private Patience patienceOf(final String command) {
+        return patienceByCommand.computeIfAbsent(command, unused -> new Patience());
+    }
+
+    /** Returns how long the next attempt to add a job can take. */
+    Duration longestAttempt() {
+        return LONGEST_PREPARATION.plus(patienceOf("XADD").current());
     }
 
     /** The number of requests that the cluster has answered. */
@@ -135,6 +185,6 @@ class Link {
 
     void close() {
         isClosed = true;
-        client.close();
+        connections.close();
     }
 }

@@ -35,7 +35,7 @@ final class Policies {
         }
         final Map<String, QueueSetup.Policy> next = new HashMap<>();
         // The worker keeps its group if the stream gets another one.
-        queues.forEach(queue -> next.put(queue.name(), setup.policy(queue.name(), areKnown() ? group() : queue.group)));
+        setup.policies(queues, areKnown() ? group() : null).forEach(policy -> next.put(policy.queue(), policy));
         if (next.values().stream().map(QueueSetup.Policy::group).distinct().count() > 1) {
             throw new JobsException(
                     "the groups of " + queues() + " have different names; start a worker for each name");

@@ -99,7 +99,7 @@ final class Producer {
 
         boolean mayRepeat(final JobsException failure) {
             isUncertain |= failure.isUncertain() && !commands.isEmpty();
-            return !isUncertain || Link.since(firstSentNs).compareTo(remembered.minus(Link.LONGEST_ATTEMPT)) < 0;
+            return !isUncertain || Link.since(firstSentNs).compareTo(remembered.minus(link.longestAttempt())) < 0;
         }
     }
 }

@@ -41,6 +41,7 @@ final class QueueSetup {
     }
 
     private final Link link;
+    private final ReadAhead reads;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
 
     /** The options of the lazy declarations that have yet to succeed. A queue can have several, such as one for each group. */
@@ -50,6 +51,7 @@ final class QueueSetup {
 
     QueueSetup(final Link link) {
         this.link = link;
+        reads = new ReadAhead(link);
     }
 
     static JobsException missing(final String stream, final String queue) {
@@ -111,8 +113,14 @@ final class QueueSetup {
     }
 
     private void checkLevel() {
-        final long level = Replies.number(Replies.list(link.call("LEVEL")).get(0));
+        final long level = Replies.number(Replies.list(reads.call("LEVEL")).get(0));
         knownLevel = level;
+        if (level == 1) {
+            throw new JobsException(
+                    JobsException.Kind.UNAVAILABLE,
+                    "jobs need feature level " + LEVEL + ", and the cluster has level 1; start all members of a new"
+                            + " cluster, or else run: level " + LEVEL);
+        }
         if (level < LEVEL) {
             throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + level
                     + "; upgrade all members to 0.7 or later, and run: level " + LEVEL);
@@ -121,7 +129,7 @@ final class QueueSetup {
 
     /** Empty if the stream does not exist. */
     private Map<String, Reply> config(final String stream) {
-        return unless(JobsException.Kind.MISSING, () -> Replies.map(link.call("XINFO", "CONFIG", stream)))
+        return unless(JobsException.Kind.MISSING, () -> Replies.map(reads.call("XINFO", "CONFIG", stream)))
                 .orElse(Map.of());
     }
 
@@ -148,7 +156,7 @@ final class QueueSetup {
     }
 
     List<String> groups(final String queue) {
-        return Replies.list(link.call("XINFO", "GROUPS", queue)).stream()
+        return Replies.list(reads.call("XINFO", "GROUPS", queue)).stream()
                 .map(group -> Replies.text(Replies.map(group).get("name")))
                 .toList();
     }
@@ -168,9 +176,46 @@ final class QueueSetup {
         return groups.get(0);
     }
 
-    Policy policy(final String queue, final @Nullable String namedGroup) {
+    /** Returns a policy for each queue. The group, if any, replaces those that the queues name. */
+    List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
+        try {
+            readAhead(queues.stream().map(JobQueue::name).toList());
+            return queues.stream()
+                    .map(queue -> policy(queue.name(), group == null ? queue.group : group))
+                    .toList();
+        } finally {
+            reads.clear();
+        }
+    }
+
+    private void readAhead(final List<String> queues) {
+        final List<List<Object>> ofStreams = new ArrayList<>();
+        ofStreams.add(List.of("LEVEL"));
+        for (final String queue : queues) {
+            ofStreams.add(List.of("XINFO", "CONFIG", queue));
+            ofStreams.add(List.of("XINFO", "GROUPS", queue));
+            if (undeclared.containsKey(queue)) {
+                ofStreams.add(List.of("XINFO", "CONFIG", NewJob.scheduledStream(queue)));
+            }
+        }
+        reads.fetch(ofStreams);
+        checkLevel();
+        final List<List<Object>> ofGroups = new ArrayList<>();
+        for (final String queue : queues) {
+            for (final String group :
+                    unless(JobsException.Kind.MISSING, () -> groups(queue)).orElse(List.of())) {
+                ofGroups.add(List.of("XINFO", "CONFIG", queue, group));
+                if (undeclared.getOrDefault(queue, List.of()).stream().anyMatch(each -> each.containsKey("rate"))) {
+                    ofGroups.add(List.of("XINFO", "WAITING", queue, group, "FULL"));
+                }
+            }
+        }
+        reads.fetch(ofGroups);
+    }
+
+    private Policy policy(final String queue, final @Nullable String namedGroup) {
         final String group = group(queue, namedGroup);
-        final Map<String, Reply> policy = Replies.map(link.call("XINFO", "CONFIG", queue, group));
+        final Map<String, Reply> policy = Replies.map(reads.call("XINFO", "CONFIG", queue, group));
         if (Replies.number(policy.get("redeliver")) == 0 || Replies.number(policy.get("maxdeliver")) == 0) {
             throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
                     + " --group " + group + " --timeout 30s --attempts 5");
@@ -236,6 +281,7 @@ final class QueueSetup {
         if (commands.isEmpty()) {
             return;
         }
+        reads.forget(queue);
         // With XREQUIRE, nothing runs if another process has created the group first.
         commands.add(List.of("XREQUIRE", queue));
         try {
@@ -273,9 +319,9 @@ final class QueueSetup {
     }
 
     private void logDifferences(final String queue, final String group, final Map<String, String> options) {
-        final Map<String, Reply> actual = Replies.map(link.call("XINFO", "CONFIG", queue, group));
+        final Map<String, Reply> actual = Replies.map(reads.call("XINFO", "CONFIG", queue, group));
         if (options.containsKey("rate")) {
-            actual.putAll(Replies.map(link.call("XINFO", "WAITING", queue, group, "FULL")));
+            actual.putAll(Replies.map(reads.call("XINFO", "WAITING", queue, group, "FULL")));
         }
         options.forEach((name, wanted) -> {
             final String value = Replies.text(actual.get(name));
