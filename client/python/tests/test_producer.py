@@ -3,7 +3,7 @@ from redis._parsers import BaseParser
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest
 
 from quorumlog import Jobs, JobsError, SendError
-from quorumlog._link import _translate
+from quorumlog._connection import translate
 
 NAME = 4
 ID = 5
@@ -73,7 +73,7 @@ class ProducerTest(ScriptedTest):
     def test_error_has_a_kind_that_decides_on_retries(self) -> None:
         for line in shared_cases.lines("errors.txt"):
             text, expected = line.split(" -> ")
-            reply = _translate(BaseParser.parse_error(text))
+            reply = translate(BaseParser.parse_error(text))
             self.link.once("XADD", reply)
             result = f"{reply.kind} retried"
             try:

@@ -1,5 +1,6 @@
 """The exceptions that the library raises, and those that a handler raises."""
 
+import time
 from collections.abc import Sequence
 from typing import Any, Literal
 
@@ -111,6 +112,17 @@ def _kind_of(message: str) -> ErrorKind:
 def has_code(error: object, *codes: str) -> bool:
     """Returns whether a node has sent one of these codes, perhaps as the reason for aborting a transaction."""
     return isinstance(error, JobsError) and _code_of(str(error)) in codes
+
+
+def checked(reply: Any) -> Any:
+    if isinstance(reply, JobsError):
+        raise reply
+    return reply
+
+
+def require_before(not_after: float) -> None:
+    if time.monotonic() > not_after:
+        raise UnsafeRepeatError("no leader was found while a repeat was safe", kind="unavailable")
 
 
 def is_retriable(error: object) -> bool:

@@ -1,12 +1,13 @@
 """Fills a worker's free slots, and recovers the deliveries that were lost with a connection."""
 
 import time
+from typing import Any
 
 from ._errors import JobsError, has_code
 from ._fields import Command, Word, as_map
 from ._held_job import HeldJob
 from ._ledger import Ledger
-from ._link import Link
+from ._link import Link, checked
 from ._policies import Policies
 from ._report import RELEASE
 
@@ -99,24 +100,29 @@ class Fetcher:
         held = self._ledger.select(lambda job: job.consumer == name)
         has_no_read = self._ledger.is_closing or time.monotonic() - retired_at > _LATE_READ
         is_done = has_no_read and not held
-        for queue in self._policies.queues:
-            known = {job.id for job in held if job.queue == queue and job.ownership != "lost"}
-            self._release_unknown(queue, name, known)
-            if is_done:
-                self._link.call("XGROUP", "DELCONSUMER", queue, self._policies.group, name)
+        self._release_unknown(name, {(job.queue, job.id) for job in held if job.ownership != "lost"})
         if is_done:
+            group = self._policies.group
+            self._call_all([["XGROUP", "DELCONSUMER", queue, group, name] for queue in self._policies.queues])
             self._ledger.retired.pop(name, None)
 
-    def _release_unknown(self, queue: str, name: str, known: set[str]) -> None:
+    def _release_unknown(self, name: str, known: set[tuple[str, str]]) -> None:
         """Reading the consumer's history instead would use up attempts."""
-        policy = self._policies.by_queue[queue]
-        start = "-"
-        while True:
-            rows = self._link.call("XPENDING", queue, policy.group, start, "+", _PAGE, name)
-            ids = [row[0].decode() for row in rows]
-            unknown = [job_id for job_id in ids if job_id not in known]
-            if unknown:
-                self._link.call(*RELEASE.command(policy, name, unknown))
-            if len(ids) < _PAGE:
-                return
-            start = "(" + ids[-1]
+        group = self._policies.group
+        starts = dict.fromkeys(self._policies.queues, "-")
+        while starts:
+            pages = self._call_all([["XPENDING", queue, group, starts[queue], "+", _PAGE, name] for queue in starts])
+            releases = []
+            for queue, rows in zip(list(starts), pages, strict=True):
+                ids = [row[0].decode() for row in rows]
+                unknown = [job_id for job_id in ids if (queue, job_id) not in known]
+                if unknown:
+                    releases.append(RELEASE.command(self._policies.by_queue[queue], name, unknown))
+                if len(ids) < _PAGE:
+                    del starts[queue]
+                else:
+                    starts[queue] = "(" + ids[-1]
+            self._call_all(releases)
+
+    def _call_all(self, commands: list[Command]) -> list[Any]:
+        return [checked(reply) for reply in self._link.call_all(commands)]

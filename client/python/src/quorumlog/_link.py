@@ -1,48 +1,34 @@
 """Sends commands to the leader. Only `retry` repeats one that may have run, so callers see every lost reply."""
 
-import contextlib
-import contextvars
 import itertools
 import logging
 import os
 import random
-import ssl
 import time
 from collections.abc import Callable, Sequence
+from contextvars import ContextVar
 from typing import Any, TypeVar
 
-from redis import exceptions
-from redis.connection import Connection, SSLConnection
-
-from ._errors import JobsError, UnsafeRepeatError, has_code, is_retriable
+from ._cluster import Cluster
+from ._connection import translate
+from ._errors import JobsError, is_retriable
+from ._errors import checked as checked
+from ._errors import require_before as require_before
 from ._fields import Command, Word
-from ._settings import Address, Settings, address
+from ._pool import Pool
+from ._settings import Settings
 
 log = logging.getLogger("quorumlog")
 T = TypeVar("T")
 
 # For how many seconds an awaited call has waited for a thread, which counts toward its timeout.
-time_queued = contextvars.ContextVar("time_queued", default=0.0)
+time_queued = ContextVar("time_queued", default=0.0)
 
-# A node that is silent for so many seconds is given up. A greeting has less time, because other nodes may answer.
-_SILENCE = 3.0
-_GREETING = 1.0
+_PAGE = 1000
+_LONGEST_SEARCH = 10
 
-# redis-py removes these codes from the errors.
-_CODES = {
-    exceptions.OutOfMemoryError: "OOM ",
-    exceptions.ReadOnlyError: "READONLY ",
-    exceptions.TryAgainError: "TRYAGAIN ",
-    exceptions.ExecAbortError: "EXECABORT ",
-    exceptions.NoPermissionError: "NOPERM ",
-    exceptions.AuthenticationError: "NOAUTH ",
-}
-
-
-def checked(reply: Any) -> Any:
-    if isinstance(reply, JobsError):
-        raise reply
-    return reply
+# The end of the current call's retries, which also ends its search for the leader.
+_deadline = ContextVar("deadline", default=float("inf"))
 
 
 def back_off(earlier_failures: int) -> None:
@@ -50,58 +36,42 @@ def back_off(earlier_failures: int) -> None:
     time.sleep(min(0.5, 0.025 * earlier_failures) * random.uniform(0.5, 1))
 
 
-def require_before(not_after: float) -> None:
-    if time.monotonic() > not_after:
-        raise UnsafeRepeatError("no leader was found while a repeat was safe", kind="unavailable")
-
-
-def _receive(connection: Connection) -> Any:
-    try:
-        reply = connection.read_response(disconnect_on_error=False)
-    except (exceptions.ResponseError, exceptions.AuthenticationError) as error:
-        reply = error
-    return _translate(reply)
-
-
-def _translate(reply: Any) -> Any:
-    return JobsError(_CODES.get(type(reply), "") + str(reply)) if isinstance(reply, exceptions.RedisError) else reply
-
-
 class Link:
-    """It is thread-safe, because each call has a connection to itself."""
+    """It is thread-safe, and a forked child can use it."""
 
     def __init__(self, settings: Settings, timeout: float) -> None:
         self._settings = settings
         self._timeout = timeout
-        self._nodes = list(settings.servers)  # In the order in which they are tried.
-        self._idle: list[Connection] = []
+        self._cluster = Cluster(settings.servers)
+        self._pool = Pool(settings, self._cluster)
         self._pid = os.getpid()
         self._is_closed = False
-        self.answers = 0  # Changes whenever the cluster has answered a request.
+
+    @property
+    def answers(self) -> int:
+        """Changes whenever the cluster has answered a request."""
+        return self._pool.answers
 
     def pipeline(self, commands: Sequence[Command], not_after: float = float("inf")) -> list[Any]:
         """Returns a reply for each command, which may be a JobsError. It sends nothing after a monotonic time."""
-        connection = self._take()
-        replies: list[Any] = []
-        try:
-            require_before(not_after)
-            connection.send_packed_command(connection.pack_commands(commands))
-            while len(replies) < len(commands):
-                replies.append(_receive(connection))
-        except (exceptions.ConnectionError, exceptions.TimeoutError, exceptions.InvalidResponse, OSError) as error:
-            lost = JobsError(f"UNCERTAIN no reply from {connection.host}:{connection.port}: {error}")
-            replies += [lost] * (len(commands) - len(replies))
-        except BaseException:
-            connection.disconnect()
-            raise
-        errors = [reply for reply in replies if isinstance(reply, JobsError)]
-        if self._is_closed or any(has_code(error, "UNCERTAIN", "NOTLEADER", "NOLEADER", "NOAUTH") for error in errors):
-            connection.disconnect()
-            self._suspect((connection.host, connection.port))
+        if self._is_closed:
+            raise JobsError("the client is closed", kind="closed")
+        if self._pid != os.getpid():
+            # The parent's other threads do not exist here, and may have held locks and connections.
             self._drop_idle()
-        else:
-            self.answers += 1
-            self._idle.append(connection)
+            self._cluster.after_fork()
+            self._pool = Pool(self._settings, self._cluster)
+            self._pid = os.getpid()
+        return self._pool.send(commands, not_after, min(_deadline.get(), time.monotonic() + _LONGEST_SEARCH))
+
+    def call_all(self, commands: Sequence[Command]) -> list[Any]:
+        """Pipelines any number of short commands. It raises if a reply tells of an outage, and returns other errors."""
+        replies = []
+        for start in range(0, len(commands), _PAGE):
+            for reply in self.pipeline(commands[start : start + _PAGE]):
+                if is_retriable(reply):
+                    raise reply
+                replies.append(reply)
         return replies
 
     def call(self, *command: Word) -> Any:
@@ -109,7 +79,7 @@ class Link:
 
     def transaction(self, commands: Sequence[Command], not_after: float = float("inf")) -> list[Any]:
         replies = [checked(reply) for reply in self.pipeline([["MULTI"], *commands, ["EXEC"]], not_after)]
-        return [_translate(reply) for reply in replies[-1]]
+        return [translate(reply) for reply in replies[-1]]
 
     def retry(self, attempt: Callable[[], T], on_failure: Callable[[JobsError], object] = lambda error: None) -> T:
         """Repeats an attempt through an outage, until the timeout."""
@@ -119,12 +89,15 @@ class Link:
         deadline = time.monotonic() + self._timeout - queued
         failures = itertools.count()
         while True:
+            outer = _deadline.set(deadline)
             try:
                 return attempt()
             except JobsError as error:
                 on_failure(error)
                 if not is_retriable(error) or time.monotonic() >= deadline:
                     raise
+            finally:
+                _deadline.reset(outer)
             back_off(next(failures))
 
     def ask(self, *command: Word) -> Any:
@@ -133,86 +106,7 @@ class Link:
 
     def close(self) -> None:
         self._is_closed = True
-        self._drop_idle()
+        self._pool.close()
 
     def _drop_idle(self) -> None:
-        # In a child process, redis-py closes a socket without shutting it down for the parent.
-        with contextlib.suppress(IndexError):
-            while True:
-                self._idle.pop().disconnect()
-
-    def _take(self) -> Connection:
-        if self._is_closed:
-            raise JobsError("the client is closed", kind="closed")
-        if self._pid != os.getpid():
-            self._drop_idle()
-            self._pid = os.getpid()
-        with contextlib.suppress(IndexError, exceptions.RedisError, OSError):
-            connection = self._idle.pop()
-            if not connection.can_read(0):
-                return connection
-            connection.disconnect()
-        return self._find_leader()
-
-    def _suspect(self, node: Address) -> None:
-        self._nodes = [*(other for other in self._nodes if other != node), node]
-
-    def _find_leader(self) -> Connection:
-        """Tries each node once. A refusal counts only if no other node may still become the leader."""
-        untried, troubles = list(self._nodes), dict[Address, str]()
-        refusals: dict[Address, JobsError] = {}
-        named: list[Address | None] = []
-        while untried:
-            node = untried.pop(0)
-            if node in troubles:
-                continue
-            connection = self._open(node)
-            try:
-                status, members = self._greet(connection)
-                if status.get("role") == "leader":
-                    self._nodes = list(dict.fromkeys([node, *self._settings.servers, *members]))
-                    return connection
-                leader = address(status["leader_address"]) if status.get("leader_address") else None
-                named.append(leader)
-                untried[:0] = [leader] if leader else []
-                troubles[node] = "is not the leader"
-            except (JobsError, exceptions.RedisError, OSError) as error:
-                if isinstance(error, JobsError):
-                    refusals[node] = error
-                elif isinstance(error.__context__, ssl.SSLCertVerificationError):
-                    refusals[node] = JobsError(str(error), kind="unauthenticated")
-                troubles[node] = str(error)
-                self._suspect(node)
-            connection.disconnect()
-        for node, refusal in refusals.items():
-            if not named or node in named:
-                raise refusal
-        raise JobsError("NOLEADER " + ", ".join(f"{host}:{port} {text}" for (host, port), text in troubles.items()))
-
-    def _open(self, node: Address) -> Connection:
-        kind: Any = Connection if self._settings.tls is None else SSLConnection
-        connection: Connection = kind(
-            host=node[0],
-            port=node[1],
-            protocol=2,
-            socket_timeout=_SILENCE,
-            socket_connect_timeout=_GREETING,
-            # After redis-py's own greeting, a node that wakes up from a stall would forward our old requests.
-            redis_connect_func=lambda opened: opened._parser.on_connect(opened),
-            **(self._settings.tls or {}),
-        )
-        return connection
-
-    def _greet(self, connection: Connection) -> tuple[dict[str, str], list[Address]]:
-        user, password = self._settings.user, self._settings.password
-        commands = [*([["AUTH", user or "default", password]] if password else []), ["STATUS"], ["MEMBERS"]]
-        connection.connect()
-        connection.send_packed_command(connection.pack_commands(commands))
-        if not connection.can_read(_GREETING):
-            raise exceptions.TimeoutError("does not answer")
-        *login, status, members = [_receive(connection) for _ in commands]
-        # As in the CLI, a password without a user may be meant for another program.
-        if login and (user or isinstance(status, JobsError)):
-            checked(login[0])
-        lines = checked(status).decode().splitlines()
-        return dict(line.partition(":")[::2] for line in lines), [address(row[2].decode()) for row in checked(members)]
+        self._pool.drop_idle()

@@ -29,7 +29,7 @@ class Policies:
         if self.by_queue and time.monotonic() - self._read_at < REFRESH:
             return
         # The worker keeps its group if the stream gets another one.
-        policies = [queue._setup.policy(name, self.group or queue._group) for name, queue in self._queues.items()]
+        policies = self._setup.policies({name: self.group or queue._group for name, queue in self._queues.items()})
         if any(policy.group != policies[0].group for policy in policies):
             raise JobsError(f"the groups of {self.queues} have different names; start a worker for each name")
         shortest_timeout = min(policy.timeout for policy in policies)

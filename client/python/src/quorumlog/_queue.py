@@ -11,7 +11,7 @@ from ._counts import JobCounts, read_counts
 from ._errors import JobsError, has_code
 from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
 from ._job import Job, ScheduledJob, utc
-from ._link import Link
+from ._link import Link, checked
 from ._middleware import Chain
 from ._producer import Producer, send_error
 from ._setup import LEVEL_0_8, Overlap, Setup
@@ -129,8 +129,10 @@ class Queue:
         while len(found) < most:
             count = min(100, most - len(found))
             cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, *options)
-            for job_id, *details in page:
-                for _, words in self._link.ask("XRANGE", stream, job_id, job_id):
+            reads = [["XRANGE", stream, job_id, job_id] for job_id, *_ in page]
+            messages = self._link.retry(partial(self._link.call_all, reads))
+            for (job_id, *details), message in zip(page, messages, strict=True):
+                for _, words in checked(message):
                     job = Job(self.name, job_id.decode(), as_map(words), lambda: 0)
                     found[job_id] = _describe(job, *details)
             if cursor == b"0":

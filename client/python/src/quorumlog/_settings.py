@@ -3,11 +3,19 @@
 import os
 import re
 from collections.abc import Sequence
-from typing import Any
+from typing import NamedTuple
 
-Address = tuple[str, int]
+from ._tls import Tls
 
 _HOST = r"(\[[0-9a-f:.%\w]+\]|[^\s\[\]:/@?=]+)"
+
+
+class Address(NamedTuple):
+    host: str
+    port: int
+
+    def __str__(self) -> str:
+        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
 
 def address(text: str) -> Address:
@@ -17,7 +25,7 @@ def address(text: str) -> Address:
     if not found or not 0 < int(found[2] or 1) < 65536:
         # The text may have a password.
         raise ValueError("a server must be host:port or redis[s]://host:port, without a user, a password or a database")
-    return found[1].strip("[]"), int(found[2] or 6379)
+    return Address(found[1].strip("[]"), int(found[2] or 6379))
 
 
 class Settings:
@@ -36,14 +44,7 @@ class Settings:
             raise ValueError(f"user {self.user!r} needs a password")
         if value("tls") not in (None, "yes", "no"):
             raise ValueError("QUORUMLOG_TLS must be yes or no")
-        self.tls: dict[str, Any] | None = None
+        self.tls: Tls | None = None
         has_files = any(given.get(name) or (value(name) and value("tls") != "no") for name in ("tls_ca", "tls_cert"))
         if has_files or value("tls") == "yes" or "rediss" in schemes:
-            files = {
-                "ssl_ca_certs": value("tls_ca"),
-                "ssl_certfile": value("tls_cert"),
-                "ssl_keyfile": value("tls_key"),
-            }
-            for path in filter(None, files.values()):
-                os.stat(path)  # A missing file would otherwise look like an outage.
-            self.tls = {**files, "ssl_cert_reqs": "required", "ssl_check_hostname": True}
+            self.tls = Tls(value("tls_ca"), value("tls_cert"), value("tls_key"))

@@ -4,11 +4,13 @@ import math
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Literal
 
 from ._errors import ErrorKind, JobsError, has_code
 from ._fields import KEY, TIME, Command, as_map, scheduled_stream
 from ._link import Link, T, log
+from ._read_ahead import ReadAhead
 
 REFRESH = 60
 LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
@@ -90,6 +92,7 @@ class Setup:
     def __init__(self, link: Link) -> None:
         self.known_level = 0  # The cluster's feature level as of the last check.
         self._link = link
+        self._reads = ReadAhead(link)
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
         self._lazy: dict[str, dict[str | None, Options]] = {}  # The pending declarations, by queue and group.
 
@@ -121,9 +124,32 @@ class Setup:
             raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
         return groups[0]
 
+    def policies(self, groups_by_queue: Mapping[str, str | None]) -> list[Policy]:
+        try:
+            self._read_ahead(list(groups_by_queue))
+            return [self.policy(queue, group) for queue, group in groups_by_queue.items()]
+        finally:
+            self._reads.clear()
+
+    def _read_ahead(self, queues: list[str]) -> None:
+        of_streams: list[Command] = [["LEVEL"]]
+        for queue in queues:
+            of_streams += [["XINFO", "CONFIG", queue], ["XINFO", "GROUPS", queue]]
+            if self._lazy.get(queue):
+                of_streams.append(["XINFO", "CONFIG", scheduled_stream(queue)])
+        self._reads.fetch(of_streams)
+        self._check_level()
+        of_groups: list[Command] = []
+        for queue in queues:
+            for group in unless("missing", partial(self.groups, queue)) or ():
+                of_groups.append(["XINFO", "CONFIG", queue, group])
+                if any("rate" in options for options in self._lazy.get(queue, {}).copy().values()):
+                    of_groups.append(["XINFO", "WAITING", queue, group, "FULL"])
+        self._reads.fetch(of_groups)
+
     def policy(self, queue: str, named_group: str | None) -> Policy:
         group = self.group(queue, named_group)
-        policy = as_map(self._link.call("XINFO", "CONFIG", queue, group))
+        policy = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
         if not policy["redeliver"] or not policy["maxdeliver"]:
             remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
             raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
@@ -166,6 +192,7 @@ class Setup:
             commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
         if not commands:
             return
+        self._reads.forget(queue)
         try:
             # With XREQUIRE, nothing runs if another process has created the group first.
             self._link.transaction([*commands, ["XREQUIRE", queue]])
@@ -189,22 +216,27 @@ class Setup:
             raise JobsError(f"{feature} needs feature level {LEVEL_0_8}; {remedy}")
 
     def _check_level(self) -> None:
-        level = self._link.call("LEVEL")[0]
+        level = self._reads.call("LEVEL")[0]
         self.known_level = level
+        if level == 1:
+            remedy = f"start all members of a new cluster, or else run: level {_LEVEL}"
+            raise JobsError(
+                f"jobs need feature level {_LEVEL}, and the cluster has level 1; {remedy}", kind="unavailable"
+            )
         if level < _LEVEL:
             remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
             raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
 
     def _config(self, stream: str) -> dict[str, Any]:
-        return as_map(unless("missing", lambda: self._link.call("XINFO", "CONFIG", stream)))
+        return as_map(unless("missing", lambda: self._reads.call("XINFO", "CONFIG", stream)))
 
     def groups(self, queue: str) -> list[str]:
-        return [_text(as_map(group)["name"]) for group in self._link.call("XINFO", "GROUPS", queue)]
+        return [_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
 
     def _log_differences(self, queue: str, group: str, options: Options) -> None:
-        actual = as_map(self._link.call("XINFO", "CONFIG", queue, group))
+        actual = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
         if "rate" in options:
-            actual |= as_map(self._link.call("XINFO", "WAITING", queue, group, "FULL"))
+            actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
             value = _text(actual.get(name, b"off"))
             if value != str(wanted):
