@@ -12,5 +12,5 @@ module.exports = [
     {languageOptions: {sourceType: 'commonjs'}, rules: {strict: 'error'}},
     // The type checker finds undefined names.
     {rules: {'no-undef': 'off', 'no-var': 'error', 'prefer-const': 'error', eqeqeq: 'error', 'no-shadow': 'error'}},
-    {ignores: ['src/connection.js'], rules: {'no-restricted-syntax': ['error', nestedAssignment]}},
+    {rules: {'no-restricted-syntax': ['error', nestedAssignment]}},
 ];

@@ -82,8 +82,10 @@ class ClusterBackend {
             const count = Math.min(100, most - found.size);
             const command = ['XINFO', 'SCHEDULED', stream, count, 'CURSOR', cursor, ...options];
             const [next, page] = await this.#link.ask(...command);
+            const reads = page.map((/** @type {Buffer[]} */ [id]) => this.#link.ask('XRANGE', stream, id, id));
+            const messages = await Promise.all(reads);
             for (const [id, time, skippedRuns = 0] of page) {
-                for (const [, words] of await this.#link.ask('XRANGE', stream, id, id)) {
+                for (const [, words] of messages.shift()) {
                     const stored = asMap(words);
                     found.set(String(id), {
                         job: new Job(queue, String(id), stored, async () => 0),

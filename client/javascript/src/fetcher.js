@@ -127,14 +127,10 @@ class Fetcher {
             const held = this.#ledger.select(job => job.consumer === name);
             const hasNoRead = this.#ledger.isClosing || performance.now() - retiredAt > LATE_READ_MS;
             const isDone = hasNoRead && held.length === 0;
-            for (const queue of this.#policies.queues) {
-                const known = held.filter(job => job.queue === queue && job.ownership !== 'lost');
-                await this.#releaseUnknown(queue, name, new Set(known.map(job => job.id)));
-                if (isDone) {
-                    await this.#link.call('XGROUP', 'DELCONSUMER', queue, this.#policies.group, name);
-                }
-            }
+            const {queues, group} = this.#policies;
+            await Promise.all(queues.map(queue => this.#releaseUnknown(queue, name, held)));
             if (isDone) {
+                await Promise.all(queues.map(queue => this.#link.call('XGROUP', 'DELCONSUMER', queue, group, name)));
                 this.#ledger.retired.delete(name);
             }
         }
@@ -144,9 +140,10 @@ class Fetcher {
      * Reading the consumer's history instead would use up attempts.
      * @param {string} queue
      * @param {string} name
-     * @param {Set<string>} known
+     * @param {HeldJob[]} held
      */
-    async #releaseUnknown(queue, name, known) {
+    async #releaseUnknown(queue, name, held) {
+        const known = new Set(held.filter(job => job.queue === queue && job.ownership !== 'lost').map(job => job.id));
         const policy = this.#policies.of(queue);
         let ids = ['0'];
         do {

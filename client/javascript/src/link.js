@@ -3,13 +3,18 @@
 
 'use strict';
 
+/** @import {Connection} from './connection.js' */
 /** @import {Command} from './fields.js' */
 const {setTimeout: sleep} = require('node:timers/promises');
-const {checked, Connection} = require('./connection.js');
-const {hasCode, isRetriable, JobsError, UnsafeRepeatError} = require('./errors.js');
+const {checked} = require('./connection.js');
+const {hasCode, isRetriable, UnsafeRepeatError} = require('./errors.js');
+const {LeaderFinder} = require('./leader-finder.js');
+const {Patience, USUAL_MS} = require('./patience.js');
 
-const SILENCE_MS = 3000;
-const LONGEST_SILENCE_MS = 60_000;
+const MEMBER_REFRESH_MS = 1000;
+
+/** The links of a client share what they know, and have the same settings. @type {WeakMap<object, LeaderFinder>} */
+const finders = new WeakMap();
 
 /**
  * The first repeat follows at once.
@@ -24,28 +29,14 @@ function requireBefore(notAfter) {
     }
 }
 
-/** @param {string} node @param {Error} error */
-function asTrouble(node, error) {
-    if (/certificate/i.test(error.message)) {
-        return new JobsError(`${node}: ${error.message}`, {kind: 'unauthenticated'});
+/** @param {Command} command */
+function blockTime(command) {
+    if (command[0] !== 'XREADGROUP') {
+        return 0;
     }
-    return error;
-}
-
-/**
- * A refusal counts only if no other node may still become the leader.
- * @param {Map<string, Error>} troubles by node
- * @param {string[]} named the leaders that nodes have named
- */
-function searchError(troubles, named) {
-    for (const [node, error] of troubles) {
-        const isRefusal = error instanceof JobsError && !isRetriable(error);
-        if (isRefusal && (named.length === 0 || named.includes(node))) {
-            return error;
-        }
-    }
-    const causes = [...troubles].map(([node, error]) => `${node} ${error.message}`);
-    return new JobsError(`NOLEADER ${causes.join(', ')}`);
+    // A group or a queue may have the name of an option.
+    const options = command.slice(4, command.indexOf('STREAMS', 4));
+    return options.includes('BLOCK') ? Number(options[options.indexOf('BLOCK') + 1]) : 0;
 }
 
 class Link {
@@ -55,14 +46,16 @@ class Link {
     #leader;
     /** @type {Promise<Connection> | undefined} */
     #search;
-    /** In the order in which they are tried. */
-    #nodes;
+    #finder;
+    #patience = new Patience();
+    #refreshedAt = 0;
     #isClosed = false;
 
     /** @param {import('./settings.js').Settings} settings */
     constructor(settings) {
         this.settings = settings;
-        this.#nodes = [...settings.servers];
+        this.#finder = finders.get(settings) ?? new LeaderFinder(settings);
+        finders.set(settings, this.#finder);
     }
 
     /**
@@ -70,16 +63,45 @@ class Link {
      * @param {Command[]} commands
      */
     async pipeline(commands, notAfter = Infinity) {
-        const connection = this.#leader?.isOpen ? this.#leader : await this.#connect();
-        requireBefore(notAfter);
+        const connection = this.#openLeader() ?? (await this.#connect());
+        const sentAt = performance.now();
+        const granted = this.#patience.at(sentAt);
+        requireBefore(notAfter - (granted - USUAL_MS));
+        connection.patienceMs = granted;
+        connection.blockMs = blockTime(commands[0]);
+        if (sentAt - this.#refreshedAt >= MEMBER_REFRESH_MS) {
+            this.#refreshedAt = sentAt;
+            void this.#refreshMembers(connection);
+        }
         const replies = await connection.send(commands);
+        if (connection.hasTimedOut || performance.now() - sentAt >= USUAL_MS) {
+            this.#patience.onSlow(granted, connection.hasTimedOut);
+        }
         if (replies.some(reply => hasCode(reply, 'UNCERTAIN', 'NOTLEADER', 'NOLEADER', 'NOAUTH'))) {
-            this.#suspect(connection);
+            connection.close();
+            this.#finder.cluster.onFailure(connection.address);
         } else {
             this.answers++;
-            connection.patienceMs = Math.max(SILENCE_MS, connection.patienceMs * 0.9);
         }
         return replies;
+    }
+
+    #openLeader() {
+        const leader = this.#leader;
+        if (leader?.isIdle && (!leader.status.isLeader || this.#finder.cluster.isDeposed(leader.status))) {
+            leader.close();
+        }
+        return leader?.isOpen ? leader : undefined;
+    }
+
+    /** @param {Connection} connection */
+    async #refreshMembers(connection) {
+        try {
+            await connection.refreshStatus();
+            this.#finder.cluster.learn(connection.address, connection.status);
+        } catch {
+            // The request behind it reports the failure.
+        }
     }
 
     /** @param {Command} command */
@@ -126,12 +148,7 @@ class Link {
     close() {
         this.#isClosed = true;
         this.#leader?.close();
-    }
-
-    /** @param {Connection} connection */
-    #suspect(connection) {
-        connection.close();
-        this.#nodes = [...this.#nodes.filter(node => node !== connection.address), connection.address];
+        this.#finder.watch.disconnect();
     }
 
     /** Concurrent calls share one search. */
@@ -142,69 +159,10 @@ class Link {
         return this.#search;
     }
 
-    /** Tries each node once. */
     async #findLeader() {
-        const untried = [...this.#nodes];
-        /** @type {Map<string, Error>} */
-        const troubles = new Map();
-        /** @type {string[]} */
-        const named = [];
-        while (!this.#isClosed && untried.length > 0) {
-            const node = /** @type {string} */ (untried.shift());
-            if (troubles.has(node)) {
-                continue;
-            }
-            const connection = new Connection(node, this.settings);
-            try {
-                const {status, members} = await this.#greet(connection);
-                if (/^role:leader\b/m.test(status) && !this.#isClosed) {
-                    this.#useLeader(connection, members);
-                    return connection;
-                }
-                const leader = /^leader_address:(\S+)/m.exec(status)?.[1] ?? node;
-                named.push(leader);
-                untried.unshift(leader);
-                troubles.set(node, new Error('is not the leader'));
-                connection.close();
-            } catch (error) {
-                troubles.set(node, asTrouble(node, error));
-                this.#suspect(connection);
-            }
-        }
-        if (this.#isClosed) {
-            throw new JobsError('the client is closed', {kind: 'closed'});
-        }
-        throw searchError(troubles, named);
-    }
-
-    /** @param {Connection} connection @param {string[]} members */
-    #useLeader(connection, members) {
-        const old = this.#leader;
-        // If the node that timed out still leads, the link may only be too slow for large jobs.
-        const isSlow = old?.hasTimedOut && old.address === connection.address;
-        connection.patienceMs = isSlow ? Math.min(LONGEST_SILENCE_MS, 2 * old.patienceMs) : SILENCE_MS;
-        this.#nodes = [...new Set([connection.address, ...this.settings.servers, ...members])];
-        this.#leader = connection;
-    }
-
-    /** @param {Connection} connection @returns {Promise<{status: string, members: string[]}>} */
-    async #greet(connection) {
-        const {user, password} = this.settings;
-        await connection.open();
-        const commands = [['STATUS'], ['MEMBERS']];
-        if (password) {
-            commands.unshift(['AUTH', user ?? 'default', password]);
-        }
-        const replies = await connection.send(commands);
-        const [members, status, login] = replies.reverse();
-        // As in the CLI, a password without a user may be meant for another program.
-        if (user || status instanceof Error) {
-            checked(login);
-        }
-        return {
-            status: String(checked(status)),
-            members: checked(members).map((/** @type {any[]} */ row) => String(row[2])),
-        };
+        this.#leader = await this.#finder.find(() => this.#isClosed);
+        this.#refreshedAt = performance.now();
+        return this.#leader;
     }
 }
 

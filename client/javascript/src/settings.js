@@ -2,8 +2,8 @@
 
 'use strict';
 
-const {readFileSync} = require('node:fs');
 const {checkOptions, millis} = require('./fields.js');
+const {Tls} = require('./tls.js');
 
 /** @typedef {ReturnType<typeof readSettings>} Settings */
 
@@ -37,10 +37,9 @@ function readSettings(options) {
         throw new TypeError('QUORUMLOG_TLS must be yes or no');
     }
     const hasTls = hasTlsUrls || variable('TLS') === 'yes' || options.tlsCa || options.tlsCert || ((tlsCa || tlsCert) && variable('TLS') !== 'no');
-    // Each connection reads the files, because certificates are renewed.
-    const tls = () => hasTls ? {tls: /** @type {const} */ (true), ca: tlsCa && readFileSync(tlsCa), cert: tlsCert && readFileSync(tlsCert), key: tlsKey && readFileSync(tlsKey)} : undefined;
-    tls();
-    return {servers: texts.map(address), user, password, tls, timeout: millis(options.timeout ?? 30_000), log: options.logger ?? console};
+    const log = options.logger ?? console;
+    const tls = hasTls ? new Tls([tlsCa, tlsCert, tlsKey], log) : undefined;
+    return {servers: texts.map(address), user, password, tls, timeout: millis(options.timeout ?? 30_000), log};
 }
 
 exports.readSettings = readSettings;

@@ -232,6 +232,11 @@ class Setup {
     async #checkLevel() {
         const [level] = await this.#link.call('LEVEL');
         this.knownLevel = level;
+        if (level === 1) {
+            const remedy = `start all members of a new cluster, or else run: level ${LEVEL}`;
+            const message = `jobs need feature level ${LEVEL}, and the cluster has level 1; ${remedy}`;
+            throw new JobsError(message, {kind: 'unavailable'});
+        }
         if (level < LEVEL) {
             const remedy = `upgrade all members to 0.7 or later, and run: level ${LEVEL}`;
             throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; ${remedy}`);

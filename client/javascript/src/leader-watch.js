@@ -1,0 +1,84 @@
+// Asks the other members for the leader while a reply is overdue, once for all calls.
+
+'use strict';
+
+const {setTimeout: sleep} = require('node:timers/promises');
+const {Connection} = require('./connection.js');
+const {USUAL_MS} = require('./patience.js');
+
+const INTERVAL_MS = 50;
+const PAUSE_AFTER_FAILURE_MS = 500;
+/** A connection stays open, so that a leader that is often slow does not cause a handshake each time. */
+const LINGER_MS = 10_000;
+
+/** @typedef {{connection: Connection, neededAt: number}} Probe */
+
+class LeaderWatch {
+    #settings;
+    #cluster;
+    #open;
+    /** Each address is asked on its own, because it may be silent too. @type {Map<string, Probe>} */
+    #probes = new Map();
+
+    /**
+     * @param {import('./settings.js').Settings} settings
+     * @param {import('./cluster.js').Cluster} cluster
+     * @param {(connection: Connection) => Promise<void>} open
+     */
+    constructor(settings, cluster, open) {
+        this.#settings = settings;
+        this.#cluster = cluster;
+        this.#open = open;
+    }
+
+    /**
+     * Closes the connection if another node leads in a higher term.
+     * @param {Connection} leader
+     */
+    onOverdue(leader) {
+        if (this.#cluster.isDeposed(leader.status)) {
+            leader.close('is no longer the leader');
+            return;
+        }
+        for (const node of this.#cluster.othersThan(leader.status.nodeId)) {
+            const probe = this.#probes.get(node) ?? this.#start(node);
+            probe.neededAt = performance.now();
+        }
+    }
+
+    /** @param {string} node */
+    #start(node) {
+        const probe = {connection: new Connection(node, this.#settings, USUAL_MS), neededAt: 0};
+        this.#probes.set(node, probe);
+        void this.#run(probe);
+        return probe;
+    }
+
+    /** @param {Probe} probe */
+    async #run(probe) {
+        const {connection} = probe;
+        try {
+            await this.#open(connection);
+            while (connection.isOpen && performance.now() - probe.neededAt < LINGER_MS) {
+                const answeredAt = performance.now();
+                await sleep(INTERVAL_MS, undefined, {ref: false});
+                if (probe.neededAt > answeredAt) {
+                    await connection.refreshStatus();
+                    this.#cluster.learn(connection.address, connection.status);
+                }
+            }
+        } catch {
+            await sleep(PAUSE_AFTER_FAILURE_MS, undefined, {ref: false});
+        } finally {
+            connection.close();
+            this.#probes.delete(connection.address);
+        }
+    }
+
+    /** Closes its connections. It opens new ones if another reply is overdue. */
+    disconnect() {
+        this.#probes.forEach(probe => probe.connection.close());
+    }
+}
+
+exports.LeaderWatch = LeaderWatch;

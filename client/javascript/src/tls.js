@@ -1,0 +1,113 @@
+// Checks the TLS files, and loads them again when they are renewed.
+
+'use strict';
+
+const {createPrivateKey, X509Certificate} = require('node:crypto');
+const {readFileSync} = require('node:fs');
+const {resolve} = require('node:path');
+const {createSecureContext} = require('node:tls');
+
+/** For this long after a change, the files may be valid and yet incomplete, such as a chain without its end. */
+const RENEWAL_MS = 30_000;
+
+/** @param {string | undefined} path */
+function contents(path) {
+    try {
+        return path && readFileSync(path, 'latin1');
+    } catch {
+        return undefined;
+    }
+}
+
+/** @param {string} option @param {string} path */
+function read(option, path) {
+    try {
+        return readFileSync(path, 'utf8');
+    } catch (error) {
+        error.message = `${option}=${path}: ${error.message}`;
+        throw error;
+    }
+}
+
+/**
+ * Node.js itself ignores what it cannot parse.
+ * @param {string} option
+ * @param {string} path
+ */
+function readCertificates(option, path) {
+    const text = read(option, path);
+    const blocks = text.split(/(?=-----BEGIN )/).filter(block => /^-----BEGIN [\w ]*CERTIFICATE-/.test(block));
+    try {
+        const [first] = (blocks.length > 0 ? blocks : [text]).map(block => new X509Certificate(block));
+        return {text, first};
+    } catch (cause) {
+        throw new TypeError(`${option}=${path} must have complete certificates in PEM format`, {cause});
+    }
+}
+
+/** @param {import('node:crypto').X509Certificate} certificate @param {string} key */
+function isKeyOf(certificate, key) {
+    try {
+        return certificate.checkPrivateKey(createPrivateKey(key));
+    } catch {
+        return false;
+    }
+}
+
+class Tls {
+    #paths;
+    #log;
+    #seen;
+    #context;
+    #changedAt = -Infinity;
+
+    /** @param {(string | undefined)[]} paths the CA, the certificate and the key @param {Pick<Console, 'warn'>} log */
+    constructor(paths, log) {
+        this.#paths = paths.map(path => path && resolve(path));
+        this.#log = log;
+        this.#seen = this.#paths.map(contents).join();
+        this.#context = this.#load();
+    }
+
+    toString() {
+        const [ca, cert] = this.#paths;
+        const trust = ca ? `tlsCa=${ca}` : "the system's CAs";
+        return cert ? `${trust} and tlsCert=${cert}` : trust;
+    }
+
+    get isRenewing() {
+        return performance.now() - this.#changedAt < RENEWAL_MS;
+    }
+
+    /** Returns the context of the last usable files. */
+    context() {
+        const found = this.#paths.map(contents).join();
+        if (found !== this.#seen) {
+            this.#seen = found;
+            this.#changedAt = performance.now();
+            try {
+                this.#context = this.#load();
+            } catch (error) {
+                this.#log.warn(`TLS reload failed, keeping the previous certificates: ${error.message}`);
+            }
+        }
+        return this.#context;
+    }
+
+    #load() {
+        const [caPath, certPath, keyPath] = this.#paths;
+        const ca = caPath ? readCertificates('tlsCa', caPath).text : undefined;
+        if (!certPath) {
+            return createSecureContext({ca});
+        }
+        const chain = readCertificates('tlsCert', certPath);
+        const keyFile = keyPath || certPath;
+        const key = read('tlsKey', keyFile);
+        if (!isKeyOf(chain.first, key)) {
+            throw new TypeError(`tlsKey=${keyFile} must have the unencrypted private key of tlsCert=${certPath}`);
+        }
+        return createSecureContext({ca, cert: chain.text, key});
+    }
+}
+
+exports.Tls = Tls;
