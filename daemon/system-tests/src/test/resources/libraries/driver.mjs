@@ -27,7 +27,7 @@ function call(words) {
     const queue = jobs?.queue(name);
     const newWorker = () => jobs.worker(name.split(',').map(each => jobs.queue(each)), {...options(fields), onResult});
     return {
-        connect: () => jobs = new Jobs({timeout: +name}),
+        connect: () => jobs = new Jobs({servers: first, timeout: +name}),
         declare: () => jobs.declare(name, options(fields)),
         send: () => queue.send(fields),
         sendValues: () => queue.send({number: 17, flag: true}),
@@ -37,6 +37,7 @@ function call(words) {
         sendOnce: () => queue.sendOnce(first, fields),
         sendAll: () => queue.sendAll(Array.from({length: +first}, (_, n) => ({n, pad: 'x'.repeat(+second)}))),
         sendTogether: () => Promise.all(['a', 'b'].map(n => queue.send({n}))),
+        burst: () => Promise.all(Array.from({length: +first}, (_, n) => queue.send({n}))),
         sendIn: () => queue.sendIn(+first, fields),
         schedule: () => queue.schedule(first, new Date(+second), fields),
         every: () => queue.repeat(first, {every: +second}, fields),

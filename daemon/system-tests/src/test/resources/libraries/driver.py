@@ -61,7 +61,7 @@ def call(words):
     fields = {name: bytes.fromhex(value[2:]) if value.startswith("0x") else value for name, value in pairs}
     command, name, first, second, *_ = *words, "-", "-", "-"
     if command == "connect":
-        jobs = Jobs(timeout=seconds(name))
+        jobs = Jobs(",".join(words[2:]), timeout=seconds(name))
         return None
     queue = jobs.queue(name)
 
@@ -87,6 +87,7 @@ def call(words):
         "sendOnce": lambda: queue.send_once(first, fields),
         "sendAll": lambda: len(queue.send_all({"n": n, "pad": "x" * int(second)} for n in range(int(first)))),
         "sendTogether": lambda: list(ThreadPoolExecutor().map(queue.send, [{"n": "a"}, {"n": "b"}])),
+        "burst": lambda: list(ThreadPoolExecutor(int(first)).map(queue.send, [{"n": n} for n in range(int(first))])),
         "sendIn": lambda: queue.send_in(seconds(first), fields),
         "schedule": lambda: queue.schedule(first, datetime.fromtimestamp(seconds(second), timezone.utc), fields),
         "every": lambda: queue.repeat(first, fields, every=seconds(second)),

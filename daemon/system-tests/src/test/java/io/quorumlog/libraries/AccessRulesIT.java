@@ -1,6 +1,7 @@
 package io.quorumlog.libraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.auth.Users;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -133,6 +135,59 @@ final class AccessRulesIT extends Scenarios {
     void aWrongPasswordOrAnUntrustedNodeIsNoOutage() {
         with(Map.of("USER", "sender", "PASSWORD", "wrong")).fails("(?i)kind=UNAUTHENTICATED.*password", "run", queue);
         launch(language, "rediss://" + CLUSTER.servers()).fails("(?i)kind=UNAUTHENTICATED.*certificate", "run", queue);
+    }
+
+    @Test
+    void aWrongTlsFileFailsAtOnceAndIsNamed(@TempDir final Path directory) throws IOException {
+        final TestCertificates.Pair pair = certificates.user("worker");
+        final TestCertificates strangers = TestCertificates.in(directory.resolve("strangers"));
+        final TestCertificates.Pair stranger = strangers.user("worker");
+        final Path ca = Files.createDirectory(directory.resolve("my-ca"));
+        final Path cert = Files.copy(pair.cert(), directory.resolve("my-cert"));
+        final Path key = Files.copy(stranger.key(), directory.resolve("my-key"));
+        final Map<String, String> variables = Map.of(
+                "QUORUMLOG_SERVERS", CLUSTER.servers(),
+                "QUORUMLOG_TLS_CA", ca.toString(),
+                "QUORUMLOG_TLS_CERT", cert.toString(),
+                "QUORUMLOG_TLS_KEY", key.toString());
+        final Driver app = launch(language.name(), language.driver(), variables);
+
+        app.fails("my-ca", "connect", HOUR);
+        Files.copy(certificates.ca(), ca, REPLACE_EXISTING);
+        app.fails("my-key", "connect", HOUR);
+        Files.copy(pair.key(), key, REPLACE_EXISTING);
+        Files.writeString(ca, Files.readString(ca).substring(0, 200));
+        app.fails("my-ca", "connect", HOUR);
+
+        Files.copy(strangers.ca(), ca, REPLACE_EXISTING);
+        app.call("connect", HOUR);
+        app.fails("kind=UNAUTHENTICATED.*my-ca", "run", queue);
+        Files.copy(certificates.ca(), ca, REPLACE_EXISTING);
+        Files.copy(stranger.cert(), cert, REPLACE_EXISTING);
+        Files.copy(stranger.key(), key, REPLACE_EXISTING);
+        app.call("connect", HOUR);
+        app.fails("kind=UNAUTHENTICATED.*my-cert", "run", queue);
+    }
+
+    @Test
+    void aHalfWrittenRenewalEndsNoWorker(@TempDir final Path directory) throws IOException {
+        final String trusted = Files.readString(certificates.ca());
+        final String next = Files.readString(TestCertificates.in(directory).ca());
+        final Path ca = Files.writeString(directory.resolve("bundle"), trusted);
+        final Driver app = with(Map.of("TLS_CA", ca, "USER", "admin", "PASSWORD", PASSWORD));
+
+        Files.writeString(ca, next.substring(0, 200));
+        app.call("declare", queue);
+        assertEquals(1, app.logged("keeping the previous certificates"));
+
+        Files.writeString(ca, trusted);
+        app.call("connect", 500);
+        Files.writeString(ca, next);
+        app.call("start", queue);
+        app.awaitState("WAITING");
+        Files.writeString(ca, next + trusted);
+        add("a", "return");
+        app.await("result a DONE");
     }
 
     @Test

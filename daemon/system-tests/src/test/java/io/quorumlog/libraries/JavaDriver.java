@@ -87,7 +87,11 @@ final class JavaDriver {
         final JobQueue queue = jobs != null && words.length > 1 ? jobs.queue(words[1]) : null;
         Object result = "";
         switch (words[0]) {
-            case "connect" -> jobs = Jobs.connect(QuorumLogClient.builder().environment(System.getenv()), ms(words[1]));
+            case "connect" -> {
+                final QuorumLogClient.Builder builder =
+                        QuorumLogClient.builder().environment(System.getenv());
+                jobs = Jobs.connect(words.length > 2 ? builder.servers(words[2]) : builder, ms(words[1]));
+            }
             case "declare" -> jobs.declare(words[1], options(fields));
             case "send" -> result = queue.send(fields);
             case "sendValues" -> queue.send(Map.of("number", 17, "flag", true));
@@ -102,6 +106,12 @@ final class JavaDriver {
             case "sendTogether" ->
                 Stream.of("a", "b")
                         .map(n -> CompletableFuture.runAsync(
+                                () -> queue.send(Map.of("n", n)), task -> new Thread(task).start()))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            case "burst" ->
+                IntStream.range(0, Integer.parseInt(words[2]))
+                        .mapToObj(n -> CompletableFuture.runAsync(
                                 () -> queue.send(Map.of("n", n)), task -> new Thread(task).start()))
                         .toList()
                         .forEach(CompletableFuture::join);

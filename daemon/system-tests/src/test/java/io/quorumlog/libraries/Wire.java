@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proxy for one node, which records requests and injects faults. It replaces the node's port in replies, so no client goes around it. */
 final class Wire implements AutoCloseable {
@@ -52,10 +53,12 @@ final class Wire implements AutoCloseable {
         }
     }
 
-    private final ServerSocket server = new ServerSocket(FreePorts.nextRun(1), 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket server = new ServerSocket(FreePorts.nextRun(1), 500, InetAddress.getLoopbackAddress());
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, Fault> faults = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicInteger connections = new AtomicInteger();
+    private final Map<String, Integer> roundTrips = new ConcurrentHashMap<>();
     private final int port;
 
     Wire(final int port) throws IOException {
@@ -64,6 +67,7 @@ final class Wire implements AutoCloseable {
             try {
                 while (true) {
                     final Socket client = server.accept();
+                    connections.incrementAndGet();
                     threads.execute(() -> serve(client));
                 }
             } catch (IOException closed) {
@@ -93,12 +97,25 @@ final class Wire implements AutoCloseable {
         });
     }
 
+    void heal(final String start) {
+        faults.remove(start);
+    }
+
     void heal() {
         faults.clear();
     }
 
     List<String> requests(final String start) {
         return requests.stream().filter(request -> request.startsWith(start)).toList();
+    }
+
+    int connections() {
+        return connections.get();
+    }
+
+    /** Counts the requests with this command that had no further request behind them when their reply was ready. */
+    int roundTrips(final String command) {
+        return roundTrips.getOrDefault(command, 0);
     }
 
     /** Lets the program make progress, before a test asserts that something has not happened. */
@@ -134,6 +151,9 @@ final class Wire implements AutoCloseable {
                 });
                 if (reply == null) {
                     return;
+                }
+                if (fromClient.available() == 0) {
+                    roundTrips.merge(request.split(" ", 2)[0], 1, Integer::sum);
                 }
                 client.getOutputStream().write(reply.getBytes(ISO_8859_1));
             }
