@@ -12,8 +12,12 @@ final class ApplicationRulesIT extends WiredScenarios {
     @Test
     void aTypeFromAnotherLanguageChoosesItsHandler() {
         declare("orderBy=account");
-        final Language next = Language.values()[(language.ordinal() + 1) % Language.values().length];
-        launch(next, cluster().servers()).call("sendTyped", queue, "ada");
+        final Language sender = switch (language) {
+            case JAVA -> Language.PYTHON;
+            case PYTHON -> Language.JAVASCRIPT;
+            case JAVASCRIPT -> Language.JAVA;
+        };
+        launch(sender, cluster().servers()).call("sendTyped", queue, "ada");
         assertEquals(List.of("ada"), values(queue, "account"));
         redis("XADD", queue, "* n unknown account b job-type newer data {}");
         redis("XADD", queue, "* n broken account c job-type welcome data {");
