@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +38,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Starts applications with the test client. */
 @ExtendWith(OutputCaptureExtension.class)
-class WithoutClusterTest {
+@Tag("slow")
+class WithoutClusterIT {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
     @AutoConfigureTestJobs
