@@ -111,6 +111,37 @@ final class QuorumLogClusterIT {
 
     @Test
     @Tag("slow")
+    void withoutSpringOnlyKeepRunningSharesAClusterBetweenClasses() {
+        try (QuorumLogCluster inherited = Base.INHERITED) {
+            assertNotEquals(serversOfSubclass(), serversOfSubclass());
+            inherited.keepRunning();
+            assertEquals(serversOfSubclass(), serversOfSubclass());
+        }
+    }
+
+    private static String serversOfSubclass() {
+        EngineTestKit.engine("junit-jupiter")
+                .selectors(selectClass(Subclass.class))
+                .execute()
+                .testEvents()
+                .assertStatistics(events -> events.succeeded(1));
+        return Base.INHERITED.servers();
+    }
+
+    abstract static class Base {
+        @RegisterExtension
+        static final QuorumLogCluster INHERITED = QuorumLogCluster.ofOne();
+    }
+
+    static final class Subclass extends Base {
+        @Test
+        void hasALeader() {
+            assertEquals(1, INHERITED.leader());
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void eachTestHasAnEmptyLogOfItsOwnInAnInstanceField() {
         EngineTestKit.engine("junit-jupiter")
                 .selectors(selectClass(ClusterForEachTest.class))
