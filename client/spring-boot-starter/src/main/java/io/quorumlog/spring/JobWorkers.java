@@ -3,7 +3,6 @@ package io.quorumlog.spring;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
-import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.Worker;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -73,35 +72,27 @@ final class JobWorkers
         if (properties.workersEnabled()) {
             groups.forEach(this::prepareWorker);
         }
-        setup.add(this::connect);
+        // Connecting is a step of its own, so that a slow handshake does not shorten the time for the first queue.
+        setup.add(jobs::ping);
         queues.forEach(queue -> setup.add(() -> jobs.declare(queue, properties.optionsOf(queue))));
-        properties
-                .recurring()
-                .forEach((key, job) ->
-                        setup.add(() -> jobs.queue(job.queue()).repeat(key, job.rule(key), job.fields())));
+        properties.recurring().forEach((key, job) -> setup.add(() -> repeat(key, job)));
         setup.add(this::onDeclared);
         // Without a web server, only the workers keep the JVM running, and they have yet to start.
         setup.start(!starters.isEmpty());
     }
 
     /** A mock, unlike a spy, has a text of its own. Any other call would count as an interaction in the application's test. */
+    @SuppressWarnings("ObjectToString") // The default text is what marks a real client.
     static boolean isMock(final Jobs jobs) {
-        return !String.valueOf((Object) jobs).startsWith(Jobs.class.getName() + "@");
-    }
-
-    /** This is a step of its own, so that a slow handshake does not shorten the time for the first queue. */
-    private void connect() {
-        try {
-            jobs.ping();
-        } catch (JobsException e) {
-            if (e.kind() != JobsException.Kind.FORBIDDEN) {
-                throw e;
-            }
-        }
+        return !jobs.toString().startsWith(Jobs.class.getName() + "@");
     }
 
     private JobQueue declareLazily(final String queue) {
         return jobs.declare(queue, properties.optionsOf(queue).lazy());
+    }
+
+    private void repeat(final String key, final QuorumLogProperties.Recurring job) {
+        jobs.queue(job.queue()).repeat(key, job.rule(key), job.fields());
     }
 
     private void prepareWorker(final ListenerGroup group) {
