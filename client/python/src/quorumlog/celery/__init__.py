@@ -25,16 +25,16 @@ from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 from kombu.utils import json
 
-from ._errors import JobsError, SendError, is_retriable
-from ._fields import as_map, scheduled_stream
-from ._held_job import HeldJob
-from ._job import Job
-from ._jobs import Jobs
-from ._ledger import Ledger
-from ._link import log
-from ._queue import Queue
-from ._receiver import Receiver, spawn
-from ._report import COMPLETE, RELEASE, Report
+from .._errors import JobsError, SendError, is_retriable
+from .._fields import as_map, scheduled_stream
+from .._held_job import HeldJob
+from .._job import Job
+from .._jobs import Jobs
+from .._ledger import Ledger
+from .._link import log
+from .._queue import Queue
+from .._receiver import Receiver, spawn
+from .._report import COMPLETE, RELEASE, Report
 
 __all__ = ["Transport"]
 
