@@ -75,6 +75,12 @@ class Ledger:
             room = _HELD_PER_SLOT * self.slots - len(self._held) + len(self._deferred_bytes)
         return max(0, min(self.slots - len(busy), room))
 
+    def resize(self, slots: int) -> None:
+        with self._changed:
+            if slots > self.slots:
+                self._changed.notify_all()
+            self.slots = slots
+
     def blocked_queues(self) -> set[str]:
         """Returns the queues that must not be read, because too many of their jobs are deferred."""
         if not self._deferred_bytes:

@@ -54,9 +54,9 @@ final class CeleryIT extends Scenarios {
                         settings));
     }
 
-    /** It prefetches four tasks for each that it can run. */
     private Driver worker(final String pool, final int concurrency) {
-        return celery("--quiet", "worker", "-P", pool, "-c", "" + concurrency, "-Q", queue + "," + other);
+        return celery(
+                "--quiet", "worker", "--without-mingle", "-P", pool, "-c", "" + concurrency, "-Q", queue + "," + other);
     }
 
     private static List<String> started(final Driver... workers) {
@@ -85,7 +85,8 @@ final class CeleryIT extends Scenarios {
         app.call("late.delay('r', 'reject'), late.delay('q', 'requeue'), app.send_task('unknown')");
         assertEquals("a", app.call("early.delay('a', 'retry').get(60, interval=0.05)"));
         assertEquals("b", app.call("(late.s('b') | late.s().set(queue=QUEUE + '-other'))().get(60, interval=0.05)"));
-        awaitEquals(Collections.nCopies(3, "Celery has rejected the task"), () -> values(dead, "dead-letter-reason"));
+        awaitDeadLettersWithoutBackoff(3);
+        assertEquals(Collections.nCopies(3, "Celery has rejected the task"), values(dead, "dead-letter-reason"));
         awaitPending();
         assertEquals("aabbfffffqqqr", String.join("", started(worker)));
         assertFinds("redeliver, 30000, .*" + other + ":dead", redis("XINFO CONFIG", other, "workers"));
@@ -94,33 +95,30 @@ final class CeleryIT extends Scenarios {
     /** In celery#3802, #4002 and #9492, a shutdown doubled tasks. In #8875, it hid them until their timeout. */
     @ParameterizedTest
     @ValueSource(strings = {"prefork", "threads", "solo"})
-    void aWarmShutdownFinishesTheRunningTaskAndGivesBackTheOthers(final String pool) {
+    void aWarmShutdownFinishesTheRunningTaskAndTakesNoOther(final String pool) {
         celery().call("late.delay('a', 'wait'), [early.delay(n) for n in range(5)]");
         final Driver worker = worker(pool, 1);
         worker.await("start a");
         worker.signal("TERM");
         worker.await("worker: Warm shutdown");
-        if (!pool.equals("solo")) {
-            awaitEquals(3, () -> Collections.frequency(pending(), "/0"));
-        }
         worker.tell("a", "");
         assertEquals(0, worker.exit());
         assertEquals(List.of("a"), started(worker));
-        assertFinds("^\\[/0(, /0){2,3}]$", pending());
+        assertEquals(List.of(), pending());
+        assertFinds("lag, 5", redis("XINFO GROUPS", queue));
         assertEquals(0, consumers());
         assertAdded(6);
     }
 
     /** As in kombu#2049. */
     @Test
-    void aColdShutdownAlsoGivesBackTheRunningTask() {
+    void aColdShutdownGivesBackTheRunningTask() {
         final Driver worker = worker("prefork", 1);
         celery().call("late.delay('a', 'wait'), late.delay('b')");
         worker.await("start a");
-        awaitEquals(2, () -> pending().size());
         worker.signal("QUIT");
         worker.exit();
-        assertEquals(List.of("/0", "/0"), pending());
+        assertEquals(List.of("/0"), pending());
         assertAdded(2);
     }
 
@@ -130,38 +128,36 @@ final class CeleryIT extends Scenarios {
     void aRunningTaskDelaysNoAcknowledgment(final String pool) {
         celery().call("late.delay('a'), early.delay('b', 'wait'), late.delay('c')");
         worker(pool, 1).await("start b");
-        awaitEquals(1, () -> pending().size());
+        awaitPending();
     }
 
     /** In celery#5935 and kombu#337, a task or a countdown that outlasted the timeout ran twice. */
     @Test
-    void tasksAreRenewedWithAFullPrefetchUntilTheirWorkersAreKilled() {
+    void tasksAreRenewedUntilTheirWorkersAreKilled() {
         timeout = 3000;
         final Driver app = celery();
         final List<Driver> busy = Stream.of("prefork", "threads", "solo")
                 .map(pool -> worker(pool, 1))
                 .toList();
-        app.call("[late.delay(n, 'wait') for n in range(12)]");
+        app.call("[late.delay(n, 'wait') for n in range(3)]");
         busy.forEach(worker -> worker.await("start"));
-        awaitEquals(12, () -> pending().size());
+        awaitEquals(3, () -> pending().size());
         final List<String> owners = pending();
-        final Driver idle = worker("threads", 12);
+        final Driver idle = worker("threads", 3);
         app.call("late.apply_async(['later'], countdown=2 * TIMEOUT)");
         idle.await("end later");
         awaitEquals(owners, this::pending);
         assertEquals(List.of("later"), started(idle));
         busy.forEach(Driver::kill);
-        numbers(12).forEach(name -> idle.tell(name, ""));
+        numbers(3).forEach(name -> idle.tell(name, ""));
         awaitPending();
-        assertEquals(
-                Stream.concat(numbers(12).stream().sorted(), Stream.of("later")).toList(), started(idle));
+        assertEquals(List.of("0", "1", "2", "later"), started(idle));
     }
 
     @Test
     void aTaskThatCrashesItsWorkerIsTheOnlyDeadLetter() {
         timeout = 1000;
-        celery().call(
-                        "late.delay('crasher', 'crash'), late.delay('running', 'slow'), late.delay('prefetched', 'slow')");
+        celery().call("late.delay('crasher', 'crash'), late.delay('running', 'slow'), late.delay('next', 'slow')");
         while (!isDrained()) {
             awaitAllTimedOut();
             final Driver worker = worker("threads", 2);
@@ -175,7 +171,7 @@ final class CeleryIT extends Scenarios {
     void underALimitAnOutageEndsATaskAndGivesItBack() {
         timeout = 3000;
         queueOptions = "'max_in_flight': 2";
-        celery().call("late.delay('a', 'wait'), late.delay('prefetched')");
+        celery().call("late.delay('a', 'wait'), late.delay('next')");
         final Driver worker = worker("prefork", 1);
         worker.await("start a");
         final ProcessHandle child = worker.process.children().findAny().orElseThrow();
@@ -186,12 +182,12 @@ final class CeleryIT extends Scenarios {
         } finally {
             cluster().startAll();
         }
-        awaitPending("/0", "/0");
+        awaitPending("/0");
         assertEquals(List.of("a"), started(worker));
 
         redis("XACK", queue, "workers", ((List<?>) redis("XPENDING", queue, "workers")).get(1));
         redis("XGROUP RESUME", queue, "workers");
-        worker.await("end prefetched");
+        worker.await("end next");
     }
 
     @Test
@@ -214,7 +210,7 @@ final class CeleryIT extends Scenarios {
         final Driver app = celery();
         app.call("insistent.delay('a', 'die')");
         app.fails("WorkerLostError", "late.delay('b', 'die').get(60)");
-        awaitEquals(1L, () -> redis("XLEN", dead));
+        awaitDeadLettersWithoutBackoff(1);
         awaitPending();
         assertEquals(List.of("a", "a", "a", "b"), started(worker));
     }
@@ -232,11 +228,11 @@ final class CeleryIT extends Scenarios {
     }
 
     @Test
-    void dueTasksDoNotExceedThePrefetch() {
+    void dueTasksDoNotPileUpInOneWorker() {
         celery().call("[late.apply_async([n, 'wait'], countdown=0.1) for n in range(20)]");
         final Driver first = worker("solo", 1);
         first.await("start");
-        worker("threads", 20).await("start", 16);
+        worker("threads", 20).await("start", 19);
         assertEquals(List.of("0"), started(first));
     }
 
@@ -283,25 +279,61 @@ final class CeleryIT extends Scenarios {
     }
 
     @Test
-    void controlEventsAndPrioritiesNeitherHangNorLoseATask() {
-        settings = "'worker_send_task_events': True, 'task_send_sent_event': True";
+    void prioritiesAndWrongRoutesLoseNoTask() {
         final Driver app = celery();
         app.call("[late.apply_async([n], priority=n) for n in (5, 0, 9)]");
         assertEquals(1, app.logged("UserWarning: quorumlog ignores a task's priority"));
-        final Object streams = redis("KEYS *celery*");
         final Driver worker = worker("prefork", 1);
-        for (final String call : List.of(
-                "control.ping()",
-                "control.revoke('a')",
-                "control.inspect().active()",
-                "events.Receiver(app.connection()).capture()")) {
-            app.fails("remote control, events and rpc:// do not work", "app." + call);
-        }
         app.fails("no queue is bound", "late.apply_async(['lost'], exchange='nowhere', routing_key='k')");
         assertEquals(List.of("5", "0", "9"), worker.await("end", 3));
         stop(worker);
-        assertEquals(streams, redis("KEYS *celery*"));
         assertAdded(3);
+    }
+
+    /** In kombu#294, each caller left a queue of replies behind. */
+    @Test
+    void remoteControlGrowsAPoolRevokesTasksAndStopsAWorker() {
+        final Driver first = worker("prefork", 1);
+        final Driver app = celery();
+        app.call("[late.apply_async([name, 'wait'], task_id=QUEUE + name) for name in 'abc'], late.delay('d')");
+        first.await("start a");
+        app.call("app.control.revoke(QUEUE + 'c'), app.control.pool_grow()");
+        first.await("start b");
+
+        // It has missed the command, and learns of the revoked task from the first worker.
+        final Driver second = celery("--quiet", "worker", "-P", "solo", "-n", "second@host");
+        assertEquals("d", second.await("start"));
+        app.call("app.control.revoke([QUEUE + 'a', QUEUE + 'b'], terminate=True)");
+        awaitPending();
+        app.call("app.control.shutdown(destination=['second@host'])");
+        assertEquals(0, second.exit());
+        assertFinds("pong", app.call("app.control.ping(timeout=60, limit=1)"));
+        assertEquals(3, ((List<?>) redis("KEYS *celery*")).size());
+    }
+
+    @Test
+    void aChildWaitsWithItsSuccessorUntilTheClusterIsBackOrItsWorkerStops() {
+        timeout = 3000;
+        celery().call("[(late.si(name, 'wait') | late.si(name * 2))() for name in 'ab']");
+        settings = "'broker_transport_options': {'servers': '%s', 'timeout': 1}"
+                .formatted(cluster().servers());
+        final Driver patient = worker("prefork", 1);
+        patient.await("start a");
+        final Driver stopping = worker("prefork", 1);
+        stopping.await("start b");
+        cluster().killAll();
+        try {
+            for (final Driver worker : List.of(patient, stopping)) {
+                worker.tell("a", "");
+                worker.tell("b", "");
+                ProcessCluster.untilTrue("a waiting send", () -> worker.logged("until the cluster is back") > 0);
+            }
+            stop(stopping);
+        } finally {
+            cluster().startAll();
+        }
+        patient.await("end bb");
+        awaitEquals(List.of("a", "aa", "b", "bb"), () -> started(patient));
     }
 
     /** A worker would add a permanent queue for each producer's results. */

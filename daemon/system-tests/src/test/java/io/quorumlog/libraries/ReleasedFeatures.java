@@ -145,7 +145,7 @@ abstract class ReleasedFeatures extends VersionScenarios {
         app.call("late.apply_async(['distant'], countdown=3600)");
         assertEquals("a", app.call("early.delay('a', 'retry').get(60, interval=0.05)"));
         assertEquals("b", app.call("(late.s('b') | late.s().set(queue=QUEUE + '-other'))().get(60, interval=0.05)"));
-        awaitEquals(2L, () -> redis("XLEN", dead));
+        awaitDeadLettersWithoutBackoff(2);
         awaitPending();
         assertEquals(
                 "aabbfqqqr",

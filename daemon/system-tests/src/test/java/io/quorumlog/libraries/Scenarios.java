@@ -108,6 +108,16 @@ abstract class Scenarios {
         return group.contains("pending, 0,") && group.contains("lag, 0");
     }
 
+    /** Meanwhile, it makes the failed jobs due at once. */
+    void awaitDeadLettersWithoutBackoff(final long count) {
+        awaitEquals(count, () -> {
+            for (final Object job : (List<?>) redis("XINFO PENDING", queue, "workers - 10 retrying")) {
+                redis("XNACK", queue, "workers FAIL DELAY 0 IDS 1", ((List<?>) job).get(0));
+            }
+            return redis("XLEN", dead);
+        });
+    }
+
     void awaitAllTimedOut() {
         awaitEquals(List.of(), () -> redis("XINFO PENDING", queue, "workers - 1 in-flight"));
     }

@@ -1,0 +1,80 @@
+"""Follows the stream of an exchange, for one of Celery's queues of commands, replies or events."""
+
+import re
+import threading
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+from .._errors import JobsError
+from .._link import Link, back_off
+from .._outages import Outages
+from .._receiver import spawn
+from ._broadcaster import REFUSAL_PAUSE
+from ._options import Options
+
+_PAGE = 100
+_BLOCK_MS = 1000
+_FULL_PAUSE = 0.01
+
+
+class Listener:
+    def __init__(self, options: Options, exchange: str, key_pattern: str) -> None:
+        self.arrived: deque[bytes] = deque()
+        self._options = options
+        self._stream = options.broadcast_stream(exchange)
+        self._key_pattern = re.compile(key_pattern.encode())
+        self._position: bytes | None = None
+        self._stopped = threading.Event()
+        self._outages = Outages(f"the listener of {self._stream!r}")
+
+    def skip_to_end(self, link: Link) -> None:
+        """Reading from "$" instead would miss what is added before the first read, or between two reads."""
+        newest = link.call("XREVRANGE", self._stream, "+", "-", "COUNT", 1)
+        self._position = newest[0][0] if newest else b"0"
+
+    def start(self, on_arrival: Callable[[], None]) -> None:
+        # Its reads block, so they get a connection of their own.
+        link = self._options.new_client()._link
+        spawn("listener", lambda: self._follow(link, on_arrival))
+
+    def stop(self) -> None:
+        self._stopped.set()
+
+    def _follow(self, link: Link, on_arrival: Callable[[], None]) -> None:
+        failures = 0
+        while not self._stopped.is_set():
+            if len(self.arrived) >= _PAGE:
+                self._stopped.wait(_FULL_PAUSE)
+                continue
+            try:
+                self._read(link)
+                self._outages.on_success()
+                failures = 0
+            except JobsError as error:
+                self._on_error(error)
+                back_off(failures)
+                failures += 1
+            if self.arrived:
+                on_arrival()
+        link.close()
+
+    def _read(self, link: Link) -> None:
+        if self._position is None:
+            self.skip_to_end(link)
+            return
+        reply = link.call("XREAD", "COUNT", _PAGE, "BLOCK", _BLOCK_MS, "STREAMS", self._stream, self._position)
+        messages: Any = reply[0][1] if reply else []
+        for message_id, words in messages:
+            self._position = message_id
+            fields = dict(zip(words[::2], words[1::2], strict=True))
+            if self._key_pattern.fullmatch(fields.get(b"key", b"")):
+                self.arrived.append(fields.get(b"data", b""))
+
+    def _on_error(self, error: JobsError) -> None:
+        if error.kind == "forbidden":
+            self._options.warn_of_missing_rights()
+            self._position = None  # Once the right is granted, the commands of the meantime are old.
+            self._stopped.wait(REFUSAL_PAUSE)
+        else:
+            self._outages.on_failure(error)

@@ -1,0 +1,74 @@
+"""Reads the transport's options, and maps Celery's names to those of streams."""
+
+import functools
+from typing import Any
+
+from celery import _state
+
+from .._jobs import Jobs
+from .._link import log
+
+_CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
+
+
+@functools.lru_cache(maxsize=100)
+def warn_once(message: str) -> None:
+    """A process has many transports, and each of them would repeat the warning."""
+    log.warning("%s", message)
+
+
+def _warn_of_ignored(setting: str) -> None:
+    warn_once(
+        f"quorumlog ignores {setting}, so applications with the same queue names take each other's tasks; "
+        'set the transport option "prefix", which may be empty if the cluster serves only this application'
+    )
+
+
+def is_control(name: str) -> bool:
+    """Returns whether an exchange or a queue is for commands or their replies."""
+    return name.endswith(".pidbox")
+
+
+def is_reply(exchange: str) -> bool:
+    return is_control(exchange) and exchange.startswith("reply.")
+
+
+def is_command(exchange: str) -> bool:
+    return is_control(exchange) and not is_reply(exchange)
+
+
+class Options:
+    def __init__(self, connection: Any) -> None:
+        given = connection.transport_options
+        self._connection = {name: given[name] for name in _CONNECTION_OPTIONS if name in given}
+        self.by_queue: dict[str, dict[str, Any]] = given.get("queues", {})
+        self.rotates = given.get("queue_order_strategy") != "priority"
+        self.prefix: str = given.get("prefix", "")
+        if not isinstance(self.prefix, str):
+            raise ValueError(f'the transport option "prefix" must be text, such as "shop:", not {self.prefix!r}')
+        if "prefix" not in given:
+            if given.get("global_keyprefix"):
+                _warn_of_ignored("global_keyprefix")
+            if connection.virtual_host not in (None, "", "/", "0"):
+                _warn_of_ignored(f"the database number or virtual host {connection.virtual_host!r} of broker_url")
+        # kombu does not tell a transport which application it serves.
+        settings = [app.conf for app in list(_state._get_active_apps()) if app.configured]
+        self._event_exchanges = {each.event_exchange for each in settings}
+        self._event_queue_prefixes = tuple(f"{each.event_queue_prefix}." for each in settings)
+
+    def new_client(self) -> Jobs:
+        return Jobs(**self._connection)
+
+    def is_broadcast(self, exchange: str) -> bool:
+        return is_control(exchange) or exchange in self._event_exchanges
+
+    def is_broadcast_queue(self, queue: str) -> bool:
+        return is_control(queue) or queue.startswith(self._event_queue_prefixes)
+
+    def broadcast_stream(self, exchange: str) -> str:
+        """The name starts unlike a queue's, so that a right on the queues does not allow stopping the workers."""
+        return f"quorumlog-control:{self.prefix}{exchange}"
+
+    def warn_of_missing_rights(self) -> None:
+        streams = self.broadcast_stream("*")
+        warn_once(f"remote control and events do not work without the rights read, add and trim on {streams}")

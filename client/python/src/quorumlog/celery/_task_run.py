@@ -1,0 +1,108 @@
+"""Ensures that each task that Celery gives to its pool frees its place, and is acknowledged or fails its attempt."""
+
+import contextlib
+import functools
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
+
+from billiard.einfo import ExceptionInfo
+from celery.exceptions import Reject
+from celery.worker import state
+
+from .._link import log
+from .._report import Report
+from ._calls import TaskNotSentError, caller
+from ._deliveries import Deliveries
+
+
+class _FailedAttempt(NamedTuple):
+    reason: str
+
+
+def _run(acks_late: bool, has_process: bool, trace: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
+    """Runs in the pool. Celery's tracer raises if it can't record the outcome, as without its result backend."""
+    token = caller.set("task with acks_late" if acks_late else "worker")
+    try:
+        result = trace(*arguments, **options)
+    except Exception as error:
+        if acks_late:
+            return _failed_attempt(error)
+        if has_process:
+            raise
+        return ExceptionInfo()  # The other pools would call none of their callbacks.
+    finally:
+        caller.reset(token)
+    unsent = _unsent_task_error(result)
+    return _failed_attempt(unsent) if unsent else result
+
+
+def _unsent_task_error(result: tuple[int, Any, float]) -> TaskNotSentError | None:
+    has_failed, details, _ = result
+    if not has_failed:
+        return None
+    error = getattr(details.exception, "exc", details.exception)
+    if type(error) is Reject:  # Task.retry raises this, which would make a dead letter.
+        error = error.reason
+    return error if isinstance(error, TaskNotSentError) else None
+
+
+def _failed_attempt(error: Exception) -> _FailedAttempt:
+    return _FailedAttempt(f"{type(error).__name__}: {error}")
+
+
+class TaskRun:
+    """Stands between the pool and the callbacks of one request, in the worker's main process."""
+
+    def __init__(self, request: Any, has_process: bool, options: dict[str, Any]) -> None:
+        self._request = request
+        self._has_process = has_process
+        self._options = options
+        self._deliveries: Deliveries = request.message.channel.deliveries
+        self._tag = request.message.delivery_tag
+
+    def submit(self, apply_async: Callable[..., Any], trace: Callable[..., Any], *arguments: Any) -> Any:
+        options = {**self._options, "callback": self._on_returned, "error_callback": self._on_raised}
+        if not self._has_process:
+            options.update(accept_callback=self._on_accepted, timeout_callback=self._on_timeout)
+        target = functools.partial(_run, self._request.task.acks_late, self._has_process, trace)
+        return apply_async(target, *arguments, **options)
+
+    def _on_accepted(self, *arguments: Any) -> None:
+        # Without acks_late, this acknowledges the task. One that holds the GIL would keep that from being sent.
+        with self._deliveries.confirming_report(self._tag):
+            self._options["accept_callback"](*arguments)
+
+    def _on_returned(self, result: Any, **details: Any) -> None:
+        with self._ending():
+            if isinstance(result, _FailedAttempt):
+                self._fail(result.reason)
+            elif isinstance(result, ExceptionInfo):  # A pool passes this too, as after sys.exit() in a thread.
+                self._options["error_callback"](result)
+            else:
+                self._options["callback"](result, **details)
+
+    def _on_raised(self, *arguments: Any, **details: Any) -> None:
+        with self._ending():
+            self._options["error_callback"](*arguments, **details)
+
+    def _on_timeout(self, soft: bool, timeout: float) -> None:
+        with self._ending():
+            self._options["timeout_callback"](soft, timeout)
+            if not soft:  # Only the prefork pool calls another callback after this one.
+                self._fail(f"the task has exceeded its time limit of {timeout} seconds")
+
+    @contextlib.contextmanager
+    def _ending(self) -> Iterator[None]:
+        try:
+            yield
+        except Exception as error:
+            log.exception("Celery cannot record the end of the task %s", self._request)
+            self._fail(_failed_attempt(error).reason)
+        self._deliveries.on_task_ended()
+
+    def _fail(self, reason: str) -> None:
+        state.task_ready(self._request)
+        if not self._request.acknowledged:
+            log.warning("the task %s has failed its attempt: %s", self._request, reason)
+            self._deliveries.report(self._tag, Report("fail", reason=reason))
+            self._request.reject(requeue=True)  # This only sends the event.

@@ -1,0 +1,141 @@
+"""Lets a test run a Celery application and its worker in this process, without a node."""
+
+import copy
+import logging.handlers
+import math
+import threading
+import time
+import unittest
+from collections import defaultdict, deque
+from collections.abc import Callable, Sequence
+from typing import Any
+from unittest.mock import patch
+
+from celery import Celery
+from celery.app import trace
+from celery.worker import state
+from kombu import asynchronous, pools
+from scripted_link import ScriptedLink, until
+
+from quorumlog import JobsError
+from quorumlog._fields import Command
+from quorumlog.celery._options import warn_once
+
+NO_LEADER = JobsError("NOLEADER the cluster is down")
+FORBIDDEN = JobsError("NOPERM a right is missing")
+_FROM_STREAMS = object()
+
+
+class StreamLink(ScriptedLink):
+    """Stores what is added, and delivers each task once, unless the script has another answer."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.streams: dict[str, list[Any]] = defaultdict(list)
+        self.undelivered: dict[str, deque[Any]] = defaultdict(deque)
+        self.recover()
+
+    def recover(self) -> None:
+        config = ["idmp-duration", 100, "idmp-maxsize", 100, "replaceby", "job-key"]
+        self.always("LEVEL", [9])
+        self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
+        self.always("XINFO CONFIG", [*config, "redeliver", 150, "maxdeliver", 5])
+        self.always("XACK", 1)
+        self.always("XADD|XREAD|XREVRANGE|XCLAIM", _FROM_STREAMS)
+
+    def pipeline(self, commands: Sequence[Command], not_after: float = math.inf, **options: Any) -> list[Any]:
+        replies = zip(commands, super().pipeline(commands, not_after), strict=True)
+        return [self._run(command) if reply is _FROM_STREAMS else reply for command, reply in replies]
+
+    def _run(self, command: Command) -> object:
+        words = [word.decode() if isinstance(word, bytes) else str(word) for word in command]
+        if words[0] == "XADD":
+            return self.add(words[1], *words[words.index("*") + 1 :])
+        if words[0] == "XREVRANGE":
+            return self.streams[words[1]][-1:]
+        if words[0] == "XCLAIM":
+            return [word.encode() for word in words]
+        time.sleep(0.005)
+        stream = words[words.index("STREAMS") + 1]
+        most = int(words[2] if words[0] == "XREAD" else words[words.index("MAXCOUNT") + 1])
+        if words[0] == "XREAD":
+            start = int(words[-1].partition("-")[0])
+            messages = self.streams[stream][start : start + most]
+        else:
+            waiting = self.undelivered[stream]
+            messages = [waiting.popleft() for _ in range(min(most, len(waiting)))]
+        return [[stream.encode(), messages]] if messages else None
+
+    def add(self, stream: str, *fields: str) -> bytes:
+        with self._lock:
+            message_id = f"{len(self.streams[stream]) + 1}-0".encode()
+            message = [message_id, [field.encode() for field in fields]]
+            self.streams[stream].append(message)
+            self.undelivered[stream].append(message)
+            return message_id
+
+
+class CeleryTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.link = StreamLink()
+        patch("quorumlog._jobs.Link", self._new_link).start()
+        self.addCleanup(patch.stopall)
+        self.addCleanup(pools.reset)
+        warn_once.cache_clear()
+        self._log = logging.handlers.BufferingHandler(10_000)
+        logging.getLogger().addHandler(self._log)
+        self.addCleanup(logging.getLogger().removeHandler, self._log)
+
+        self.options: dict[str, Any] = {"servers": "127.0.0.1:1", "timeout": 0.1}
+        self.app = Celery(backend="cache+memory://")
+        self.app.conf.update(broker_transport="quorumlog.celery:Transport", broker_transport_options=self.options)
+        self.runs: list[object] = []
+        self._threads: list[threading.Thread] = []
+        self.may_end = threading.Event()
+        self.note = self.task("note", lambda task, value: self.runs.append(value))
+        self.block = self.task("block", self._block)
+
+    def _new_link(self, settings: Any, timeout: float) -> StreamLink:
+        """All links share one script, and the same streams."""
+        link = copy.copy(self.link)
+        link._settings = settings
+        link._timeout = timeout
+        return link
+
+    def _block(self, task: Any, value: object) -> None:
+        self.runs.append(value)
+        self.may_end.wait()
+
+    def task(self, name: str, body: Callable[..., object], **options: Any) -> Any:
+        def run(task: Any, *arguments: object) -> object:
+            return body(task, *arguments)
+
+        return self.app.task(run, name=name, bind=True, shared=False, **options)
+
+    def start_worker(self, pool: str = "threads", concurrency: int = 1, **options: Any) -> None:
+        is_ready = threading.Event()
+        options.setdefault("without_mingle", True)
+        asynchronous.set_event_loop(None)
+        trace.setup_worker_optimizations(self.app)
+        self.worker = self.app.WorkController(
+            hostname="w@h", pool_cls=pool, concurrency=concurrency, ready_callback=lambda _: is_ready.set(), **options
+        )
+        thread = threading.Thread(target=self.worker.start, daemon=True)
+        thread.start()
+        self._threads.append(thread)
+        self.addCleanup(self.stop_worker)
+        until(is_ready.is_set)
+
+    def stop_worker(self) -> None:
+        state.should_stop = 0
+        self.may_end.set()
+        until(lambda: not any(thread.is_alive() for thread in self._threads))
+        state.should_stop = None
+        state.reset_state()
+
+    def ask(self, command: str, **arguments: object) -> Any:
+        replies = self.app.control.broadcast(command, arguments, reply=True, limit=1, timeout=20)
+        return replies[0]["w@h"]
+
+    def warnings(self, part: str = "") -> list[str]:
+        return [record.getMessage() for record in self._log.buffer if part in record.getMessage()]

@@ -1,0 +1,73 @@
+"""The prefix and the timeouts."""
+
+import time
+from unittest.mock import patch
+
+from application import NO_LEADER, CeleryTest
+from kombu.exceptions import OperationalError
+from scripted_link import until
+
+
+class SettingsTest(CeleryTest):
+    def test_every_stream_has_the_prefix(self) -> None:
+        self.options.update(prefix="shop:", queues={"celery": {"attempts": 7}})
+        self.start_worker()
+        self.note.delay("a")
+        self.note.apply_async(["b"], countdown=60)
+        until(lambda: self.runs)
+        self.ask("ping")
+        self.stop_worker()
+        control = [f"quorumlog-control:shop:{name}" for name in ("celery.pidbox", "reply.celery.pidbox", "celeryev")]
+        self.assertCountEqual(["shop:celery", "shop:celery:scheduled", *control], self.link.streams)
+        self.assertEqual([], self.link.requests(r"XINFO \w+ celery"))
+        self.assertTrue(self.warnings("'shop:celery' keeps maxdeliver=5, although it is declared with 7"))
+
+    def send_with_settings_for_redis(self) -> None:
+        self.options["global_keyprefix"] = "shop"
+        self.app.conf.broker_url = "redis://unused/3"
+        self.note.delay("a")
+        self.assertEqual(["celery"], list(self.link.streams))
+
+    def test_settings_that_kept_applications_apart_are_named_once(self) -> None:
+        self.send_with_settings_for_redis()
+        keyprefix, database = self.warnings()
+        self.assertIn("global_keyprefix", keyprefix)
+        self.assertRegex(database, "database number .*'3' of broker_url")
+
+    def test_even_an_empty_prefix_ends_the_warnings(self) -> None:
+        self.options["prefix"] = ""
+        self.send_with_settings_for_redis()
+        self.assertEqual([], self.warnings())
+
+    def test_a_prefix_must_be_text(self) -> None:
+        self.options["prefix"] = 3
+        self.assertRaisesRegex(ValueError, "must be text", self.note.delay, "a")
+
+    def test_ensure_connection_fails_until_the_cluster_is_back(self) -> None:
+        self.link.always("LEVEL", NO_LEADER)
+        with self.app.connection() as connection:
+            self.assertRaisesRegex(OperationalError, "NOLEADER", connection.ensure_connection, max_retries=0)
+            connection.ensure_connection(lambda *_: self.link.recover(), max_retries=1, interval_start=0)
+
+    def assert_delay_takes_the_timeout(self) -> None:
+        pauses: list[int] = []
+        with (
+            patch("quorumlog._link.back_off", pauses.append),
+            patch("quorumlog._link.time", monotonic=lambda: len(pauses)),
+        ):
+            self.link.always("LEVEL|XADD", NO_LEADER)
+            self.assertRaisesRegex(OperationalError, "NOLEADER", self.note.delay, "a")
+        self.assertEqual(30, len(pauses))
+
+    def test_the_first_delay_and_later_ones_take_the_timeout_once(self) -> None:
+        del self.options["timeout"]
+        self.assert_delay_takes_the_timeout()
+        self.link.recover()
+        self.note.delay("a")
+        self.assert_delay_takes_the_timeout()
+
+    def test_drain_events_keeps_its_timeout(self) -> None:
+        with self.app.connection() as connection:
+            start = time.monotonic()
+            self.assertRaises(TimeoutError, connection.drain_events, timeout=0.25)
+            self.assertGreaterEqual(time.monotonic() - start, 0.25)

@@ -1,0 +1,149 @@
+"""No healthy task is stuck or dropped."""
+
+import sys
+from typing import Any
+from unittest.mock import patch
+
+from application import FORBIDDEN, NO_LEADER, CeleryTest
+from celery.exceptions import Reject
+from kombu.exceptions import OperationalError
+from scripted_link import LOST_REPLY, until
+
+from quorumlog import JobsError
+
+
+class TasksTest(CeleryTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.app.conf.task_acks_late = True
+
+    def assert_fails_its_attempt(self, reason: str) -> None:
+        self.assertRegex(self.link.wait_for("XACK|XNACK"), f"^XNACK celery workers FAIL REASON .*{reason}")
+
+    def run_without_backend(self, pool: str) -> None:
+        patch.object(type(self.app.backend), "store_result", side_effect=OSError("the backend is away")).start()
+        self.start_worker(pool)
+        for number in range(3):
+            self.note.delay(number)
+        until(lambda: self.runs == [0, 1, 2])
+
+    def test_threads_outlast_the_result_backend(self) -> None:
+        self.run_without_backend("threads")
+        self.assert_fails_its_attempt("the backend is away")
+
+    def test_solo_outlasts_the_result_backend_without_acks_late(self) -> None:
+        self.app.conf.task_acks_late = False
+        self.run_without_backend("solo")
+        self.assertEqual([], self.link.requests("XNACK"))
+
+    def test_a_task_that_exits_frees_its_thread(self) -> None:
+        result = self.task("exit", lambda task: sys.exit()).delay()
+        self.note.delay("next")
+        self.start_worker()
+        until(lambda: self.runs)
+        self.assertEqual("FAILURE", result.state)
+
+    def assert_takes(self, count: int, pool: str) -> None:
+        for number in range(10):
+            self.block.delay(number)
+        self.start_worker(pool, 2)
+        until(lambda: len(self.runs) == count)
+        receiver = self.worker.consumer.task_consumer.channel.deliveries._current
+        until(lambda: not receiver.ledger.in_state("reporting") and receiver.ledger.free_slots() == 0)
+        self.assertEqual(10 - count, len(self.link.undelivered["celery"]))
+        self.may_end.set()
+        until(lambda: len(self.runs) == 10)
+
+    def test_a_worker_takes_only_what_can_start(self) -> None:
+        self.assert_takes(2, "threads")
+
+    def test_solo_takes_one_task_even_after_acknowledging_it(self) -> None:
+        self.app.conf.task_acks_late = False
+        self.assert_takes(1, "solo")
+
+    def test_a_busy_worker_does_not_hold_up_another_in_its_process(self) -> None:
+        self.block.delay("a")
+        self.start_worker()
+        until(lambda: self.runs)
+        self.block.delay("b")
+        self.start_worker()
+        until(lambda: self.runs == ["a", "b"])
+
+    def test_a_task_that_waits_for_its_rate_limit_blocks_no_other(self) -> None:
+        limited = self.task("limited", lambda task: None, rate_limit="1/h")
+        limited.delay()
+        limited.delay()
+        self.note.delay("other")
+        self.start_worker()
+        until(lambda: self.runs)
+
+    def test_without_acks_late_a_task_starts_once_its_acknowledgment_is_confirmed(self) -> None:
+        self.app.conf.task_acks_late = False
+        self.link.always("XACK", NO_LEADER)
+        self.start_worker()
+        self.note.delay("a")
+        self.link.wait_for_more("XACK", 4)
+        self.assertEqual([], self.runs)
+        self.link.recover()
+        until(lambda: self.runs)
+
+    def test_requeuing_uses_the_backoff(self) -> None:
+        def requeue(task: Any) -> None:
+            raise Reject(requeue=True)
+
+        self.task("requeue", requeue).delay()
+        self.start_worker()
+        self.assert_fails_its_attempt("rejected")
+
+    def start_chain(self, error: JobsError) -> Any:
+        result = (self.note.si("first") | self.note.si("second")).delay()
+        self.link.always("XADD celery", error)
+        self.start_worker()
+        return result
+
+    def test_a_successor_waits_for_the_cluster_and_is_added_once(self) -> None:
+        self.start_chain(LOST_REPLY)
+        until(lambda: self.warnings("waits until the cluster is back"))
+        self.link.recover()
+        until(lambda: self.runs == ["first", "second"])
+        self.assertEqual(2, len(set(self.link.requests("XADD celery"))))
+
+    def test_a_successor_outlasts_the_time_in_which_a_repeat_is_safe(self) -> None:
+        patch("quorumlog._producer._LONGEST_REQUEST", 99.9).start()
+        self.start_chain(LOST_REPLY)
+        until(lambda: self.warnings("may run twice"))
+        self.link.recover()
+        until(lambda: self.runs == ["first", "second"])
+
+    def test_a_refused_successor_fails_the_attempt_and_not_the_chain(self) -> None:
+        result = self.start_chain(FORBIDDEN)
+        self.assert_fails_its_attempt("NOPERM")
+        self.assertEqual(["PENDING", "PENDING"], [result.parent.state, result.state])
+
+    def test_without_acks_late_a_refused_successor_fails_the_chain(self) -> None:
+        self.app.conf.task_acks_late = False
+        result = self.start_chain(FORBIDDEN)
+        until(lambda: result.state == "FAILURE")
+
+    def test_a_full_cluster_does_not_hold_the_worker(self) -> None:
+        self.start_chain(JobsError("OOM the table is full"))
+        self.assert_fails_its_attempt("OOM")
+
+    def test_a_shutdown_fails_the_attempt_of_a_task_whose_successor_waits(self) -> None:
+        self.start_chain(NO_LEADER)
+        until(lambda: self.warnings("waits until the cluster is back"))
+        self.stop_worker()
+        self.assert_fails_its_attempt("NOLEADER")
+
+    def test_a_refused_retry_fails_the_attempt(self) -> None:
+        self.task("retry", lambda task: task.retry()).delay()
+        self.link.always("XADD celery:scheduled", FORBIDDEN)
+        self.start_worker()
+        self.assert_fails_its_attempt("NOPERM")
+
+    def test_a_task_can_handle_a_refusal_itself(self) -> None:
+        result = self.task("send", lambda task: self.assertRaises(OperationalError, self.note.delay, "a")).delay()
+        self.link.always("XADD celery", FORBIDDEN)
+        self.start_worker()
+        self.link.wait_for("XACK")
+        self.assertEqual("SUCCESS", result.state)
