@@ -21,6 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * is elected. It is thread-safe.
  */
 @NullMarked
+@SuppressWarnings("exports") // Applications need not have the annotations.
 public final class JobConnections implements AutoCloseable {
     private static final int MAX_IDLE = 256;
 
