@@ -103,6 +103,8 @@ export interface QueueOptions {
     orderBy?: string;
     /** Limits the jobs that all workers together receive in any span of that length. */
     rate?: {jobs: number; per: number};
+    /** Keeps this many of the newest jobs even if they have ended, so that an operator can find them. Default: 0. */
+    keepEnded?: number;
 }
 
 /**

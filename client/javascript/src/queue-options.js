@@ -8,13 +8,20 @@ const {checkOptions, required} = require('./fields.js');
 
 /** @param {QueueOptions} options */
 function checkNames(options) {
-    checkOptions(options, 'group timeout backoff attempts maxInFlight strictOrder orderBy rate lazy');
+    checkOptions(options, 'group timeout backoff attempts maxInFlight strictOrder orderBy rate keepEnded lazy');
 }
 
 /** @param {QueueOptions} options */
 function checkOrder({strictOrder, maxInFlight, orderBy}) {
     if (strictOrder === false && (maxInFlight === undefined || orderBy !== undefined)) {
         throw new JobsError('turning strictOrder off needs maxInFlight, and excludes orderBy');
+    }
+}
+
+/** @param {QueueOptions} options */
+function checkKeepEnded({keepEnded = 0}) {
+    if (!/^\d+$/.test(String(keepEnded))) {
+        throw new RangeError(`keepEnded must be a number of jobs, such as 10000, but is ${keepEnded}`);
     }
 }
 
@@ -25,6 +32,7 @@ function checkOrder({strictOrder, maxInFlight, orderBy}) {
 function checkQueueOptions(options) {
     checkNames(options);
     checkOrder(options);
+    checkKeepEnded(options);
     const {timeout, backoff, attempts, maxInFlight, rate, group, orderBy} = options;
     const numbers = Object.entries({timeout, backoff, attempts, maxInFlight}).filter(
         ([, value]) => value !== undefined,
@@ -40,6 +48,7 @@ function checkQueueOptions(options) {
     [group, orderBy].filter(name => name !== undefined).forEach(required);
 }
 
+exports.checkKeepEnded = checkKeepEnded;
 exports.checkNames = checkNames;
 exports.checkOrder = checkOrder;
 exports.checkQueueOptions = checkQueueOptions;

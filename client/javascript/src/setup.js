@@ -7,7 +7,7 @@
 const {hasCode, JobsError} = require('./errors.js');
 const {asMap, KEY, scheduledStream, TIME} = require('./fields.js');
 const {LazyQueues} = require('./lazy-queues.js');
-const {checkOrder} = require('./queue-options.js');
+const {checkKeepEnded, checkOrder} = require('./queue-options.js');
 
 /**
  * What a worker must know of a group.
@@ -167,6 +167,7 @@ class Setup {
      * @param {QueueOptions} options
      */
     async declare(queue, options) {
+        checkKeepEnded(options);
         await this.#checkLevel();
         /** @type {Command[]} */
         const commands = [];
@@ -185,7 +186,9 @@ class Setup {
         // After DEL, a scheduled job creates the stream again, but without its settings.
         const wasDeleted = config && groups?.length === 0 && settings?.trimacked === undefined;
         if (!settings || wasDeleted) {
-            commands.push(['XCFGSET', queue, 'TRIMACKED', 0]);
+            commands.push(['XCFGSET', queue, 'TRIMACKED', options.keepEnded ?? 0]);
+        } else {
+            this.#compare(queue, {trimacked: options.keepEnded}, settings);
         }
         if (config) {
             checkPurpose(queue, config);
@@ -274,6 +277,11 @@ class Setup {
             rate: rate?.jobs,
             'rate-ms': rate?.per,
         };
+        this.#compare(queue, given, actual);
+    }
+
+    /** @param {string} queue @param {Record<string, unknown>} given @param {Record<string, any>} actual */
+    #compare(queue, given, actual) {
         for (const [name, wanted] of Object.entries(given)) {
             if (wanted !== undefined && String(actual[name]) !== String(wanted)) {
                 const difference = `${name}=${actual[name] ?? 'off'}, although it is declared with ${wanted}`;

@@ -74,6 +74,7 @@ test('a worker starts during an outage, and declares afterwards', async t => {
 test('wrong options are refused at once', t => {
     const {jobs} = scripted(t);
     assert.throws(() => jobs.declare('mail', {lazy: true, attempts: 0}), /attempts must be a positive/);
+    assert.throws(() => jobs.declare('mail', {lazy: true, keepEnded: -1}), /keepEnded must be a number/);
     assert.throws(() => jobs.declare('mail', {lazy: true, strictOrder: false}), /needs maxInFlight/);
 });
 

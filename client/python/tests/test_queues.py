@@ -27,6 +27,8 @@ class QueuesTest(ScriptedTest):
         self.declare()
         self.assertRaisesRegex(JobsError, "max_in_flight", self.jobs.declare, "a", strict_order=False, lazy=True)
         self.assertRaisesRegex(JobsError, "attempts", self.jobs.declare, "a", attempts=-1, lazy=True)
+        for wrong in (-1, True):
+            self.assertRaisesRegex(JobsError, "keep_ended", self.jobs.declare, "a", keep_ended=wrong, lazy=True)
         self.assertEqual([], self.link.requests(""))
 
     def test_first_use_through_any_handle_declares_once(self) -> None:

@@ -66,6 +66,7 @@ class Jobs:
         strict_order: bool = True,
         order_by: str | None = None,
         rate: tuple[int, Duration] | None = None,
+        keep_ended: int | None = None,
         lazy: bool = False,
     ) -> Queue:
         """Creates what a queue lacks. It never changes what exists, and logs a difference instead.
@@ -78,6 +79,8 @@ class Jobs:
         A `max_in_flight` of 1 means strict order, so a failed or postponed job stops the queue until its next run. With
         `strict_order=False`, which needs feature level 10, later jobs overtake it.
 
+        The newest `keep_ended` jobs stay even if they have ended, so that an operator can find them. The default is 0.
+
         With `lazy`, this returns at once, and the client declares the queue when it first uses that name.
         """
         given: dict[str, str | int | None] = {
@@ -87,6 +90,7 @@ class Jobs:
             "maxpending": max_in_flight,
             "unordered": None if strict_order else 1,
             "orderby": order_by,
+            "trimacked": keep_ended,
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
         options = {option: value for option, value in given.items() if value is not None}

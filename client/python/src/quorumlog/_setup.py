@@ -16,6 +16,7 @@ REFRESH = 60
 LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
 _MAX_REMEMBERED = 10_000
+_OUTSIDE_POLICY = ("rate", "rate-ms", "trimacked")
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 
@@ -67,6 +68,9 @@ def _check_purpose(queue: str, config: dict[str, Any]) -> None:
 
 
 def check_options(options: Options) -> None:
+    kept = options.get("trimacked", 0)
+    if not str(kept).isdecimal():
+        raise JobsError(f"keep_ended needs a number of jobs, such as 10_000, not {kept!r}")
     for name, argument in (("maxdeliver", "attempts"), ("maxpending", "max_in_flight"), ("rate", "rate")):
         if isinstance(options.get(name), float) or str(options.get(name)).startswith("-"):
             raise JobsError(f"{argument} needs a whole number that is not negative, not {options[name]!r}")
@@ -78,7 +82,7 @@ def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     check_options(options)
     timeout = int(options.get("redeliver", 30_000))
     policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
-    words = [word for option in policy.items() if not option[0].startswith("rate") for word in option]
+    words = [word for option in policy.items() if option[0] not in _OUTSIDE_POLICY for word in option]
     commands: list[Command] = [
         ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
         ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + ":dead"],
@@ -86,6 +90,13 @@ def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     if "rate" in options:
         commands.append(["XGROUP", "RATE", queue, group, options["rate"], options["rate-ms"]])
     return commands
+
+
+def _log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
+    value = _text(actual.get(name, b"off"))
+    if value != str(wanted):
+        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
+        log.warning(message, queue, name, value, wanted)
 
 
 class Setup:
@@ -185,7 +196,9 @@ class Setup:
         # After DEL, a scheduled job creates the stream again, but without its settings.
         was_deleted = config and groups == [] and "trimacked" not in settings
         if not settings or was_deleted:
-            commands.append(["XCFGSET", queue, "TRIMACKED", 0])
+            commands.append(["XCFGSET", queue, "TRIMACKED", options.get("trimacked", 0)])
+        elif "trimacked" in options:
+            _log_difference(queue, "trimacked", options["trimacked"], settings)
         if config:
             _check_purpose(queue, config)
         elif config is not None:
@@ -238,7 +251,5 @@ class Setup:
         if "rate" in options:
             actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
-            value = _text(actual.get(name, b"off"))
-            if value != str(wanted):
-                message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
-                log.warning(message, queue, name, value, wanted)
+            if name != "trimacked":
+                _log_difference(queue, name, wanted, actual)

@@ -43,6 +43,7 @@ def options(given):
         "attempts": ("attempts", int),
         "maxInFlight": ("max_in_flight", int),
         "strictOrder": ("strict_order", lambda value: value == "yes"),
+        "keepEnded": ("keep_ended", int),
         "orderBy": ("order_by", str),
         "rate": ("rate", lambda count: (int(count), 1)),
         "concurrency": ("concurrency", int),

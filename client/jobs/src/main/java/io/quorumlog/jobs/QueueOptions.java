@@ -69,6 +69,14 @@ public final class QueueOptions {
         return positive("rate", "rate", jobs).positive("rate-ms", "the rate's span", span.toMillis());
     }
 
+    /** Keeps this many of the newest jobs even if they have ended, so that an operator can find them. The default is 0. */
+    public QueueOptions keepEnded(final int jobs) {
+        if (jobs < 0) {
+            throw new IllegalArgumentException("keepEnded must not be negative, but is " + jobs);
+        }
+        return with("trimacked", Integer.toString(jobs));
+    }
+
     /**
      * Makes {@link Jobs#declare} return at once, so that an application can start during an outage. The client then declares the queue
      * at the first use of its name, which may also be a worker's start or a follow-up.

@@ -271,7 +271,9 @@ final class QueueSetup {
         final boolean wasDeleted =
                 hasSchedule && groups != null && groups.isEmpty() && !config.containsKey("trimacked");
         if (config.isEmpty() || wasDeleted) {
-            commands.add(List.of("XCFGSET", queue, "TRIMACKED", 0));
+            commands.add(List.of("XCFGSET", queue, "TRIMACKED", options.getOrDefault("trimacked", "0")));
+        } else if (options.containsKey("trimacked")) {
+            logDifference(queue, "trimacked", options.get("trimacked"), config);
         }
         if (laterConfig != null && laterConfig.isEmpty()) {
             commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
@@ -324,13 +326,20 @@ final class QueueSetup {
             actual.putAll(Replies.map(reads.call("XINFO", "WAITING", queue, group, "FULL")));
         }
         options.forEach((name, wanted) -> {
-            final String value = Replies.text(actual.get(name));
-            if (!name.equals("group") && !value.equals(wanted)) {
-                Link.LOG.log(
-                        WARNING,
-                        "the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
-                                + ", although it is declared with " + wanted + "; change it with queue create");
+            if (!name.equals("group") && !name.equals("trimacked")) {
+                logDifference(queue, name, wanted, actual);
             }
         });
+    }
+
+    private static void logDifference(
+            final String queue, final String name, final String wanted, final Map<String, Reply> actual) {
+        final String value = Replies.text(actual.get(name));
+        if (!value.equals(wanted)) {
+            Link.LOG.log(
+                    WARNING,
+                    "the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
+                            + ", although it is declared with " + wanted + "; change it with queue create");
+        }
     }
 }

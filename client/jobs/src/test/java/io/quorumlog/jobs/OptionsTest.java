@@ -45,6 +45,7 @@ class OptionsTest {
                 "{backoff=2000, group=g, maxdeliver=4, maxpending=5, orderby=user, rate=6, rate-ms=7000, redeliver=1000}",
                 all.values.toString());
         assertEquals(Map.of("maxdeliver", "3"), base.values);
+        assertThrows(IllegalArgumentException.class, () -> base.keepEnded(-1));
     }
 
     @Test

@@ -58,7 +58,8 @@ public record QuorumLogProperties(
             @Nullable String orderBy,
             @Nullable Integer rate,
             @DurationUnit(SECONDS) @DefaultValue("1s") Duration rateSpan,
-            @DefaultValue("true") boolean strictOrder) {
+            @DefaultValue("true") boolean strictOrder,
+            @Nullable Integer keepEnded) {
         /** Binds the properties. */
         @ConstructorBinding
         public Queue {}
@@ -73,7 +74,7 @@ public record QuorumLogProperties(
                 final @Nullable String orderBy,
                 final @Nullable Integer rate,
                 final Duration rateSpan) {
-            this(group, timeout, backoff, attempts, maxInFlight, orderBy, rate, rateSpan, true);
+            this(group, timeout, backoff, attempts, maxInFlight, orderBy, rate, rateSpan, true, null);
         }
 
         QueueOptions options() {
@@ -84,6 +85,7 @@ public record QuorumLogProperties(
             options = attempts == null ? options : options.attempts(attempts);
             options = maxInFlight == null ? options : options.maxInFlight(maxInFlight);
             options = orderBy == null ? options : options.orderBy(orderBy);
+            options = keepEnded == null ? options : options.keepEnded(keepEnded);
             return rate == null ? options : options.rate(rate, rateSpan);
         }
     }

@@ -39,6 +39,7 @@ class ConfigurationIT extends Applications {
                                 "attempts=3",
                                 "max-in-flight=4",
                                 "order-by=user",
+                                "keep-ended=50",
                                 "rate=6",
                                 "rate-span=9s")
                         .map(OPTION::concat)
@@ -50,6 +51,7 @@ class ConfigurationIT extends Applications {
                 "maxdeliver 3",
                 "maxpending 4",
                 "orderby user");
+        assertHas(command("XINFO", "CONFIG", queue), "trimacked 50");
         assertHas(command("XINFO", "WAITING", queue, "g", "FULL"), "rate 6", "rate-ms 9000");
         assertFalse(context.getBean(QuorumLogProperties.class).toString().contains("secret"));
     }

@@ -156,6 +156,7 @@ final class JavaDriver {
                 case "attempts" -> options.attempts(Integer.parseInt(value));
                 case "maxInFlight" -> options.maxInFlight(Integer.parseInt(value));
                 case "strictOrder" -> options.strictOrder(value.equals("yes"));
+                case "keepEnded" -> options.keepEnded(Integer.parseInt(value));
                 case "lazy" -> options.lazy();
                 case "orderBy" -> options.orderBy(value);
                 case "rate" -> options.rate(Integer.parseInt(value), Duration.ofSeconds(1));

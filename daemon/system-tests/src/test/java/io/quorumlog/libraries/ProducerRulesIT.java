@@ -246,6 +246,28 @@ final class ProducerRulesIT extends WiredScenarios {
     }
 
     @Test
+    void endedJobsAreKeptAsTheFirstDeclarationSays() {
+        declare("keepEnded=2");
+        declare("keepEnded=2");
+        declare("");
+        assertEquals(0, app.logged("although it is declared"));
+        List.of("a", "b", "c").forEach(name -> app.call("send", queue, "n=" + name));
+        app.call("start", queue);
+        app.await("result c DONE");
+        awaitEquals(List.of("b", "c"), () -> values(queue, "n"));
+
+        declare("keepEnded=0");
+        declare("keepEnded=9 group=second");
+        assertFinds("trimacked, 2", settings(queue));
+        assertEquals(2, app.logged("keeps trimacked=2, although"));
+
+        redis("XADD", other, "* n history");
+        app.call("declare", other, "keepEnded=0");
+        assertFalse(settings(other).contains("trimacked"));
+        assertEquals(1, app.logged("keeps trimacked=off, although"));
+    }
+
+    @Test
     void warnsOnceOfAMissingOrderFieldAndOfCancelingAnId() {
         declare("orderBy=user");
         app.call("declare", other);
