@@ -7,7 +7,7 @@ from typing import Any
 from unittest.mock import patch
 
 from application import FORBIDDEN, NO_LEADER, CeleryTest
-from kombu.exceptions import OperationalError
+from kombu.exceptions import ContentDisallowed, OperationalError
 from scripted_link import LOST_REPLY, until
 
 COMMANDS = "quorumlog-control:celery.pidbox"
@@ -127,3 +127,24 @@ class ControlTest(CeleryTest):
             self.ask("add_consumer", queue=f"q{number}")
             self.link.wait_for(f"XREADGROUP .* q{number}")
         until(lambda: count("listener") == 1 and count("renewer") == 1)
+
+    def test_a_worker_starts_although_it_cannot_read_the_reply_of_another(self) -> None:
+        patch("kombu.pidbox.Mailbox._collect", side_effect=ContentDisallowed("pickle is refused")).start()
+        self.start_worker(without_mingle=False)
+        self.assertRegex(self.warnings("which tasks are revoked")[0], "pickle")
+
+    def test_events_mask_a_password_among_the_arguments(self) -> None:
+        self.start_worker(task_events=True)
+        self.note.delay({"password": "hunter2", "new_password": "it's, hunter2", "secret": b"hunter2", "user": "ada"})
+        self.note.delay({"password": "hunter2" * 1000})
+        until(lambda: self.bodies(EVENTS).count(b"task-received") == 2)
+        self.assertNotIn(b"hunter2", self.bodies(EVENTS))
+        self.assertIn(b"'user': 'ada'", self.bodies(EVENTS))
+
+    def test_replies_are_read_without_a_new_search_for_the_leader(self) -> None:
+        self.start_worker()
+        with self.app.connection() as connection:
+            link = connection.transport.link
+            with patch.object(link, "call", wraps=link.call) as call:
+                self.app.control.ping(connection=connection, limit=1, timeout=20)
+        self.assertIn("XREAD", [each.args[0] for each in call.call_args_list])

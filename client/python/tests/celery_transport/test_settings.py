@@ -71,3 +71,11 @@ class SettingsTest(CeleryTest):
             start = time.monotonic()
             self.assertRaises(TimeoutError, connection.drain_events, timeout=0.25)
             self.assertGreaterEqual(time.monotonic() - start, 0.25)
+
+    def test_an_outage_does_not_switch_to_another_broker_of_broker_url(self) -> None:
+        self.app.conf.broker_url = "memory://a;memory://b"
+        self.link.once("LEVEL", NO_LEADER)
+        with self.app.connection() as connection:
+            connection.ensure_connection(max_retries=1, interval_start=0)
+            self.note.apply_async(["a"], connection=connection)
+        self.assertEqual(["celery"], list(self.link.streams))

@@ -5,6 +5,8 @@ from typing import Any
 from unittest.mock import patch
 
 from application import FORBIDDEN, NO_LEADER, CeleryTest
+from celery import signals
+from celery.concurrency import thread
 from celery.exceptions import Reject
 from kombu.exceptions import OperationalError
 from scripted_link import LOST_REPLY, until
@@ -147,3 +149,32 @@ class TasksTest(CeleryTest):
         self.start_worker()
         self.link.wait_for("XACK")
         self.assertEqual("SUCCESS", result.state)
+
+    def test_a_task_that_is_terminated_before_its_start_frees_its_thread(self) -> None:
+        def terminate(request: Any, **details: object) -> None:
+            signals.task_received.disconnect(terminate)
+            request.terminate(self.worker.pool)
+
+        signals.task_received.connect(terminate)
+        self.note.delay("terminated")
+        self.note.delay("next")
+        self.start_worker()
+        until(lambda: self.runs == ["next"])
+        self.assert_fails_its_attempt("NotImplementedError")
+
+    def assert_fails_before_its_time_limit(self, **limits: float) -> None:
+        result = (self.note.si("first") | self.note.si("second")).delay()
+        self.link.always("XADD celery", NO_LEADER)
+        # The threads pool stands in for one that enforces time limits.
+        patch("quorumlog.celery._pool.prefork", TaskPool=thread.TaskPool).start()
+        self.start_worker("threads", 1, **limits)
+        self.assert_fails_its_attempt("NOLEADER")
+        self.assertEqual("PENDING", result.state)
+
+    def test_a_waiting_successor_fails_the_attempt_before_the_time_limit(self) -> None:
+        self.assert_fails_before_its_time_limit(time_limit=0.5)
+
+    def test_a_soft_time_limit_also_ends_the_wait_within_the_timeout(self) -> None:
+        self.options["timeout"] = 3600
+        self.note.soft_time_limit = 0.1
+        self.assert_fails_before_its_time_limit()

@@ -8,7 +8,6 @@ from celery import bootsteps
 from celery.backends.rpc import RPCBackend
 from celery.worker.consumer import Consumer, Mingle
 from celery.worker.request import Request
-from kombu.exceptions import OperationalError
 
 from .._errors import JobsError
 from .._link import log
@@ -56,12 +55,12 @@ class Quorumlog(bootsteps.StartStopStep):  # type: ignore[misc]
         request = getattr(options.get("accept_callback"), "__self__", None)
         if not isinstance(request, Request):  # An extension can use the pool in its own way.
             return apply_async(target, *arguments, **options)
-        return TaskRun(request, self._pool.has_processes, options).submit(apply_async, target, *arguments)
+        return TaskRun(request, self._pool, options).submit(apply_async, target, *arguments)
 
     def _mingle(self, sync: Callable[[Any], None], consumer: Any) -> None:
         try:
             sync(consumer)
-        except OperationalError as error:
+        except Exception as error:  # Another application may reply in a format that this one refuses.
             if isinstance(error.__cause__, JobsError) and error.__cause__.kind == "forbidden":
                 consumer.connection.transport.options.warn_of_missing_rights()
             else:

@@ -2,7 +2,9 @@
 
 import contextlib
 import itertools
+import math
 import mmap
+import time
 from collections.abc import Callable, Iterator
 from contextvars import ContextVar
 from typing import Literal
@@ -16,6 +18,8 @@ from .._link import T, back_off, log
 
 Caller = Literal["application", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")
+# The monotonic time from which the current task repeats no call, because its time limit is near.
+give_up_at = ContextVar("give_up_at", default=math.inf)
 
 
 def is_told_to_stop() -> bool:
@@ -68,15 +72,22 @@ def celery_errors(*, sends_task: bool = False) -> Iterator[None]:
 
 def outlasts(error: JobsError) -> bool:
     """Returns whether the caller waits beyond its timeout. It can't wait for room, because only workers make room."""
-    return error.kind == "unavailable" and caller.get() != "application" and not shutdown.has_begun()
+    is_waiting = caller.get() != "application" and time.monotonic() < give_up_at.get()
+    return error.kind == "unavailable" and is_waiting and not shutdown.has_begun()
 
 
 def retry_through_outage(
     retry: Callable[..., T], attempt: Callable[[], T], on_failure: Callable[[JobsError], object] = lambda error: None
 ) -> T:
     """Extends `Link.retry`, so that a worker goes on after the timeout."""
+
+    def on_early_failure(error: JobsError) -> None:
+        on_failure(error)
+        if time.monotonic() >= give_up_at.get():
+            raise error
+
     try:
-        return retry(attempt, on_failure)
+        return retry(attempt, on_early_failure)
     except JobsError as error:
         if not is_retriable(error) or not outlasts(error):
             raise

@@ -19,8 +19,10 @@ _FULL_PAUSE = 0.01
 
 
 class Listener:
-    def __init__(self, options: Options, exchange: str, key_pattern: str) -> None:
+    def __init__(self, link: Link, options: Options, exchange: str, key_pattern: str) -> None:
         self.arrived: deque[bytes] = deque()
+        # A new link would search for the leader, and one silent node would use up the second that inspect waits.
+        self._link = link
         self._options = options
         self._stream = options.broadcast_stream(exchange)
         self._key_pattern = re.compile(key_pattern.encode())
@@ -28,27 +30,25 @@ class Listener:
         self._stopped = threading.Event()
         self._outages = Outages(f"the listener of {self._stream!r}")
 
-    def skip_to_end(self, link: Link) -> None:
+    def skip_to_end(self) -> None:
         """Reading from "$" instead would miss what is added before the first read, or between two reads."""
-        newest = link.call("XREVRANGE", self._stream, "+", "-", "COUNT", 1)
+        newest = self._link.call("XREVRANGE", self._stream, "+", "-", "COUNT", 1)
         self._position = newest[0][0] if newest else b"0"
 
     def start(self, on_arrival: Callable[[], None]) -> None:
-        # Its reads block, so they get a connection of their own.
-        link = self._options.new_client()._link
-        spawn("listener", lambda: self._follow(link, on_arrival))
+        spawn("listener", lambda: self._follow(on_arrival))
 
     def stop(self) -> None:
         self._stopped.set()
 
-    def _follow(self, link: Link, on_arrival: Callable[[], None]) -> None:
+    def _follow(self, on_arrival: Callable[[], None]) -> None:
         failures = 0
         while not self._stopped.is_set():
             if len(self.arrived) >= _PAGE:
                 self._stopped.wait(_FULL_PAUSE)
                 continue
             try:
-                self._read(link)
+                self._read()
                 self._outages.on_success()
                 failures = 0
             except JobsError as error:
@@ -57,13 +57,13 @@ class Listener:
                 failures += 1
             if self.arrived:
                 on_arrival()
-        link.close()
+        self._link._drop_idle()  # The transport may have closed during the last read.
 
-    def _read(self, link: Link) -> None:
+    def _read(self) -> None:
         if self._position is None:
-            self.skip_to_end(link)
+            self.skip_to_end()
             return
-        reply = link.call("XREAD", "COUNT", _PAGE, "BLOCK", _BLOCK_MS, "STREAMS", self._stream, self._position)
+        reply = self._link.call("XREAD", "COUNT", _PAGE, "BLOCK", _BLOCK_MS, "STREAMS", self._stream, self._position)
         messages: Any = reply[0][1] if reply else []
         for message_id, words in messages:
             self._position = message_id

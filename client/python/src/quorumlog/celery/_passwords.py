@@ -9,6 +9,10 @@ _MASK = "********"
 _SECRET_KEY = re.compile(r"password|passwd|secret", re.IGNORECASE)
 _IN_USER_INFO = re.compile(r"(://[^\s:/]*:)[^\s/]*(?=@)")
 _IN_QUERY = re.compile(r"([?&]\w*password=)[^\s&'\"]+")
+# Events have a task's arguments as text, in which Celery may have cut off the closing quote.
+_IN_REPR = re.compile(
+    rf"""((?:{_SECRET_KEY.pattern})\w{{0,50}}': b?)(?:'(?:\\.|[^'\\])*'?|"(?:\\.|[^"\\])*"?)""", re.IGNORECASE
+)
 # A shorter password may be a word such as "celery". Masking that would garble the replies, and so reveal it.
 _MIN_DISTINCT_LENGTH = 8
 
@@ -40,4 +44,4 @@ def _masked_text(text: str, password: str | None) -> str:
     if "://" in text:
         text = _IN_USER_INFO.sub(rf"\1{_MASK}", text)
         text = _IN_QUERY.sub(rf"\1{_MASK}", text)
-    return text
+    return _IN_REPR.sub(rf"\1'{_MASK}'", text)

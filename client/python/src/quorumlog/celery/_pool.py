@@ -1,5 +1,6 @@
 """What the transport needs to know about the pool of a Celery worker."""
 
+import math
 import weakref
 from typing import Any
 
@@ -40,6 +41,16 @@ class Pool:
         if autoscaler and self.has_processes:
             return int(autoscaler.max_concurrency)
         return int(self._pool.num_processes)
+
+    def time_limit(self, options: dict[str, Any]) -> float:
+        """Returns after how many seconds the pool interrupts a task that is submitted with these options."""
+        if self.has_processes:
+            names = ["timeout", "soft_timeout"]
+        elif self._pool.is_green:
+            names = ["timeout"]
+        else:
+            return math.inf
+        return min(options.get(name) or self._pool.options.get(name) or math.inf for name in names)
 
     def terminate_task(self, tag: str) -> int | None:
         """Sends SIGTERM to the task's process, and returns its ID. Only the prefork pool has such processes."""

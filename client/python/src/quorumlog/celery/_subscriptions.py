@@ -29,13 +29,13 @@ class Subscriptions:
         if queue in self._listeners:
             return
         _, pattern, _ = self._channel.typeof(exchange).prepare_bind(queue, exchange, routing_key, None)
-        listener = Listener(self._options, exchange, pattern or re.escape(routing_key))
+        listener = Listener(self._link, self._options, exchange, pattern or re.escape(routing_key))
         if is_command(exchange):
             # A worker must start without remote control too. The listener tries again, and logs the cause.
             with contextlib.suppress(JobsError):
-                listener.skip_to_end(self._link)
+                listener.skip_to_end()
         else:
-            self._link.retry(lambda: listener.skip_to_end(self._link))
+            self._link.retry(listener.skip_to_end)
         self._listeners[queue] = listener
 
     def consume(self, queue: str, tag: str, callback: Callable[[Any], object]) -> None:

@@ -2,6 +2,8 @@
 
 import contextlib
 import functools
+import math
+import time
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
@@ -11,17 +13,23 @@ from celery.worker import state
 
 from .._link import log
 from .._report import Report
-from ._calls import TaskNotSentError, caller
+from ._calls import TaskNotSentError, caller, give_up_at
 from ._deliveries import Deliveries
+from ._pool import Pool
+
+_TIME_LIMIT_MARGIN = 15  # One attempt to reach the cluster can take this many seconds.
 
 
 class _FailedAttempt(NamedTuple):
     reason: str
 
 
-def _run(acks_late: bool, has_process: bool, trace: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
+def _run(
+    acks_late: bool, has_process: bool, patience: float, trace: Callable[..., Any], *arguments: Any, **options: Any
+) -> Any:
     """Runs in the pool. Celery's tracer raises if it can't record the outcome, as without its result backend."""
     token = caller.set("task with acks_late" if acks_late else "worker")
+    time_token = give_up_at.set(time.monotonic() + patience)
     try:
         result = trace(*arguments, **options)
     except Exception as error:
@@ -32,6 +40,7 @@ def _run(acks_late: bool, has_process: bool, trace: Callable[..., Any], *argumen
         return ExceptionInfo()  # The other pools would call none of their callbacks.
     finally:
         caller.reset(token)
+        give_up_at.reset(time_token)
     unsent = _unsent_task_error(result)
     return _failed_attempt(unsent) if unsent else result
 
@@ -53,24 +62,37 @@ def _failed_attempt(error: Exception) -> _FailedAttempt:
 class TaskRun:
     """Stands between the pool and the callbacks of one request, in the worker's main process."""
 
-    def __init__(self, request: Any, has_process: bool, options: dict[str, Any]) -> None:
+    def __init__(self, request: Any, pool: Pool, options: dict[str, Any]) -> None:
         self._request = request
-        self._has_process = has_process
+        self._pool = pool
         self._options = options
         self._deliveries: Deliveries = request.message.channel.deliveries
         self._tag = request.message.delivery_tag
 
     def submit(self, apply_async: Callable[..., Any], trace: Callable[..., Any], *arguments: Any) -> Any:
         options = {**self._options, "callback": self._on_returned, "error_callback": self._on_raised}
-        if not self._has_process:
+        if not self._pool.has_processes:
             options.update(accept_callback=self._on_accepted, timeout_callback=self._on_timeout)
-        target = functools.partial(_run, self._request.task.acks_late, self._has_process, trace)
+        target = functools.partial(
+            _run, self._request.task.acks_late, self._pool.has_processes, self._patience(), trace
+        )
         return apply_async(target, *arguments, **options)
+
+    def _patience(self) -> float:
+        """At its time limit, Celery would acknowledge a task whose successor is unsent, so it must fail before."""
+        if not self._request.task.acks_late:
+            return math.inf
+        limit = self._pool.time_limit(self._options)
+        return max(limit / 2, limit - _TIME_LIMIT_MARGIN)
 
     def _on_accepted(self, *arguments: Any) -> None:
         # Without acks_late, this acknowledges the task. One that holds the GIL would keep that from being sent.
         with self._deliveries.confirming_report(self._tag):
-            self._options["accept_callback"](*arguments)
+            try:
+                self._options["accept_callback"](*arguments)
+            except Exception as error:  # The pool then neither runs the task nor calls another callback.
+                self._fail(_failed_attempt(error).reason)
+                raise
 
     def _on_returned(self, result: Any, **details: Any) -> None:
         with self._ending():

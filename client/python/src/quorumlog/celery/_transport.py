@@ -47,6 +47,9 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
     def __init__(self, client: Any, **options: Any) -> None:
         super().__init__(client, **options)
+        # During an outage, kombu would switch to the next entry of broker_url, and so to the former broker.
+        client.alt = []
+        client.cycle = None
         self.options = Options(client)
         self.jobs = self.options.new_client()
         self.link = self.jobs._link
