@@ -4,6 +4,9 @@
 
 /** @import {Status} from './status.js' */
 
+/** This is enough for a usual election. */
+const ELECTION_MS = 2000;
+
 class Cluster {
     #given;
     #log;
@@ -16,6 +19,8 @@ class Cluster {
     #members = new Map();
     /** The latest failure comes last. @type {string[]} */
     #failed = [];
+    /** The first failure since a leader has answered. @type {number | undefined} */
+    #failingSince;
     #membershipIndex = 0;
     #term = 0;
     #leaderId = 0;
@@ -49,6 +54,9 @@ class Cluster {
             this.#term = status.term;
             this.#leaderId = status.leaderId;
         }
+        if (status.isLeader) {
+            this.#failingSince = undefined;
+        }
         this.#nodeIds.set(node, status.nodeId);
         const known = this.#addresses();
         this.#nodeIds = new Map([...this.#nodeIds].filter(([each]) => known.includes(each)));
@@ -62,6 +70,7 @@ class Cluster {
      */
     onFailure(node) {
         this.#failed = [...this.#failed.filter(each => each !== node), node];
+        this.#failingSince ??= performance.now();
     }
 
     /** @param {string} node */
@@ -101,6 +110,9 @@ class Cluster {
 
     /** If their members were removed, another cluster may have got the given addresses. */
     #hasLeftGiven() {
+        if ([...this.#members.values()].some(node => this.#given.has(node))) {
+            return false;
+        }
         const nodeIds = [...this.#given].flatMap(node => this.#nodeIds.get(node) ?? []);
         return nodeIds.length > 0 && this.#members.size > 0 && !nodeIds.some(id => this.#members.has(id));
     }
@@ -122,11 +134,22 @@ class Cluster {
         return this.#given.has(node) || this.#nodeIds.has(node);
     }
 
+    /**
+     * Behind tunnels, each advertised address may cost a timeout, and an election must not wait for those.
+     * @param {string} node
+     */
+    #isPostponed(node) {
+        if (this.isVerified(node) || !this.#failingSince || performance.now() - this.#failingSince > ELECTION_MS) {
+            return false;
+        }
+        return [...this.#nodeIds.values()].some(nodeId => this.#isOf(node, nodeId));
+    }
+
     /** Returns the addresses in the order of a search. One that is not verified may be out of reach. */
     candidates() {
         /** @param {string} node */
         const rank = node => (this.isVerified(node) ? 0 : 2) + (this.#isOf(node, this.#leaderId) ? 0 : 1);
-        const known = this.#addresses();
+        const known = this.#addresses().filter(node => !this.#isPostponed(node));
         const untroubled = known.filter(node => !this.#failed.includes(node));
         untroubled.sort((one, other) => rank(one) - rank(other));
         return [...untroubled, ...this.#failed.filter(node => known.includes(node))];

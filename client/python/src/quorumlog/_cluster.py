@@ -2,16 +2,20 @@
 
 import logging
 import threading
+import time
 from collections.abc import Sequence
 
 from ._settings import Address
 from ._status import Status
+
+_ELECTION = 2  # So many seconds are enough for a usual election.
 
 
 class Cluster:
     def __init__(self, given: Sequence[Address]) -> None:
         self._given = list(dict.fromkeys(given))
         self._failed: list[Address] = []  # The latest failure comes last.
+        self._failing_since: float | None = None  # The first failure since a leader has answered.
         self._lock = threading.RLock()
         self._follow("")
 
@@ -43,6 +47,8 @@ class Cluster:
             if status.is_leader or (status.leader_id and status.term > self._term):
                 self._term = status.term
                 self._leader_id = status.leader_id
+            if status.is_leader:
+                self._failing_since = None
             self._node_ids[node] = status.node_id
             known = self._addresses()
             self._node_ids = {each: node_id for each, node_id in self._node_ids.items() if each in known}
@@ -53,6 +59,7 @@ class Cluster:
         """Makes the search try this address last."""
         with self._lock:
             self._failed = [*(each for each in self._failed if each != node), node]
+            self._failing_since = self._failing_since or time.monotonic()
 
     def on_no_answer(self, node: Address) -> None:
         with self._lock:
@@ -74,6 +81,8 @@ class Cluster:
 
     def _has_left_given(self) -> bool:
         """If their members were removed, another cluster may have got the given addresses."""
+        if any(node in self._given for node in self._members.values()):
+            return False
         node_ids = {self._node_ids[node] for node in self._given if node in self._node_ids}
         return bool(node_ids and self._members) and node_ids.isdisjoint(self._members)
 
@@ -89,10 +98,16 @@ class Cluster:
         """Returns whether the address was given, or a node of the cluster has answered there."""
         return node in self._given or node in self._node_ids
 
+    def _is_postponed(self, node: Address) -> bool:
+        """Behind tunnels, each advertised address may cost a timeout, and an election must not wait for those."""
+        if self.is_verified(node) or not self._failing_since or time.monotonic() - self._failing_since > _ELECTION:
+            return False
+        return any(self._is_of(node, node_id) for node_id in self._node_ids.values())
+
     def candidates(self) -> list[Address]:
         """Returns the addresses in the order of a search. One that is not verified may be out of reach."""
         with self._lock:
-            known = self._addresses()
+            known = [node for node in self._addresses() if not self._is_postponed(node)]
             untroubled = [node for node in known if node not in self._failed]
             untroubled.sort(key=lambda node: (not self.is_verified(node), not self._is_of(node, self._leader_id)))
             return untroubled + [node for node in self._failed if node in known]

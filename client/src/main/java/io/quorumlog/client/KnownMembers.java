@@ -112,6 +112,11 @@ final class KnownMembers {
         return seeds.contains(address) || answered.contains(address);
     }
 
+    /** Whether the member that advertises this address has answered at another one. */
+    boolean hasAnsweredElsewhere(ServerAddress address) {
+        return answered.stream().anyMatch(other -> !other.equals(address) && isOf(other, ids.getOrDefault(address, 0)));
+    }
+
     void onUnreachable(ServerAddress address) {
         if (!isForgotten(address)) {
             unreachable.add(address);

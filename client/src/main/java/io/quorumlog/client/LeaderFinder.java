@@ -50,6 +50,10 @@ final class LeaderFinder {
 
     private static final long LONGEST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long SUSPECT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** This is enough for a usual election. */
+    private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -70,6 +74,7 @@ final class LeaderFinder {
     private final boolean isForJobs;
     private long newestTerm; // the highest one for which a node has named a leader
     private int newestLeaderId;
+    private Long failingSinceNs; // the first failure since a leader has answered, or null
 
     LeaderFinder(List<ServerAddress> servers, Access access) {
         this(servers, access, false);
@@ -139,6 +144,9 @@ final class LeaderFinder {
         long nowNs = System.nanoTime();
         suspectUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);
         suspectUntilNs.put(address, nowNs + SUSPECT_NS);
+        if (failingSinceNs == null) {
+            failingSinceNs = nowNs;
+        }
         refusals.remove(address);
         note(address, trouble);
         if (address.equals(leader)) {
@@ -303,10 +311,14 @@ final class LeaderFinder {
         survivor.onAccepted(status);
         members.learn(address, status);
         hasConnected = true;
+        boolean leads = "leader".equals(status.get("role"));
+        if (leads) {
+            failingSinceNs = null;
+        }
         long term = StatusText.number(status, "term");
         int leaderId = (int) StatusText.number(status, "leader_id");
         // A leader is believed even in a lower term, because a restore takes the term back.
-        boolean isNews = term > newestTerm || "leader".equals(status.get("role"));
+        boolean isNews = term > newestTerm || leads;
         if (leaderId != 0 && isNews && cluster.id().equals(clusterId)) {
             newestTerm = term;
             newestLeaderId = leaderId;
@@ -372,7 +384,7 @@ final class LeaderFinder {
         Set<ServerAddress> asked = new HashSet<>();
         while (!toAsk.isEmpty() && rounds.timeIsLeft()) {
             ServerAddress address = toAsk.poll();
-            if (!asked.add(address)) {
+            if (isPostponed(address) || !asked.add(address)) {
                 continue;
             }
             NodeConnection found = askOne(address, rounds, toAsk);
@@ -418,6 +430,12 @@ final class LeaderFinder {
     /** Such an address may be out of reach, so the given ones come first. */
     private synchronized boolean isInDoubt(ServerAddress address) {
         return isForJobs && !members.isVerified(address);
+    }
+
+    /** Behind tunnels, each advertised address may cost a timeout, and an election must not wait for those. */
+    private synchronized boolean isPostponed(ServerAddress address) {
+        boolean mayBeElecting = failingSinceNs != null && System.nanoTime() - failingSinceNs < ELECTION_NS;
+        return mayBeElecting && isInDoubt(address) && members.hasAnsweredElsewhere(address);
     }
 
     private synchronized void onNamed(ServerAddress other, ServerAddress follower) {

@@ -161,6 +161,49 @@ final class ConnectionRulesIT extends WiredScenarios {
     }
 
     @Test
+    void aGivenAddressStillDecidesAfterANewMemberHasTakenIt() {
+        connect(a, SHORT_TIMEOUT);
+        awaitSend("ok");
+        a.stop();
+        b.names(b, 2).lists(6, b).alsoLists(4, a);
+        c.stop();
+        awaitSend("ok");
+
+        b.stop();
+        a.ofCluster("y").start();
+        awaitSend("ok");
+
+        assertEquals(1, app.logged("has cluster ID y instead of x"));
+    }
+
+    @Test
+    void anElectionBehindTunnelsWaitsForNoAdvertisedAddress() {
+        // The given address b is a tunnel to the member that advertises c.
+        List.of(a, b, c).forEach(member -> member.lists(0, a).alsoLists(2, c));
+        c.stop();
+
+        // On a busy machine, an election can take so long that the client rightly tries that address.
+        ProcessCluster.untilTrue("an election without a question at the advertised address", () -> {
+            a.start();
+            b.names(a, 1);
+            connect(a + "," + b, HOUR);
+            app.call("send", queue, "n=a");
+            final int before = c.wire.connections();
+            a.stop();
+            app.begin("send", queue, "n=b");
+            b.wire.awaitMore("STATUS", 3);
+            b.names(b, 2);
+            app.reply("ok");
+            return c.wire.connections() == before;
+        });
+
+        b.stop();
+        c.names(c, 3).start();
+        app.call("send", queue, "n=c");
+        assertTrue(c.sends() > 0);
+    }
+
+    @Test
     void patienceGrowsUntilARequestPassesASlowLink() {
         wire.always("XADD", node -> {
             Thread.sleep(3700);

@@ -56,9 +56,13 @@ final class FakeMember implements AutoCloseable {
         status.keySet().removeIf(key -> key.startsWith("member_"));
         status.put("membership_index", index);
         for (final FakeMember member : members) {
-            status.put("member_" + member.id, "peer=127.0.0.1:1,client=" + member + ",connected=yes");
+            alsoLists(member.id, member);
         }
         return this;
+    }
+
+    void alsoLists(final int memberId, final FakeMember address) {
+        status.put("member_" + memberId, "peer=127.0.0.1:1,client=" + address + ",connected=yes");
     }
 
     int sends() {
