@@ -38,12 +38,14 @@ final class CommandsTest {
 
     @Test
     void allCommandsGoOutBeforeTheFirstReplyAndFollowARedirect() {
-        leader.script((words, session) -> {
+        final FakeNode.Script awaitsPipeline = (words, session) -> {
             if (words.get(0).equals("WRONG")) {
                 session.awaitMore();
             }
             return false;
-        });
+        };
+        leader.script(awaitsPipeline);
+        follower.script(awaitsPipeline);
 
         assertEquals(
                 List.of(new Reply.Failure("ERR unknown command 'WRONG'"), new Reply.Number(0)), send("WRONG", "LAST"));
