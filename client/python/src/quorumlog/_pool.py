@@ -48,6 +48,8 @@ class Pool:
         self._limits: dict[Word, ConnectionLimit] = dict.fromkeys(_OF_WORKERS, ConnectionLimit(math.inf))
         self._limits["XADD"] = ConnectionLimit(32)
         self._other_limit = ConnectionLimit(8)
+        # On a busy machine, many TLS handshakes at once would all miss their deadline.
+        self._openings = ConnectionLimit(4)
 
     def send(self, commands: Sequence[Command], not_after: float, deadline: float) -> list[Any]:
         """The deadline ends the wait for a connection."""
@@ -55,9 +57,8 @@ class Pool:
         limit = self._limits.get(name, self._other_limit)
         call = object()
         try:
-            if not limit.acquire(call, deadline - time.monotonic()):
-                raise JobsError(str(self._finder.failure or _BUSY), kind="unavailable")
-            connection = self._take() or self._finder.find(deadline)
+            self._await_turn(limit, call, deadline)
+            connection = self._take() or self._open(call, deadline)
             try:
                 return self._exchange(connection, commands, self._patience[name], not_after)
             except BaseException:
@@ -65,6 +66,17 @@ class Pool:
                 raise
         finally:
             limit.release(call)
+
+    def _await_turn(self, limit: ConnectionLimit, call: object, deadline: float) -> None:
+        if not limit.acquire(call, deadline - time.monotonic()):
+            raise JobsError(str(self._finder.failure or _BUSY), kind="unavailable")
+
+    def _open(self, call: object, deadline: float) -> Connection:
+        try:
+            self._await_turn(self._openings, call, deadline)
+            return self._take() or self._finder.find(deadline)  # Another call may have ended meanwhile.
+        finally:
+            self._openings.release(call)
 
     def _exchange(
         self, connection: Connection, commands: Sequence[Command], patience: Patience, not_after: float

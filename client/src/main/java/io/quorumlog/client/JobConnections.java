@@ -1,5 +1,7 @@
 package io.quorumlog.client;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Semaphore;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
@@ -29,6 +31,10 @@ public final class JobConnections implements AutoCloseable {
     private static final Duration MAX_IDLE_TIME = Duration.ofMinutes(3);
 
     private final ConnectionPool pool = new ConnectionPool(MAX_IDLE, MAX_IDLE_TIME);
+
+    /** On a busy machine, many TLS handshakes at once would all miss their deadline. */
+    private final Semaphore openings = new Semaphore(4, true);
+
     private final ReentrantLock search = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final LeaderFinder finder;
@@ -71,37 +77,56 @@ public final class JobConnections implements AutoCloseable {
 
     private NodeConnection leader() {
         final CallTime time = callTime.begin(0);
-        final NodeConnection idle = calls.pooledLeader(true);
+        final NodeConnection idle = idleLeader(time);
         if (idle != null) {
-            watch.guard(idle, 0);
-            if (!finder.leaveIfDeposed(idle) && calls.isLive(idle, new LeaderFinder.Rounds(time))) {
-                return idle;
-            }
-            idle.close();
-            pool.drop(idle.address());
+            return idle;
         }
-        // One search at a time is enough, and the other calls then connect to its result.
-        if (finder.leader() == null) {
-            awaitTurn(time);
-            try {
-                if (finder.leader() == null) {
-                    return finder.connectToLeader(time);
-                }
-            } finally {
-                search.unlock();
-            }
-        }
-        return finder.connectToLeader(time);
-    }
-
-    private void awaitTurn(final CallTime time) {
         try {
-            if (!search.tryLock(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw finder.noLeaderFound();
-            }
+            return open(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnavailableException("interrupted");
+        }
+    }
+
+    private @Nullable NodeConnection idleLeader(final CallTime time) {
+        final NodeConnection idle = calls.pooledLeader(true);
+        if (idle == null) {
+            return null;
+        }
+        watch.guard(idle, 0);
+        if (!finder.leaveIfDeposed(idle) && calls.isLive(idle, new LeaderFinder.Rounds(time))) {
+            return idle;
+        }
+        idle.close();
+        pool.drop(idle.address());
+        return null;
+    }
+
+    private NodeConnection open(final CallTime time) throws InterruptedException {
+        if (!openings.tryAcquire(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw finder.noLeaderFound();
+        }
+        try {
+            NodeConnection connection = finder.leader() == null ? searchIfUnknown(time) : null;
+            if (connection == null) {
+                connection = idleLeader(time); // Another call may have ended meanwhile.
+            }
+            return connection == null ? finder.connectToLeader(time) : connection;
+        } finally {
+            openings.release();
+        }
+    }
+
+    /** One search at a time is enough. Returns null if another call has found the leader. */
+    private @Nullable NodeConnection searchIfUnknown(final CallTime time) throws InterruptedException {
+        if (!search.tryLock(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw finder.noLeaderFound();
+        }
+        try {
+            return finder.leader() == null ? finder.connectToLeader(time) : null;
+        } finally {
+            search.unlock();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.libraries;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -65,6 +66,25 @@ final class CostRulesIT extends WiredScenarios {
             numbers(3).forEach(round -> app.call("burst", queue, 200));
             return wire.connections() - before <= 41;
         });
+    }
+
+    @Test
+    void aBurstOpensFewConnectionsAtOnce() {
+        declare("");
+        final AtomicInteger greetings = new AtomicInteger();
+        final AtomicInteger most = new AtomicInteger();
+        wire.always("STATUS", node -> {
+            most.accumulateAndGet(greetings.incrementAndGet(), Math::max);
+            Thread.sleep(300);
+            greetings.decrementAndGet();
+            return node.call();
+        });
+        app.call("send", queue, "n=a");
+
+        app.call("burst", queue, 200);
+
+        // Besides the four new connections, a few open ones may ask for the members.
+        assertTrue(most.get() < 16, most + " greetings at once");
     }
 
     @Test
