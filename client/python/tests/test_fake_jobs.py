@@ -70,6 +70,33 @@ class FakeJobsTest(unittest.TestCase):
         count = self.jobs.drain("mail", lambda job: job.follow_up("mail", FIELDS, delay=3600), timedelta(hours=2.5))
         self.assertEqual(3, count)
 
+    def test_endless_chain_without_delays_is_an_error_but_a_backlog_is_none(self) -> None:
+        def handler(job: Job) -> None:
+            self.assertNotEqual("0-99", job.id)
+            job.follow_up("mail", FIELDS)
+
+        with patch("quorumlog.testing._MAX_ADDED_RUNS", 5):
+            self.mail.send_all([FIELDS] * 10)
+            self.assertEqual(10, self.jobs.drain("mail", lambda job: None))
+            self.mail.send(FIELDS)
+            self.assertRaisesRegex(RuntimeError, "adds itself", self.jobs.drain, "mail", handler)
+
+    def test_clock_is_advanced_only_while_a_job_runs(self) -> None:
+        other = self.jobs.queue("other")
+        other.send_in(3600, FIELDS)
+        self.mail.send_in(7200, FIELDS)
+        self.assertRaises(KeyError, self.jobs.drain, "mail", lambda job: job.text("missing"), until=7200)
+        self.assertEqual(JobCounts(scheduled=1), other.counts())
+
+    def test_follow_up_of_a_future_job_is_ready_at_once(self) -> None:
+        self.mail.send_in(3600, FIELDS)
+        self.jobs.drain("mail", lambda job: job.follow_up("other", FIELDS), until=3600)
+        self.assertEqual(1, self.jobs.drain("other", lambda job: None))
+
+    def test_recorded_fields_are_text(self) -> None:
+        self.mail.schedule("key", 60, {"to": "ada", "count": 2})
+        self.assertEqual({"to": "ada", "count": "2", "tenant": "none"}, self.jobs.recorded("mail")[0].fields)
+
     def test_worker_runs_nothing_and_adrain_uses_the_callers_loop(self) -> None:
         loops = []
 

@@ -21,6 +21,11 @@ class RecordedJob:
     key: str | None
     rule: str | None
 
+    @property
+    def fields(self) -> dict[str, str]:
+        """The job's fields as text, including those from middleware."""
+        return {name: value.decode(errors="replace") for name, value in self.job.fields.items()}
+
 
 class Recording:
     """Its caller holds a lock."""
@@ -31,6 +36,7 @@ class Recording:
         self._numbers_by_key: dict[str, int] = {}
         self._ids_by_deduplication_id: dict[str, str] = {}
         self._timeline: list[tuple[datetime, int]] = []  # This heap also has the numbers of canceled jobs.
+        self._ready: list[tuple[datetime, int]] = []  # The jobs in this heap are due even if the clock goes back.
 
     def add(self, new: NewJob, now: datetime, deduplication_id: str | None = None) -> str:
         if deduplication_id in self._ids_by_deduplication_id:
@@ -47,7 +53,8 @@ class Recording:
         if deduplication_id is not None:
             self._ids_by_deduplication_id[deduplication_id] = recorded.job.id
         if recorded.rule is None:
-            heapq.heappush(self._timeline, (max(now, recorded.due_at or now), number))
+            ready_at = max(now, recorded.due_at or now)
+            heapq.heappush(self._timeline if ready_at > now else self._ready, (ready_at, number))
         return recorded.job.id
 
     def cancel(self, key: str, now: datetime) -> bool:
@@ -60,13 +67,17 @@ class Recording:
         found = self.jobs.get(self._numbers_by_key.get(key, 0))
         return found if found is not None and is_scheduled(found, now) else None
 
-    def take(self, until: datetime) -> RecordedJob | None:
-        """Removes the job that is due first."""
-        while self._timeline and self._timeline[0][0] <= until:
-            _, number = heapq.heappop(self._timeline)
+    def take(self, until: datetime) -> tuple[datetime, Job] | None:
+        """Removes the job that is due first, and returns it with the time at which it became ready."""
+        while True:
+            has_due = self._timeline and self._timeline[0][0] <= until
+            is_earlier = has_due and (not self._ready or self._timeline[0] < self._ready[0])
+            heap = self._timeline if is_earlier else self._ready
+            if not heap:
+                return None
+            ready_at, number = heapq.heappop(heap)
             if number in self.jobs:
-                return self.jobs.pop(number)
-        return None
+                return ready_at, self.jobs.pop(number).job
 
 
 def is_scheduled(recorded: RecordedJob, now: datetime) -> bool:

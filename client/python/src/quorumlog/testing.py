@@ -32,6 +32,8 @@ from ._worker import Worker
 
 __all__ = ["FakeJobs", "RecordedJob"]
 
+_MAX_ADDED_RUNS = 100_000
+
 
 class _IdleWorker(Worker):
     def _launch(self, handler: Handler) -> None:
@@ -86,8 +88,9 @@ class FakeJobs(Jobs):
     def drain(self, queue: Queue | str, handler: Handler, until: datetime | Duration = 0) -> int:
         """Runs the jobs that are due through the middleware and the handler, and returns their number.
 
-        That includes the jobs that they add to this queue, but no recurring job. With `until`, a time or a delay, the
-        client's clock advances to each job that is due by then. A handler's error is raised, and its job is removed.
+        That includes the jobs that they add to this queue, but no recurring job. With `until`, a time or a delay, it
+        also runs those that are due by then, and the delays that they give count from their own time. A handler's error
+        is raised, and its job is removed.
         """
         return self._drain(queue, handler, until, None)
 
@@ -97,11 +100,10 @@ class FakeJobs(Jobs):
         return await in_own_thread(lambda: self._drain(queue, handler, until, loop))
 
     def clear(self) -> None:
-        """Forgets all jobs, deduplication IDs and planned failures, and resets the clock."""
+        """Forgets all jobs, deduplication IDs and planned failures."""
         with self._lock:
             self._recordings.clear()
             self._failures.clear()
-            self._skipped_time = timedelta()
 
     def _declare(self, name: str, group: str | None, options: Options) -> None:
         check_options(options)
@@ -130,25 +132,34 @@ class FakeJobs(Jobs):
         check_handler(handler)
         caller = HandlerCaller(handler, loop)
         end = parse_time(time_text(until), self._now())
-        count = 0
-        for job in iter(lambda: self._take(queue, end), None):
-            try:
-                self._chain.run(job, caller.call)
-            finally:
-                job._has_ended = True
-            self._record(job._follow_ups.jobs)
-            count += 1
-        return count
+        most = len(self.recorded(queue)) + _MAX_ADDED_RUNS
+        for count in range(most + 1):
+            job = self._take(queue, end)
+            if job is None:
+                return count
+            self._run(job, caller.call)
+        raise RuntimeError(
+            f"the drained jobs have added {_MAX_ADDED_RUNS} more; check whether a job always adds itself"
+        )
 
     def _take(self, queue: Queue | str, end: datetime) -> Job | None:
+        """Advances the clock to the job's time, until its run ends."""
         with self._lock:
             now = self._now()
-            recorded = self._recording(queue).take(max(now, end))
-            if recorded is None:
+            taken = self._recording(queue).take(max(now, end))
+            if taken is None:
                 return None
-            if recorded.due_at is not None and recorded.due_at > now:
-                self._skipped_time += recorded.due_at - now
-            return recorded.job
+            ready_at, job = taken
+            self._skipped_time += max(timedelta(), ready_at - now)
+            return job
+
+    def _run(self, job: Job, handler: Handler) -> None:
+        try:
+            self._chain.run(job, handler)
+            self._record(job._follow_ups.jobs)
+        finally:
+            job._has_ended = True
+            self._skipped_time = timedelta()
 
 
 class _FakeQueue(Queue):
