@@ -57,7 +57,10 @@ export interface Middleware {
      * follow-up, an error of this method fails the attempt after the handler has ended.
      */
     send?(job: OutgoingJob, next: () => Promise<void>): unknown;
-    /** If this catches the handler's error and returns, the job is done, unless the handler was canceled. */
+    /**
+     * If this catches the handler's error and returns, the job is done. That excludes Retry, Postpone and Reject, a
+     * canceled run, an unknown type and an undecodable payload.
+     */
     run?(job: Job, next: () => Promise<void>): unknown;
 }
 

@@ -2,6 +2,8 @@
 
 'use strict';
 
+const {Postpone, Reject, Retry} = require('./errors.js');
+
 /**
  * Remembers whether anything has waited for it. Timing alone can't tell that if a handler ends at once.
  * @extends {Promise<void>}
@@ -34,6 +36,8 @@ class Invocation {
     result;
     /** The first reason why the call can't succeed, which outer layers can't swallow. @type {unknown} */
     #fault;
+    /** The latest Postpone, Reject or Retry, which layers may replace, but not swallow. @type {Error | undefined} */
+    #outcome;
     #layers;
     #subject;
     #action;
@@ -58,6 +62,21 @@ class Invocation {
         if (this.#fault || !this.result) {
             throw this.#fault;
         }
+        if (this.#outcome) {
+            throw this.#outcome;
+        }
+    }
+
+    /** @param {number} depth */
+    async #enterAndNoteOutcome(depth) {
+        try {
+            await this.#enter(depth);
+        } catch (error) {
+            if (error instanceof Postpone || error instanceof Reject || error instanceof Retry) {
+                this.#outcome = error;
+            }
+            throw error;
+        }
     }
 
     /** @param {number} depth */
@@ -75,7 +94,7 @@ class Invocation {
             if (inner || hasReturned) {
                 return watch(Promise.reject(this.#misuse('has called next twice, or after returning')));
             }
-            const entered = this.#enter(depth + 1).finally(() => {
+            const entered = this.#enterAndNoteOutcome(depth + 1).finally(() => {
                 hasInnerEnded = true;
             });
             inner = watch(entered);

@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
+const {unhandledJobs} = require('./job.js');
 const {JobType} = require('./job-type.js');
 
 /** @implements {api.JobRouter} */
@@ -37,6 +38,7 @@ class JobRouter {
     handle = async job => {
         const handler = this.#byType.get(job.type) ?? this.#fallback;
         if (!handler) {
+            unhandledJobs.add(job);
             const subject = job.type === undefined ? 'jobs without a type' : `the job type '${job.type}'`;
             throw new Error(`this worker has no handler for ${subject}`);
         }

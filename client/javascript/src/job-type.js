@@ -4,6 +4,7 @@
 
 /** @import * as api from '../api.js' */
 const {checkOptions, required, TYPE} = require('./fields.js');
+const {unhandledJobs} = require('./job.js');
 
 const JSON_KINDS = ['Object', 'Array', 'String', 'Number', 'Boolean', 'Null', 'Undefined'];
 
@@ -78,11 +79,13 @@ class JobType {
     /** @param {api.Job} job @returns {T} */
     payload(job) {
         if (job.type !== undefined && job.type !== this.name) {
+            unhandledJobs.add(job);
             throw new TypeError(`${job} has the type '${job.type}', and not '${this.name}'`);
         }
         try {
             return this.#parse ? this.#parse(job.json()) : job.json();
         } catch (cause) {
+            unhandledJobs.add(job);
             throw new TypeError(`the payload of ${job} does not fit the job type '${this.name}'`, {cause});
         }
     }

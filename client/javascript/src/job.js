@@ -6,6 +6,9 @@
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {FollowUps} = require('./follow-ups.js');
 
+/** The jobs whose type has no handler, or whose payload could not be decoded. @type {WeakSet<api.Job>} */
+const unhandledJobs = new WeakSet();
+
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
@@ -87,3 +90,4 @@ class Job {
 
 exports.HandlerContext = HandlerContext;
 exports.Job = Job;
+exports.unhandledJobs = unhandledJobs;

@@ -6,6 +6,7 @@
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
+const {unhandledJobs} = require('./job.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {
@@ -82,8 +83,8 @@ class MiddlewareChain {
         return async job => {
             const invocation = new Invocation(this.#runners, job, async () => handler(job), {mustAwait: true});
             await invocation.run();
-            // A canceled handler that has thrown has not done its job, even if middleware has caught the error.
-            if (job.signal.aborted) {
+            // A job whose handler was canceled or never reached is not done just because the error was caught.
+            if (job.signal.aborted || unhandledJobs.has(job)) {
                 await invocation.result;
             }
         };

@@ -5,7 +5,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {AsyncLocalStorage} = require('node:async_hooks');
 const {setImmediate: pause} = require('node:timers/promises');
-const {Jobs, JobsError, Postpone} = require('quorumlog');
+const {JobRouter, Jobs, JobsError, JobType, Postpone, Reject, Retry} = require('quorumlog');
 const {FIELDS, LOST_REPLY, RELEASED, REPORTS, scripted, until, wait} = require('../test-support/scripted-link.js');
 
 /** @param {unknown} job @param {() => Promise<void>} next */
@@ -106,11 +106,26 @@ const RUNS = [
     ['ignores a handler that ends first', (job, next) => pause(void next()), /FAIL .*without waiting/],
     ['calls next twice', (job, next) => next().catch(next), /FAIL .*twice/],
     ['postpones the job', () => Promise.reject(new Postpone(5)), /SILENT/],
+    ['postpones a failed job', (job, next) => next().catch(() => Promise.reject(new Postpone(5))), /SILENT/],
     ["passes on the handler's error", (job, next) => next(), /^XACK/],
 ];
 for (const [name, run, report] of RUNS) {
     test(`inside middleware that catches errors, another one ${name}`, async t => {
         assert.match(String(await scripted(t, SWALLOWING, {run}).reportsOf(boom)), report);
+    });
+}
+
+/** @type {[string, api.Handler, RegExp][]} */
+const UNFINISHED = [
+    ['Postpone', () => Promise.reject(new Postpone(5)), /^XNACK.* SILENT/],
+    ['Retry', () => Promise.reject(new Retry(5)), /^XNACK.* FAIL/],
+    ['Reject', () => Promise.reject(new Reject('no')), /^XNACK.* FATAL/],
+    ['a missing handler', new JobRouter().handle, /FAIL .*no handler/],
+    ['an undecodable payload', job => new JobType('welcome').payload(job), /FAIL .*does not fit/],
+];
+for (const [name, handler, report] of UNFINISHED) {
+    test(`${name} keeps its effect inside middleware that catches errors`, async t => {
+        assert.match(String(await scripted(t, SWALLOWING).reportsOf(handler)), report);
     });
 }
 

@@ -7,7 +7,19 @@ from typing import Any
 
 from scripted_link import FIELDS, RELEASED, REPORTS, ScriptedTest, raising, wait
 
-from quorumlog import Job, Jobs, JobsError, Middleware, OutgoingJob, SendError
+from quorumlog import (
+    Job,
+    JobRouter,
+    Jobs,
+    JobsError,
+    JobType,
+    Middleware,
+    OutgoingJob,
+    Postpone,
+    Reject,
+    Retry,
+    SendError,
+)
 
 Next = Callable[[], object]
 tenant = ContextVar("tenant", default="none")
@@ -38,7 +50,7 @@ class Around(Middleware):
 
 
 def swallow(call_next: Next) -> None:
-    with suppress(Exception):
+    with suppress(BaseException):
         call_next()
 
 
@@ -122,6 +134,35 @@ class MiddlewareTest(ScriptedTest):
         self.assertEqual(["XACK mail workers 1-0"], self.reports_of(raising(ValueError())))
         self.link.always("XADD", JobsError("NOPERM"))
         self.assertRaises(SendError, self.mail.send, FIELDS)
+
+    def test_swallowed_outcome_keeps_its_effect(self) -> None:
+        for error, outcome in ((Postpone(5), "postponed"), (Retry(5), "failed"), (Reject("no"), "rejected")):
+            self.connect(Around(swallow))
+            self.reports_of(raising(error))
+            self.assertEqual([outcome], self.outcomes)
+
+    def test_swallowed_outcome_of_inner_middleware_keeps_its_effect(self) -> None:
+        def postpone(call_next: Next) -> None:
+            swallow(call_next)
+            raise Postpone(5)
+
+        self.connect(Around(swallow), Around(postpone))
+        self.reports_of(raising(Reject("no")))
+        self.assertEqual(["postponed"], self.outcomes)
+
+    def test_job_that_reaches_no_handler_fails_even_if_that_is_swallowed(self) -> None:
+        for handler in (JobRouter(), JobType("number", int).payload):
+            self.connect(Around(swallow))
+            self.reports_of(handler)
+            self.assertEqual(["failed"], self.outcomes)
+
+    def test_task_that_its_loop_cancels_fails_even_if_that_is_swallowed(self) -> None:
+        async def handler(job: Job) -> None:
+            raise asyncio.CancelledError
+
+        self.connect(Around(swallow))
+        self.reports_of(handler)
+        self.assertEqual(["failed"], self.outcomes)
 
     def test_swallowed_cancellation_gives_the_job_back(self) -> None:
         self.connect(Around(swallow))

@@ -55,6 +55,7 @@ class Job:
         self._attempt = attempt
         self._follow_ups = FollowUps()
         self._has_ended = False
+        self._is_unhandled = False  # Whether its type has no handler, or its payload could not be decoded.
         self._chain = _NO_MIDDLEWARE
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 

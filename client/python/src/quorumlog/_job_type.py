@@ -50,6 +50,13 @@ class JobType(Generic[T]):
 
     def payload(self, job: Job) -> T:
         """Returns a job's payload, and raises a ValueError if that does not fit this type."""
+        try:
+            return self._decode_job(job)
+        except ValueError:
+            job._is_unhandled = True
+            raise
+
+    def _decode_job(self, job: Job) -> T:
         if job.type not in (None, self.name):
             raise ValueError(f"{job} has the type {job.type!r}, not {self.name!r}")
         if "data" not in job.fields:

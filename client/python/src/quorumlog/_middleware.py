@@ -1,5 +1,6 @@
 """Wraps sending and running in the application's middleware."""
 
+import asyncio
 import inspect
 import threading
 from collections.abc import Callable, Sequence
@@ -7,6 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Generic
 
+from ._errors import Postpone, Reject, Retry
 from ._fields import Fields, Value, encode
 from ._link import T
 
@@ -40,7 +42,10 @@ class Middleware:
         call_next()
 
     def run(self, job: "Job", call_next: Callable[[], None]) -> None:
-        """Wraps a handler. If this catches its error and returns, the job is done, unless it was canceled."""
+        """Wraps a handler. If this catches its error and returns, the job is done.
+
+        That excludes Retry, Postpone and Reject, a canceled run, an unknown type and an undecodable payload.
+        """
         call_next()
 
 
@@ -73,7 +78,7 @@ class Chain:
         job._chain = self
         call = _WrappedCall("the handler", lambda: handler(job))
         call.run([partial(each.run, job) for each in self._middleware])
-        if call.error is not None and job.canceled.is_set():
+        if call.error is not None and (job.canceled.is_set() or job._is_unhandled):
             raise call.error
 
 
@@ -84,6 +89,7 @@ class _WrappedCall(Generic[T]):
 
     def __init__(self, subject: str, action: Callable[[], T]) -> None:
         self.error: BaseException | None = None
+        self._outcome: BaseException | None = None  # The latest error that middleware may replace, but not swallow.
         self._subject = subject
         self._action = action
         self._permit = threading.Lock()  # The action takes it, or else the end of the middleware does.
@@ -92,7 +98,7 @@ class _WrappedCall(Generic[T]):
     def run(self, layers: Sequence[Callable[[Callable[[], None]], None]]) -> None:
         call_next: Callable[[], None] = self._run_action
         for layer in reversed(layers):
-            call_next = partial(layer, call_next)
+            call_next = partial(layer, partial(self._note_outcome, call_next))
         try:
             call_next()
         finally:
@@ -100,10 +106,19 @@ class _WrappedCall(Generic[T]):
             has_started = not self._permit.acquire(blocking=False)
             if has_started:
                 self._ended.wait()
+        if self._outcome is not None:
+            raise self._outcome
         if not has_started:
             raise RuntimeError(f"middleware has returned without calling {self._subject}; it must call call_next")
         if not had_ended:
             raise RuntimeError(f"middleware has returned before {self._subject} ended; it must wait for call_next")
+
+    def _note_outcome(self, call_next: Callable[[], None]) -> None:
+        try:
+            call_next()
+        except (Postpone, Reject, Retry, asyncio.CancelledError) as outcome:
+            self._outcome = outcome
+            raise
 
     def _run_action(self) -> None:
         if not self._permit.acquire(blocking=False):

@@ -57,6 +57,7 @@ class JobRouter:
         """Returns what the handler returns, so a test can await an async one."""
         handler = self._handlers.get(job.type, self._fallback)
         if handler is None:
+            job._is_unhandled = True
             subject = "jobs without a type" if job.type is None else f"the job type {job.type!r}"
             raise LookupError(f"this worker has no handler for {subject}")
         return handler(job)

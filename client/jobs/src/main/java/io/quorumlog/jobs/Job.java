@@ -20,6 +20,9 @@ public final class Job {
     volatile boolean isCanceled;
     volatile boolean hasEnded;
 
+    /** Whether its type has no handler, or its payload could not be decoded. */
+    volatile boolean isUnhandled;
+
     /** This is kept here for {@link ScheduledJob}, because a further component would break record patterns. */
     volatile long skippedRuns;
 

@@ -56,6 +56,7 @@ public final class JobRouter implements JobHandler {
     public void handle(final Job job) throws Exception {
         final JobHandler handler = job.type().map(handlers::get).orElse(fallback.get());
         if (handler == null) {
+            job.isUnhandled = true;
             throw new IllegalStateException("this worker has no handler for " + describeType(job));
         }
         handler.handle(job);

@@ -23,7 +23,10 @@ public interface Middleware {
         next.run();
     }
 
-    /** Is called for each attempt. If it catches the handler's error and returns, the job is done, unless the run was canceled. */
+    /**
+     * Is called for each attempt. If it catches the handler's error and returns, the job is done. That excludes a {@link JobFailure}, a
+     * canceled run, an unknown type, and a payload that its {@link JobType} can't decode.
+     */
     default void run(final Job job, final Next next) throws Exception {
         next.run();
     }

@@ -67,6 +67,9 @@ final class MiddlewareChain {
         /** The latest error that a call of {@code next} has thrown. */
         private @Nullable Throwable error;
 
+        /** The latest outcome that was chosen, which middleware may replace, but not swallow. */
+        private @Nullable JobFailure chosen;
+
         Run(final Job job, final JobHandler handler) {
             this.job = job;
             this.handler = handler;
@@ -81,6 +84,9 @@ final class MiddlewareChain {
                 }
             } catch (Throwable thrown) {
                 error = thrown;
+                if (thrown instanceof JobFailure failure) {
+                    chosen = failure;
+                }
                 throw thrown;
             }
         }
@@ -100,8 +106,11 @@ final class MiddlewareChain {
                 });
                 guard.verify();
             }
+            if (chosen != null) {
+                throw chosen;
+            }
             // A job whose handler has not run, or was told to stop, is not done just because the error was caught.
-            if (error != null && (!hasCalledHandler || job.isCanceled())) {
+            if (error != null && (!hasCalledHandler || job.isUnhandled || job.isCanceled())) {
                 throw error instanceof Exception exception ? exception : new ExecutionException(error);
             }
             // The flag tells the worker that the handler has stopped early, and middleware may have cleared it.

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MiddlewareTest extends ScriptedTest {
@@ -139,6 +140,44 @@ class MiddlewareTest extends ScriptedTest {
     void catchingTheErrorOfAHandlerFinishesItsJob() {
         use(new OnRun(MiddlewareTest::swallow));
         assertEquals(List.of("XACK mail workers 1-0"), reportsOf(throwing(new IOException())));
+    }
+
+    static List<JobFailure> chosenOutcomes() {
+        final Duration delay = Duration.ofSeconds(5);
+        return List.of(JobFailure.postpone(delay), JobFailure.retryIn(delay, "later"), JobFailure.reject("never"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("chosenOutcomes")
+    void aChosenOutcomeKeepsItsEffectIfItIsCaught(final JobFailure chosen) {
+        use(new OnRun(MiddlewareTest::swallow));
+        reportsOf(throwing(chosen));
+        assertEquals(List.of(chosen.outcome()), outcomes);
+    }
+
+    @Test
+    void theOutcomeThatInnerMiddlewareChoosesKeepsItsEffectIfItIsCaught() {
+        use(new OnRun(MiddlewareTest::swallow), new OnRun(next -> {
+            swallow(next);
+            throw JobFailure.postpone(Duration.ZERO);
+        }));
+        reportsOf(throwing(JobFailure.reject("never")));
+        assertEquals(List.of(Outcome.POSTPONED), outcomes);
+    }
+
+    @Test
+    void aJobWithoutAHandlerFailsEvenIfTheErrorIsCaught() {
+        use(new OnRun(MiddlewareTest::swallow));
+        reportsOf(new JobRouter());
+        assertEquals(List.of(Outcome.FAILED), outcomes);
+    }
+
+    @Test
+    void anUndecodableJobFailsEvenIfTheErrorIsCaught() {
+        final JobType<Integer> type = JobType.of("number", JobCodec.of(Object::toString, Integer::parseInt));
+        use(new OnRun(MiddlewareTest::swallow));
+        reportsOf(type::payload);
+        assertEquals(List.of(Outcome.FAILED), outcomes);
     }
 
     @ParameterizedTest
