@@ -42,18 +42,24 @@ class FollowUpsTest(ScriptedTest):
         self.assertRegex(self.reports_of(self.follow_up)[2], "XNACK mail workers FAIL REASON .*too many")
 
     def test_thousand_waiting_jobs_stop_only_their_queue(self) -> None:
-        self.assertEqual(1000, self.runs_until_blocked("ada"))
+        self.assert_blocked_after(1000, "ada")
 
     def test_64_mebibytes_of_waiting_jobs_stop_only_their_queue(self) -> None:
-        self.assertEqual(64, self.runs_until_blocked("x" * 2**20))
+        self.assert_blocked_after(64, "x" * 2**20)
 
-    def runs_until_blocked(self, value: str) -> int:
+    def wait_for_runs(self, count: int) -> None:
+        until(lambda: self.runs >= count)
+
+    def assert_blocked_after(self, most: int, value: str) -> None:
         self.link.always("MULTI", FULL)
         self.link.always("XCLAIM", [f"{n}-0" for n in range(1000)])
         self.link.always("XREADGROUP .* STREAMS mail", lambda: delivery("mail", f"{self.runs}-0", value))
         self.jobs.worker(self.mail, self.jobs.queue("other")).start(self.follow_up)
+        # On a busy machine, all of the jobs together can outlast one wait.
+        for count in range(1, most + 1):
+            self.wait_for_runs(count)
         self.link.wait_for("XREADGROUP .* STREAMS other >$")
-        return self.runs
+        self.assertEqual(most, self.runs)
 
     def test_only_what_no_node_accepts_is_refused(self) -> None:
         many = Job.of(FIELDS)
