@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 interface Backend {
     void declare(String queue, QueueOptions options);
 
+    void declareNow(List<String> lazyQueues);
+
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
     List<String> add(List<NewJob> jobs, @Nullable String deduplicationId);
 

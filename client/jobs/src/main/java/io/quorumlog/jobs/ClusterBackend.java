@@ -36,6 +36,14 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
+    public void declareNow(final List<String> lazyQueues) {
+        jobs.link.retry(() -> {
+            jobs.setup.declareAllIfLazy(lazyQueues);
+            return true;
+        });
+    }
+
+    @Override
     public List<String> add(final List<NewJob> all, final @Nullable String deduplicationId) {
         final List<String> ids = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
         jobs.warnings.onAdded(all);

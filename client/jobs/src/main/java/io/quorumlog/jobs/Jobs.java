@@ -93,6 +93,14 @@ public final class Jobs implements AutoCloseable {
         return queue;
     }
 
+    /**
+     * Declares {@linkplain QueueOptions#lazy lazy} queues without waiting for their first use, and ignores any other names. The queues
+     * that exist already share two round trips.
+     */
+    public void declareNow(final List<String> lazyQueues) {
+        backend.declareNow(List.copyOf(lazyQueues));
+    }
+
     /** Opens a queue without creating or sending anything. */
     public JobQueue queue(final String name) {
         return new JobQueue(this, name, null);

@@ -202,8 +202,7 @@ final class QueueSetup {
         checkLevel();
         final List<List<Object>> ofGroups = new ArrayList<>();
         for (final String queue : queues) {
-            for (final String group :
-                    unless(JobsException.Kind.MISSING, () -> groups(queue)).orElse(List.of())) {
+            for (final String group : visibleGroups(queue)) {
                 ofGroups.add(List.of("XINFO", "CONFIG", queue, group));
                 if (undeclared.getOrDefault(queue, List.of()).stream().anyMatch(each -> each.containsKey("rate"))) {
                     ofGroups.add(List.of("XINFO", "WAITING", queue, group, "FULL"));
@@ -211,6 +210,15 @@ final class QueueSetup {
             }
         }
         reads.fetch(ofGroups);
+    }
+
+    private List<String> visibleGroups(final String queue) {
+        try {
+            return groups(queue);
+        } catch (JobsException e) {
+            // The step that needs the groups reads this reply again, and decides whether the error matters.
+            return List.of();
+        }
     }
 
     private Policy policy(final String queue, final @Nullable String namedGroup) {
@@ -245,6 +253,15 @@ final class QueueSetup {
             undeclared.remove(queue, declarations);
         }
         return declarations;
+    }
+
+    void declareAllIfLazy(final List<String> queues) {
+        try {
+            readAhead(queues.stream().filter(undeclared::containsKey).toList());
+            queues.forEach(this::declareIfLazy);
+        } finally {
+            reads.clear();
+        }
     }
 
     /** Creates what is missing, as far as the user may see that. */

@@ -48,6 +48,11 @@ final class Recorder implements Backend {
     }
 
     @Override
+    public void declareNow(final List<String> lazyQueues) {
+        ping();
+    }
+
+    @Override
     public synchronized List<String> add(final List<NewJob> jobs, final @Nullable String deduplicationId) {
         if (jobs.isEmpty()) {
             return List.of();

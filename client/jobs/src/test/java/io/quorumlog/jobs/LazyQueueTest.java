@@ -47,6 +47,25 @@ class LazyQueueTest extends ScriptedTest {
     }
 
     @Test
+    void existingQueuesShareTwoRoundTripsEvenIfTheUserMayOnlySendToOne() {
+        final List<String> queues = List.of("mail", "audit", "reports");
+        queues.forEach(queue -> jobs.declare(queue, QueueOptions.defaults().lazy()));
+        link.always("XINFO CONFIG \\w+:scheduled", List.of("replaceby", "job-key"));
+        link.always("XINFO GROUPS audit", new Reply.Failure("NOPERM no"));
+        jobs.declareNow(queues);
+        assertEquals(2, link.pipelines.get());
+    }
+
+    @Test
+    void declaringNowOutlastsAnOutageAndCreatesOnlyTheNamedLazyQueues() {
+        jobs.declare("mail", LAZY);
+        jobs.declare("audit", LAZY);
+        link.once("LEVEL", new Reply.Failure("NOLEADER none"));
+        jobs.declareNow(List.of("mail", "reports"));
+        assertLinesMatch(List.of("MULTI XGROUP CREATE mail .*"), link.requests("MULTI"));
+    }
+
+    @Test
     void aWorkerWaitsForTheClusterAndThenDeclares() {
         jobs.declare("mail", LAZY);
         link.always("LEVEL", new Reply.Failure("NOLEADER none"));

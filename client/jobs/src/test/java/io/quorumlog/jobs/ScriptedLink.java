@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -22,6 +23,8 @@ final class ScriptedLink extends Link {
     static final Reply LOST_REPLY = new Reply.Failure("UNCERTAIN no reply");
 
     private record Answer(Pattern request, Object reply, boolean isOnce) {}
+
+    final AtomicInteger pipelines = new AtomicInteger();
 
     private final Deque<Answer> script = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new ArrayList<>();
@@ -104,6 +107,7 @@ final class ScriptedLink extends Link {
 
     @Override
     List<Reply> pipeline(final List<List<Object>> commands) {
+        pipelines.incrementAndGet();
         return commands.stream().map(command -> encode(answer(text(command)))).toList();
     }
 

@@ -28,6 +28,9 @@ final class JobWorkers
                 ApplicationListener<ApplicationEvent>,
                 Ordered,
                 DisposableBean {
+    /** Each new queue takes a round trip, and a step that takes two seconds counts as an outage. */
+    private static final int QUEUES_PER_STEP = 10;
+
     private final ConfigurableApplicationContext context;
     private final Jobs jobs;
     private final JobListeners listeners;
@@ -74,7 +77,7 @@ final class JobWorkers
         }
         // Connecting is a step of its own, so that a slow handshake does not shorten the time for the first queue.
         setup.add(jobs::ping);
-        queues.forEach(queue -> setup.add(() -> jobs.declare(queue, properties.optionsOf(queue))));
+        addDeclarations(List.copyOf(queues));
         properties.recurring().forEach((key, job) -> setup.add(() -> repeat(key, job)));
         setup.add(this::onDeclared);
         // Without a web server, only the workers keep the JVM running, and they have yet to start.
@@ -89,6 +92,13 @@ final class JobWorkers
 
     private JobQueue declareLazily(final String queue) {
         return jobs.declare(queue, properties.optionsOf(queue).lazy());
+    }
+
+    private void addDeclarations(final List<String> queues) {
+        for (int first = 0; first < queues.size(); first += QUEUES_PER_STEP) {
+            final List<String> batch = queues.subList(first, Math.min(queues.size(), first + QUEUES_PER_STEP));
+            setup.add(() -> jobs.declareNow(batch));
+        }
     }
 
     private void repeat(final String key, final QuorumLogProperties.Recurring job) {

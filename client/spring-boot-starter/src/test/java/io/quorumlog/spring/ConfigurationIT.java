@@ -171,4 +171,16 @@ class ConfigurationIT extends Applications {
                                 .count())
                         .toList()));
     }
+
+    @Test
+    void theStartDeclaresEachOfManyQueues() {
+        final String[] properties = new String[11];
+        for (int i = 0; i < properties.length; i++) {
+            properties[i] = "quorumlog.queues.${q}-" + i + ".attempts=3";
+        }
+        start(Automatic.class, properties);
+        for (int i = 0; i < properties.length; i++) {
+            assertHas(command("XINFO", "CONFIG", queue + "-" + i, "workers"), "maxdeliver 3");
+        }
+    }
 }
