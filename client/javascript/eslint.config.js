@@ -9,7 +9,7 @@ const nestedAssignment = {
 
 module.exports = [
     js.configs.recommended,
-    {languageOptions: {sourceType: 'commonjs'}, rules: {strict: 'error'}},
+    {files: ['**/*.js'], languageOptions: {sourceType: 'commonjs'}, rules: {strict: 'error'}},
     // The type checker finds undefined names.
     {rules: {'no-undef': 'off', 'no-var': 'error', 'prefer-const': 'error', eqeqeq: 'error', 'no-shadow': 'error'}},
     {rules: {'no-restricted-syntax': ['error', nestedAssignment]}},

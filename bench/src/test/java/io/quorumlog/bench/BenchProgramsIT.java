@@ -47,6 +47,16 @@ final class BenchProgramsIT extends BenchScript {
     }
 
     @Test
+    void librariesAreComparedAndTheirPausesMeasured() {
+        final Outcome outcome = run("libraries", "--rows=work-16-5ms,silent", "--rounds=1", "--warm-up=0");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output().matches("(?s).*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"), outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
     void clientsAreComparedWithWritersAndRedis(@TempDir final Path programs) throws IOException {
         assumeTrue(Files.isExecutable(REDIS), "Redis is not installed");
         final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);

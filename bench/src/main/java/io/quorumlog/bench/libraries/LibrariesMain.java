@@ -1,0 +1,194 @@
+package io.quorumlog.bench.libraries;
+
+import io.quorumlog.bench.ClusterContender;
+import io.quorumlog.bench.Contender;
+import io.quorumlog.bench.Experiment;
+import io.quorumlog.bench.ExperimentOptions;
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.Statistics;
+import io.quorumlog.bench.cluster.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code scripts/bench libraries}. */
+@Command(
+        name = "scripts/bench libraries",
+        description = {
+            "Measures the JavaScript library beside BullMQ, Celery on both brokers, and each library's pause after a killed"
+                    + " and a silent leader. A turn has a fixed number of jobs, so --seconds affects only the warm-up.",
+            "It needs the programs of .ci/install. Another clone runs its own libraries, and needs npm ci in client/javascript."
+        },
+        sortOptions = false)
+public final class LibrariesMain implements Callable<Integer> {
+    private static final Path ROOT = LocalCluster.root();
+    private static final Path TOOLS = ROOT.resolve("target/libraries");
+    private static final List<String> JAVASCRIPT_ROWS =
+            List.of("send-1", "send-16", "send-1000", "send-all", "work-1", "work-16", "work-100", "work-16-5ms");
+    private static final List<String> ROWS = Stream.concat(
+                    JAVASCRIPT_ROWS.stream(), Stream.of("celery", "python", "killed", "silent"))
+            .toList();
+
+    @Mixin
+    private final ExperimentOptions options = new ExperimentOptions(
+            ROWS, 5, 1, TOOLS.resolve("redis8/bin/redis-server").toString());
+
+    // Each list starts with this build, and ends with Redis.
+    private final List<LoadProgram> javaScript = new ArrayList<>();
+    private final List<LoadProgram> python = new ArrayList<>();
+    private int clusters;
+
+    public static void main(final String[] arguments) {
+        System.exit(Program.run("libraries", new LibrariesMain(), arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!Files.exists(TOOLS.resolve("nodejs")) || !Files.exists(TOOLS.resolve("python"))) {
+            throw new IOException("Node.js or Python is missing in " + TOOLS + "; run .ci/install");
+        }
+        try (options) {
+            final List<Contender> systems = options.launch(ROWS);
+            for (final Contender system : systems) {
+                startPrograms(system);
+            }
+            for (final String row : JAVASCRIPT_ROWS) {
+                measureRates(row, javaScript, "jobs");
+            }
+            measureRates("celery", python, "sends", "runs");
+            measureRates("python", python.subList(0, clusters), "sends", "runs");
+            final LocalCluster cluster = ((ClusterContender) systems.get(0)).cluster();
+            measurePauses("killed", cluster);
+            measurePauses("silent", cluster);
+            return 0;
+        } finally {
+            javaScript.forEach(LoadProgram::close);
+            python.forEach(LoadProgram::close);
+        }
+    }
+
+    private static String servers(final LocalCluster cluster) {
+        return cluster.addresses().stream()
+                .map(address -> "127.0.0.1:" + address.getPort())
+                .collect(Collectors.joining(","));
+    }
+
+    private void startPrograms(final Contender system) throws IOException {
+        String broker = "redis://127.0.0.1:" + system.prepare().address().getPort();
+        Path clone = ROOT;
+        final ProcessBuilder node =
+                new ProcessBuilder(TOOLS + "/nodejs/bin/node", ROOT + "/client/javascript/bench/loads.mjs");
+        if (system instanceof ClusterContender nodes) {
+            broker = servers(nodes.cluster());
+            clone = clusters == 0 ? ROOT : Path.of(nodes.name());
+            clusters++;
+            node.command().addAll(List.of(broker, clone.toString()));
+            javaScript.add(new LoadProgram(system.name(), node));
+        } else {
+            node.command().add(broker);
+            javaScript.add(new LoadProgram("BullMQ", node));
+        }
+        final ProcessBuilder interpreter =
+                new ProcessBuilder(TOOLS + "/python/bin/python", ROOT + "/client/python/bench/loads.py");
+        interpreter.environment().put("BROKER", broker);
+        interpreter.environment().put("PYTHONPATH", clone + "/client/python/src");
+        interpreter.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+        python.add(new LoadProgram(system.name(), interpreter));
+    }
+
+    private void measureRates(final String row, final List<LoadProgram> programs, final String... columns)
+            throws IOException, InterruptedException {
+        if (!options.hasRow(row)) {
+            return;
+        }
+        options.run(programs.stream()
+                .<Experiment.Turn>map(program -> (turnNs, isCounted) -> {
+                    program.send(row);
+                    program.receive(isCounted);
+                })
+                .toList());
+        for (int column = 0; column < columns.length; column++) {
+            System.out.println(row + ", " + columns[column] + " per second");
+            final List<Double> own = programs.get(0).figures(column);
+            System.out.printf("  %-14s %s%n", programs.get(0).name, summary("%,.0f", own));
+            for (final LoadProgram other : programs.subList(1, programs.size())) {
+                final List<Double> rates = other.figures(column);
+                System.out.printf(
+                        "  %-14s %s; quorumlog reaches %s%n",
+                        other.name, summary("%,.0f", rates), Statistics.ratio(own, rates));
+            }
+        }
+        programs.forEach(LoadProgram::reset);
+    }
+
+    private static String summary(final String format, final List<Double> values) {
+        return Statistics.summary(format, values.stream().mapToDouble(Double::doubleValue));
+    }
+
+    private void measurePauses(final String row, final LocalCluster cluster) throws IOException, InterruptedException {
+        if (!options.hasRow(row)) {
+            return;
+        }
+        final ProcessBuilder jvm = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-cp",
+                System.getProperty("java.class.path"),
+                JavaLoads.class.getName(),
+                servers(cluster));
+        try (LoadProgram java = new LoadProgram("Java", jvm)) {
+            final List<LoadProgram> programs = List.of(java, python.get(0), javaScript.get(0));
+            final Experiment.Turn turn =
+                    (turnNs, isCounted) -> loseLeader(cluster, row.equals("silent"), programs, isCounted);
+            options.run(List.of(turn));
+            System.out.println("The longest pause after a " + row + " leader, in seconds");
+            printPauses("Java", java);
+            printPauses("Python", python.get(0));
+            printPauses("JavaScript", javaScript.get(0));
+            programs.forEach(LoadProgram::reset);
+        }
+    }
+
+    private static void printPauses(final String language, final LoadProgram program) {
+        System.out.printf(
+                "  %-14s producer %s, worker %s%n",
+                language, summary("%.2f", program.figures(0)), summary("%.2f", program.figures(1)));
+    }
+
+    private static void loseLeader(
+            final LocalCluster cluster,
+            final boolean isSilent,
+            final List<LoadProgram> programs,
+            final boolean isCounted)
+            throws IOException, InterruptedException {
+        final int leader = cluster.awaitLeader();
+        for (final LoadProgram program : programs) {
+            program.send("pause");
+            program.receive(false);
+        }
+        Thread.sleep(1000);
+        if (isSilent) {
+            cluster.pause(leader);
+        } else {
+            cluster.kill(leader);
+        }
+        Thread.sleep(2000);
+        for (final LoadProgram program : programs) {
+            program.send("stop");
+        }
+        for (final LoadProgram program : programs) {
+            program.receive(isCounted);
+        }
+        if (isSilent) {
+            cluster.resume(leader);
+        } else {
+            cluster.restart(leader);
+        }
+    }
+}

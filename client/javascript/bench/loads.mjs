@@ -1,0 +1,146 @@
+// The JavaScript part of scripts/bench libraries. It reads a row's name per line, and prints that row's figures.
+// Usage: node loads.mjs SERVERS CLONE, or node loads.mjs redis://HOST:PORT for BullMQ.
+
+import {randomUUID} from 'node:crypto';
+import {createInterface} from 'node:readline';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {pathToFileURL} from 'node:url';
+
+/**
+ * @typedef {object} Queue
+ * @property {(n: number) => Promise<unknown>} send
+ * @property {(all: number[]) => Promise<unknown>} sendAll
+ * @property {(slots: number, handler: (n: number) => Promise<void>) => Promise<{close(): Promise<void>}>} work
+ * @property {() => Promise<void>} close
+ */
+
+const [servers, clone] = process.argv.slice(2);
+const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
+
+/** @param {number} n */
+const payload = n => ({n, text: 'x'.repeat(230)});
+
+/** @param {string} name @returns {Promise<Queue>} */
+async function openQuorumLog(name) {
+    /** @type {typeof import('../api.js')} */
+    const {asJson, Jobs} = await import(pathToFileURL(`${clone}/client/javascript/src/index.js`).href);
+    const jobs = new Jobs({servers});
+    const queue = await jobs.declare(name);
+    return {
+        send: n => queue.send(asJson(payload(n))),
+        sendAll: all => queue.sendAll(all.map(n => asJson(payload(n)))),
+        work: (concurrency, handler) =>
+            jobs.worker(queue, {concurrency}).start(job => handler(/** @type {{n: number}} */ (job.json()).n)),
+        close: () => jobs.close(),
+    };
+}
+
+/** @param {string} name @returns {Promise<Queue>} */
+async function openBullMq(name) {
+    const bullMq = await import('bullmq');
+    const {hostname, port} = new URL(servers);
+    const connection = {host: hostname, port: Number(port)};
+    const queue = new bullMq.Queue(name, {connection, defaultJobOptions: {removeOnComplete: true, attempts: 5}});
+    await queue.waitUntilReady();
+    return {
+        send: n => queue.add('job', payload(n)),
+        sendAll: all => queue.addBulk(all.map(n => ({name: 'job', data: payload(n)}))),
+        work: async (concurrency, handler) =>
+            new bullMq.Worker(name, job => handler(job.data.n), {connection, concurrency}),
+        close: () => queue.close(),
+    };
+}
+
+/** @param {number} count @param {number} start */
+const perSecond = (count, start) => (count * 1000) / (performance.now() - start);
+
+/** @param {Queue} queue @param {number} count */
+async function sendAll(queue, count) {
+    const start = performance.now();
+    for (let from = 0; from < count; from += 1000) {
+        await queue.sendAll(Array.from({length: Math.min(1000, count - from)}, (_, i) => from + i));
+    }
+    return perSecond(count, start);
+}
+
+/** @param {Queue} queue @param {number} count @param {number} callers */
+async function send(queue, count, callers) {
+    const start = performance.now();
+    const caller = async () => {
+        for (let n = 0; n < count / callers; n++) {
+            await queue.send(n);
+        }
+    };
+    await Promise.all(Array.from({length: callers}, caller));
+    return perSecond(count, start);
+}
+
+/** @param {Queue} queue @param {number} count @param {number} concurrency */
+async function work(queue, count, concurrency, handlerMs = 0) {
+    await sendAll(queue, count);
+    const seen = new Set();
+    const {promise, resolve} = Promise.withResolvers();
+    const start = performance.now();
+    const worker = await queue.work(concurrency, async n => {
+        if (handlerMs) {
+            await sleep(handlerMs);
+        }
+        seen.add(n);
+        if (seen.size === count) {
+            resolve(perSecond(count, start));
+        }
+    });
+    const rate = await promise;
+    await worker.close();
+    return rate;
+}
+
+/** @param {number[]} times */
+const longestGap = times => Math.max(...times.slice(1).map((time, i) => time - times[i])) / 1000;
+
+/**
+ * Sends until the next line, and returns the longest pause of the producer and of a worker with its own client.
+ * @param {Queue} queue
+ * @param {string} name
+ */
+async function pause(queue, name) {
+    const other = await openQuorumLog(name);
+    const [sent, ran] = [[performance.now()], [performance.now()]];
+    await other.work(4, async () => void ran.push(performance.now()));
+    console.log(0);
+    let isOver = false;
+    void lines.next().then(() => {
+        isOver = true;
+    });
+    while (!isOver) {
+        await queue.send(0);
+        sent.push(performance.now());
+        await sleep(10);
+    }
+    while (ran.length < sent.length) {
+        await sleep(10);
+    }
+    await other.close();
+    return `${longestGap(sent)} ${longestGap(ran)}`;
+}
+
+/** @type {Record<string, (queue: Queue, name: string) => Promise<unknown>>} */
+const rows = {
+    'send-1': queue => send(queue, 1500, 1),
+    'send-16': queue => send(queue, 8000, 16),
+    'send-1000': queue => send(queue, 20_000, 1000),
+    'send-all': queue => sendAll(queue, 30_000),
+    'work-1': queue => work(queue, 1200, 1),
+    'work-16': queue => work(queue, 10_000, 16),
+    'work-100': queue => work(queue, 25_000, 100),
+    'work-16-5ms': queue => work(queue, 3000, 16, 5),
+    pause,
+};
+
+for await (const row of lines) {
+    const name = randomUUID();
+    const queue = await (clone ? openQuorumLog(name) : openBullMq(name));
+    const figures = await rows[row](queue, name);
+    await queue.close();
+    console.log(String(figures));
+}
