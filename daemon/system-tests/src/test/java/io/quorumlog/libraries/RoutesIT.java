@@ -1,5 +1,6 @@
 package io.quorumlog.libraries;
 
+import org.junit.jupiter.api.Order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,7 @@ final class RoutesIT extends Scenarios {
     private final int firstHttpPort = FreePorts.nextRun(3);
     private final int firstUnusedPort = FreePorts.nextRun(3);
 
+    @Order(1) // It must close after the programs, whose output is in its directory.
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3) {
         @Override
