@@ -97,6 +97,24 @@ class JobGuideIT {
         }
     }
 
+    @Test
+    void aFloodPutsNineJobsAheadOfAnotherTenantUntilTheCountsAreCleared() throws IOException {
+        final JobApplication language = JobApplication.PYTHON;
+        final String recipe = blocks(language, Files.readString(Version.ROOT.resolve("docs/develop/tenants.md")));
+        final String lines = preamble(language) + "jobs = Jobs()\n" + recipe + """
+                for _ in range(2):
+                    for _ in range(120):
+                        imports.send("flood", {"n": 1})
+                    imports.send("quiet", {"n": 1})
+                    print([queue.counts().ready for queue in imports.queues])
+                    imports.cleared_at -= 601
+                """;
+        final JobApplication.Built script = language.buildLines(cluster.directory(), lines);
+        try (RunningProgram program = script.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            assertEquals(List.of("[10, 90, 21, 0, 0]", "[20, 180, 42, 0, 0]"), program.awaitEnd());
+        }
+    }
+
     private static String page() throws IOException {
         return Files.readString(Version.ROOT.resolve("docs/develop/jobs.md"));
     }
