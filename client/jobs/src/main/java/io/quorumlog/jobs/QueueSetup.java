@@ -26,7 +26,7 @@ final class QueueSetup {
     private static final long DEFAULT_BACKOFF_MS = 600_000;
 
     /** What a producer must know of a stream. */
-    record Settings(Duration idmpDuration, long idmpMaxSize, long readNs) {}
+    record Settings(Duration idmpDuration, long idmpMaxSize, boolean isSchedule, long readNs) {}
 
     /** What a worker must know of a group. {@code isLimited} stands for ORDERBY or MAXPENDING. */
     record Policy(String queue, String group, long timeoutMs, long backoffMs, boolean isLimited) {
@@ -83,6 +83,7 @@ final class QueueSetup {
         final Settings settings = new Settings(
                 Duration.ofSeconds(Replies.number(config.get("idmp-duration"))),
                 Replies.number(config.get("idmp-maxsize")),
+                Stream.of("schedule-field", "replaceby").anyMatch(name -> !Replies.text(config.get(name)).isEmpty()),
                 System.nanoTime());
         known.put(stream, settings);
         return settings;

@@ -1,0 +1,103 @@
+package io.quorumlog.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+
+/** Inspects and repairs an {@link Outbox}. It is thread-safe, and throws a {@link JobsException} also for the database's errors. */
+public final class OutboxAdmin {
+    private final DataSource source;
+
+    /** Its calls commit at once, so the source must not hand out the connection of an open transaction. */
+    public OutboxAdmin(final DataSource source) {
+        this.source = Objects.requireNonNull(source, "source");
+    }
+
+    /** Returns the SQL that creates the tables. */
+    public static String schema() {
+        try (InputStream in = Objects.requireNonNull(OutboxAdmin.class.getResourceAsStream("outbox.sql"))) {
+            return new String(in.readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Asks only the database, so it also notices that no relay is running. */
+    public OutboxStatus status() {
+        try (OutboxDatabase database = new OutboxDatabase(source)) {
+            return database.query(OutboxStatus.QUERY, OutboxStatus::new);
+        }
+    }
+
+    /** Lets the relays try all failed rows again, and returns their number. A row with a key may undo a later cancellation. */
+    public int retry() {
+        try (OutboxDatabase database = new OutboxDatabase(source)) {
+            new OutboxTables(database).position();
+            return database.update("UPDATE quorumlog_outbox SET error = NULL WHERE error IS NOT NULL");
+        }
+    }
+
+    /**
+     * Lets the relays continue although receipts or the position are missing. A row whose receipt is gone is sent again.
+     *
+     * @param confirmation is asked before anything changes
+     * @return false if the confirmation was declined
+     * @throws JobsException if the receipts are intact
+     */
+    public boolean resume(final Jobs jobs, final BooleanSupplier confirmation) {
+        final OutboxReceipts receipts = new OutboxReceipts(jobs.link);
+        try (OutboxDatabase database = new OutboxDatabase(source)) {
+            final OutboxTables tables = new OutboxTables(database);
+            final Optional<OutboxPosition> position = tables.findPosition();
+            if (position.isPresent() && jobs.link.retry(() -> isIntact(receipts, position.get()))) {
+                throw new JobsException("nothing was changed: the receipts are intact, so relays need no help");
+            }
+            if (!confirmation.getAsBoolean()) {
+                return false;
+            }
+            if (position.isPresent()) {
+                final OutboxPosition newest = deleteSentRows(receipts, tables, position.get().stream());
+                tables.complete(position.get(), newest, List.of());
+            } else {
+                // The stream's name was lost with the position. The receipts of other databases match no row.
+                receipts.streams().forEach(stream -> deleteSentRows(receipts, tables, stream));
+                database.update("INSERT INTO quorumlog_outbox_position DEFAULT VALUES ON CONFLICT DO NOTHING");
+            }
+            database.update("UPDATE quorumlog_outbox_position SET problem = NULL");
+            return true;
+        }
+    }
+
+    private static boolean isIntact(final OutboxReceipts receipts, final OutboxPosition start) {
+        OutboxPosition position = start;
+        while (!receipts.lastId(start.stream()).equals(position.id())) {
+            final OutboxReceipts.Page page = receipts.pageAfter(position);
+            if (!page.isChained() || page.end().equals(position)) {
+                return false;
+            }
+            position = page.end();
+        }
+        return true;
+    }
+
+    /** Returns a position up to which no receipt names a remaining row. */
+    private static OutboxPosition deleteSentRows(
+            final OutboxReceipts receipts, final OutboxTables tables, final String stream) {
+        final String lastId = receipts.lastId(stream);
+        OutboxPosition position = new OutboxPosition(stream, OutboxPosition.START, 0);
+        OutboxReceipts.Page page;
+        do {
+            page = receipts.pageAfter(position);
+            tables.delete(page.uids());
+            position = page.end();
+        } while (page.isFull());
+        return new OutboxPosition(stream, lastId, position.totalBytes());
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorumlog.jobs;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Runs statements that commit at once, so that a frozen relay holds no lock. Not thread-safe. */
+final class OutboxDatabase implements AutoCloseable {
+    private static final int STATEMENT_TIMEOUT_SECONDS = 30;
+
+    /** This ends the wait for a server that can't even cancel the statement. */
+    private static final int NETWORK_TIMEOUT_MS = 40_000;
+
+    private static final String UNDEFINED_TABLE = "42P01";
+
+    /** Drivers and pools quote their URL, and nothing marks where a password in it ends. */
+    private static final Pattern SECRET = Pattern.compile("(?is)(jdbc:|postgres(ql)?://|(password|pwd)\\s*=).*");
+
+    @FunctionalInterface
+    interface SqlFunction<A, R> {
+        R apply(A argument) throws SQLException;
+    }
+
+    private final DataSource source;
+    private @Nullable Connection connection;
+
+    OutboxDatabase(final DataSource source) {
+        this.source = source;
+    }
+
+    static void requirePostgres(final Connection connection) throws SQLException {
+        final String product = connection.getMetaData().getDatabaseProductName();
+        if (!product.equals("PostgreSQL")) {
+            throw new IllegalArgumentException("the outbox needs PostgreSQL, but the database is " + product
+                    + "; with other databases, send jobs after the commit");
+        }
+    }
+
+    /** Reads an array of pairs. */
+    static Map<String, String> pairs(final ResultSet result, final String column) throws SQLException {
+        final Map<String, String> pairs = new LinkedHashMap<>();
+        for (final Object element : (Object[]) result.getArray(column).getArray()) {
+            final String[] pair = (String[]) element;
+            pairs.put(pair[0], pair[1]);
+        }
+        return pairs;
+    }
+
+    <T> T query(final String sql, final SqlFunction<ResultSet, T> reader, final @Nullable Object... parameters) {
+        return run(sql, statement -> reader.apply(statement.executeQuery()), parameters);
+    }
+
+    int update(final String sql, final @Nullable Object... parameters) {
+        return run(sql, PreparedStatement::executeUpdate, parameters);
+    }
+
+    private <T> T run(
+            final String sql, final SqlFunction<PreparedStatement, T> action, final @Nullable Object[] parameters) {
+        boolean keepsConnection = false;
+        try {
+            final Connection current = connect();
+            final T result = execute(current, sql, action, parameters);
+            // A pool gets its connection back, because the relay may next wait for the cluster.
+            keepsConnection = current.getClass().getName().equals("org.postgresql.jdbc.PgConnection");
+            return result;
+        } catch (SQLException e) {
+            throw withoutSecrets(e);
+        } finally {
+            if (!keepsConnection) {
+                close();
+            }
+        }
+    }
+
+    private Connection connect() throws SQLException {
+        if (connection == null) {
+            try {
+                connection = source.getConnection();
+            } catch (RuntimeException e) {
+                throw new SQLException(e);
+            }
+            requirePostgres(connection);
+        }
+        return connection;
+    }
+
+    private static <T> T execute(
+            final Connection connection,
+            final String sql,
+            final SqlFunction<PreparedStatement, T> action,
+            final @Nullable Object[] parameters)
+            throws SQLException {
+        final boolean hadAutoCommit = connection.getAutoCommit();
+        final int oldTimeoutMs = connection.getNetworkTimeout();
+        connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
+        connection.setAutoCommit(true);
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            disableServerPreparation(statement);
+            statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            return action.apply(statement);
+        } finally {
+            // Not every pool resets a connection before the application gets it.
+            if (!connection.isClosed()) {
+                connection.setAutoCommit(hadAutoCommit);
+                connection.setNetworkTimeout(Runnable::run, oldTimeoutMs);
+            }
+        }
+    }
+
+    /** A cached plan for the empty table would read all of a backlog for each batch. The driver is no dependency, hence the reflection. */
+    private static void disableServerPreparation(final PreparedStatement statement) throws SQLException {
+        try {
+            final Class<?> type = Class.forName("org.postgresql.PGStatement");
+            if (statement.isWrapperFor(type)) {
+                type.getMethod("setPrepareThreshold", int.class).invoke(statement.unwrap(type), 0);
+            }
+        } catch (ReflectiveOperationException e) {
+            // Another driver is in use, which can only cost speed.
+        }
+    }
+
+    /** The result has no cause, because a logger would print that too. */
+    private static JobsException withoutSecrets(final SQLException error) {
+        final String message = String.valueOf(error.getMessage());
+        final String firstLine = message.lines().findFirst().orElse("");
+        final String text = "the database reports: " + SECRET.matcher(firstLine).replaceFirst("***");
+        if (UNDEFINED_TABLE.equals(error.getSQLState())) {
+            return new JobsException(
+                    JobsException.Kind.MISSING, text + "; create the tables with the SQL from: outbox schema");
+        }
+        return new JobsException(JobsException.Kind.UNAVAILABLE, text);
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (connection != null) {
+                connection.close();
+            }
+        } catch (SQLException e) {
+            // The connection is broken, and has no open transaction.
+        } finally {
+            connection = null;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorumlog.jobs;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * A row that waits in the outbox.
+ *
+ * @param uid unlike the ID, it is not used again after a restore of the database
+ */
+record OutboxRow(long id, UUID uid, NewJob job, boolean isCancellation) {
+    List<Object> command() {
+        return isCancellation ? List.of("XCANCEL", job.stream(), Objects.requireNonNull(job.key())) : job.command();
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorumlog.jobs;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The relay's statements. No snapshot of the tables has a row that a receipt up to its position names. */
+final class OutboxTables {
+    static final String NO_POSITION =
+            "quorumlog_outbox_position has no row, so it is unknown which jobs were sent; run: outbox resume";
+
+    /** Always one row, for {@link #positionOf}. */
+    static final String STATE = """
+            (SELECT row_security_active('quorumlog_outbox')
+                 OR row_security_active('quorumlog_outbox_position') AS hides_rows) security
+            LEFT JOIN (SELECT * FROM quorumlog_outbox_position LIMIT 1) state ON true
+            """;
+
+    private static final int VERSION = 1;
+
+    /** The position and the rows must come from one snapshot. A batch fits the transaction of a node with little memory. */
+    private static final String READ = """
+            WITH first_rows AS (
+              SELECT o.* FROM quorumlog_outbox o,
+                LATERAL (SELECT CASE WHEN run_at IS NULL AND job_key IS NULL THEN queue
+                                     ELSE queue || ':scheduled' END AS stream) target
+              WHERE <condition> ORDER BY id LIMIT ?),
+            batch AS (
+              SELECT id, uid, queue, fields, run_at, job_key, cancel, row_number() OVER in_order AS number,
+                sum(coalesce(bytes, 0) + octet_length(concat(queue, job_key)) + 100) OVER in_order AS batch_bytes
+              FROM first_rows WINDOW in_order AS (ORDER BY id))
+            SELECT hides_rows, version, receipts, position, total_bytes, id, uid, queue, job_key, cancel,
+              run_at IS NOT NULL AS has_time,
+              ceil(extract(epoch FROM greatest(run_at, 'epoch')) * 1000)::bigint AS time_ms,
+              ARRAY(SELECT ARRAY[key, value] FROM jsonb_each_text(fields) WHERE value IS NOT NULL) AS fields
+            FROM <state> LEFT JOIN batch ON number = 1 OR batch_bytes <= 200000
+            ORDER BY id
+            """.replace("<state>", STATE);
+
+    /** With CASE, the planner expects many matches whatever its statistics say, and so reads in the order of the index. */
+    private static final String READ_SENDABLE = READ.replace("<condition>", """
+            CASE WHEN error IS NOT NULL THEN false
+                 WHEN stream <> ALL (?::text[]) THEN true
+                 WHEN NOT cancel OR stream = ANY (?::text[]) THEN false
+                 ELSE NOT EXISTS (SELECT FROM quorumlog_outbox earlier
+                                  WHERE earlier.queue = o.queue AND earlier.job_key = o.job_key
+                                    AND earlier.id < o.id AND earlier.error IS NULL) END
+            """);
+
+    private static final String READ_STREAM =
+            READ.replace("<condition>", "CASE WHEN error IS NOT NULL THEN false ELSE stream = ? END");
+
+    private static final String MOVE = """
+            UPDATE quorumlog_outbox_position SET position = ?, total_bytes = ?
+            WHERE receipts = ? AND position = ? AND NOT row_security_active('quorumlog_outbox')
+              AND NOT EXISTS (SELECT FROM quorumlog_outbox WHERE uid = ANY (?::uuid[]))
+            """;
+
+    private static final String REPORT = """
+            UPDATE quorumlog_outbox_position SET relay_seen_at = now(), problem = ?, held = jsonb_object(?::text[], ?::text[])
+            WHERE version = ?
+            """;
+
+    record Batch(OutboxPosition position, List<OutboxRow> rows) {
+        List<UUID> uids() {
+            return rows.stream().map(OutboxRow::uid).toList();
+        }
+    }
+
+    private final OutboxDatabase database;
+
+    OutboxTables(final OutboxDatabase database) {
+        this.database = database;
+    }
+
+    /** Throws if the tables can't be trusted. */
+    static Optional<OutboxPosition> positionOf(final ResultSet state) throws SQLException {
+        if (state.getBoolean("hides_rows")) {
+            throw new JobsException("row-level security can hide rows of the outbox from this database user;"
+                    + " disable it on both tables, or give the user BYPASSRLS");
+        }
+        final String stream = state.getString("receipts");
+        if (stream == null) {
+            return Optional.empty();
+        }
+        if (state.getInt("version") != VERSION) {
+            throw new JobsException("the outbox's tables have format " + state.getInt("version")
+                    + ", but this version of quorumlog supports only format " + VERSION + "; upgrade it");
+        }
+        return Optional.of(new OutboxPosition(stream, state.getString("position"), state.getLong("total_bytes")));
+    }
+
+    Optional<OutboxPosition> findPosition() {
+        return database.query("SELECT * FROM " + STATE, state -> {
+            state.next();
+            return positionOf(state);
+        });
+    }
+
+    OutboxPosition position() {
+        return findPosition().orElseThrow(() -> new JobsException(NO_POSITION));
+    }
+
+    /** A cancellation passes the held rows of other keys, because it may free the room that they wait for. */
+    Batch readSendable(final OutboxHolds holds, final int maxRows) {
+        final Object held = array(holds.streams());
+        final Object refusingCancellations = array(holds.streamsRefusingCancellations());
+        return database.query(READ_SENDABLE, OutboxTables::batchOf, held, refusingCancellations, maxRows);
+    }
+
+    Batch readFirstOf(final String stream) {
+        return database.query(READ_STREAM, OutboxTables::batchOf, stream, 1);
+    }
+
+    private static Batch batchOf(final ResultSet result) throws SQLException {
+        result.next();
+        final OutboxPosition position = positionOf(result).orElseThrow(() -> new JobsException(NO_POSITION));
+        final List<OutboxRow> rows = new ArrayList<>();
+        for (boolean hasRow = result.getString("uid") != null; hasRow; hasRow = result.next()) {
+            rows.add(rowOf(result));
+        }
+        return new Batch(position, rows);
+    }
+
+    private static OutboxRow rowOf(final ResultSet row) throws SQLException {
+        final Map<String, byte[]> fields = Fields.encode(OutboxDatabase.pairs(row, "fields"));
+        final NewJob job = new NewJob(row.getString("queue"), fields, timeOf(row), row.getString("job_key"));
+        return new OutboxRow(row.getLong("id"), UUID.fromString(row.getString("uid")), job, row.getBoolean("cancel"));
+    }
+
+    private static @Nullable String timeOf(final ResultSet row) throws SQLException {
+        if (row.getBoolean("has_time")) {
+            return Fields.time(Instant.ofEpochMilli(row.getLong("time_ms")));
+        }
+        return row.getString("job_key") == null ? null : Fields.time(Duration.ZERO);
+    }
+
+    /** Deletes the rows of the receipts between two positions, and then moves the position, unless another relay has done so. */
+    void complete(final OutboxPosition from, final OutboxPosition to, final List<UUID> uids) {
+        delete(uids);
+        final int moved = database.update(MOVE, to.id(), to.totalBytes(), from.stream(), from.id(), array(uids));
+        if (moved == 0 && position().equals(from)) {
+            throw new JobsException("the database has ignored the deletion of sent rows, or the new position;"
+                    + " remove any trigger or rule from the outbox's tables");
+        }
+    }
+
+    void delete(final List<UUID> uids) {
+        database.update("DELETE FROM quorumlog_outbox WHERE uid = ANY (?::uuid[])", array(uids));
+    }
+
+    void fail(final OutboxRow row, final String reason) {
+        database.update("UPDATE quorumlog_outbox SET error = ? WHERE uid = ?", reason, row.uid());
+    }
+
+    void report(final @Nullable String problem, final Map<String, String> held) {
+        database.update(REPORT, problem, array(held.keySet()), array(held.values()), VERSION);
+    }
+
+    private static Object array(final Collection<?> values) {
+        return values.stream().map(Object::toString).toArray(String[]::new);
+    }
+}
