@@ -35,6 +35,7 @@ RUN chmod 755 programs/*
 FROM build AS build-console
 COPY client/src/main client/src/main
 COPY client/processes/src/main client/processes/src/main
+COPY client/jobs/src/main client/jobs/src/main
 COPY client/cli/src/main client/cli/src/main
 RUN mvn -B -q package -Dmaven.test.skip=true -pl client/cli -am && touch client/cli/target/loaded-classes.txt
 

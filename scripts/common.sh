@@ -168,9 +168,10 @@ is_jar_stale() {
     module=${1%/target/*}
     library=$module
     helpers=$module
-    [ "$1" != "$client_jar" ] || library=$root/client helpers=$root/client/processes
-    [ "$1" != "$bench_jar" ] || library=$root/client helpers=$root/client/jobs
-    is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main" "$helpers/src/main"
+    job_library=$module
+    [ "$1" != "$client_jar" ] || library=$root/client job_library=$root/client/jobs helpers=$root/client/processes
+    [ "$1" != "$bench_jar" ] || library=$root/client job_library=$root/client/jobs
+    is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main" "$helpers/src/main" "$job_library/src/main"
 }
 
 # Builds if one of these has not been built since a source of it changed. What can't be built anew is taken as it is.

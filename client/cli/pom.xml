@@ -32,6 +32,14 @@
       <artifactId>quorumlog-processes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>

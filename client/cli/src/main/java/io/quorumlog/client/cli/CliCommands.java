@@ -6,6 +6,7 @@ import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
 import io.quorumlog.client.cli.log.LogCommands;
 import io.quorumlog.client.cli.queue.QueueCommand;
+import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Start;
@@ -125,6 +126,7 @@ public final class CliCommands {
                     .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing")
                     .runs(CliCommands::needsShell),
             command("erase").options(Confirmation.YES).runs(CliCommands::needsShell),
+            command(OutboxCommand.NAME).runs(CliCommands::needsShell),
             command(UserCommand.NAME).runs(CliCommands::needsShell),
             command("web").runs(CliCommands::web),
             command("ping").restOfLine(1),

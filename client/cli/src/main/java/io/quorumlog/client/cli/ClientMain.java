@@ -7,6 +7,7 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.cli.admin.DataCommands;
 import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.JsonMessages;
@@ -148,6 +149,10 @@ public final class ClientMain {
             JsonMessages messages = JsonMessages.of(words, options, client, output);
             if (messages != null) {
                 messages.run(in, errors);
+            } else if (Words.command(words).equals(OutboxCommand.NAME)) {
+                final QuorumLogClient.Builder cluster = builder(options.servers(), options, access);
+                return new OutboxCommand(cluster, options, environment, output, errors, session.confirmation())
+                        .run(Words.texts(words));
             } else if (DataCommands.NAMES.contains(Words.command(words))) {
                 new DataCommands(client, options, access.access(), environment, output, errors, session.confirmation())
                         .run(
@@ -189,6 +194,13 @@ public final class ClientMain {
     }
 
     private static QuorumLogClient client(String servers, Options options, AccessOptions access) {
+        final QuorumLogClient.Builder builder = builder(servers, options, access);
+        return options.timeout() == null
+                ? builder.idleTimeout(QuorumLogClient.DEFAULT_TIMEOUT).build()
+                : builder.timeout(options.timeout()).build();
+    }
+
+    private static QuorumLogClient.Builder builder(String servers, Options options, AccessOptions access) {
         QuorumLogClient.Builder builder = QuorumLogClient.builder().servers(servers);
         if (options.writer() != null) {
             builder.writer(options.writer());
@@ -202,10 +214,7 @@ public final class ClientMain {
         if (files != null) {
             builder.tlsCa(files.ca()).tlsCertificate(files.cert(), files.key());
         }
-        builder.tls(access.tls());
-        return options.timeout() == null
-                ? builder.idleTimeout(QuorumLogClient.DEFAULT_TIMEOUT).build()
-                : builder.timeout(options.timeout()).build();
+        return builder.tls(access.tls());
     }
 
     private int end(Options.Ends end, Output output) {

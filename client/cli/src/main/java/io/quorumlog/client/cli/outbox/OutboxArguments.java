@@ -1,0 +1,67 @@
+package io.quorumlog.client.cli.outbox;
+
+import io.quorumlog.codec.text.TimeText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The options after a subcommand. A wrong one causes an {@link IllegalArgumentException}. */
+record OutboxArguments(CommandLine.ParseResult parsed) {
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,9})(" + String.join("|", UNITS) + ")");
+
+    static OutboxArguments parse(final List<String> words, final List<String> flags, final List<String> valued) {
+        final CommandSpec spec = CommandSpec.create();
+        flags.forEach(name -> spec.addOption(option(name, boolean.class)));
+        valued.forEach(name -> spec.addOption(option(name, String.class)));
+        final CommandLine parser = new CommandLine(spec).setExpandAtFiles(false);
+        try {
+            return new OutboxArguments(parser.parseArgs(words.stream().skip(2).toArray(String[]::new)));
+        } catch (CommandLine.ParameterException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; see: help outbox " + words.get(1), e);
+        }
+    }
+
+    static void requireNone(final List<String> words) {
+        parse(words, List.of(), List.of());
+    }
+
+    private static OptionSpec option(final String name, final Class<?> type) {
+        return OptionSpec.builder(name).type(type).build();
+    }
+
+    boolean has(final String name) {
+        return parsed.hasMatchedOption(name);
+    }
+
+    /** A unit is required, because 7 in place of 7d would delete the receipts. */
+    Optional<Duration> duration(final String name) {
+        if (!has(name)) {
+            return Optional.empty();
+        }
+        final String text = parsed.matchedOptionValue(name, "");
+        final Duration duration = TimeText.duration(text);
+        if (duration == null) {
+            throw new IllegalArgumentException(name + " '" + text + "' must be a time with a unit, such as 30s or 7d");
+        }
+        return Optional.of(duration);
+    }
+
+    Optional<Long> size(final String name) {
+        if (!has(name)) {
+            return Optional.empty();
+        }
+        final String text = parsed.matchedOptionValue(name, "");
+        final Matcher size = SIZE.matcher(text);
+        if (!size.matches()) {
+            throw new IllegalArgumentException(name + " '" + text + "' must be a size such as 500MiB or 2GiB");
+        }
+        final long unitBytes = 1L << (10 * UNITS.indexOf(size.group(2)));
+        return Optional.of(Long.parseLong(size.group(1)) * unitBytes);
+    }
+}

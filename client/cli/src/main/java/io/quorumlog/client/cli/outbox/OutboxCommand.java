@@ -1,0 +1,155 @@
+package io.quorumlog.client.cli.outbox;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
+import io.quorumlog.client.cli.text.ErrorLines;
+import io.quorumlog.client.cli.text.Format;
+import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.json.JsonText;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.JobsException;
+import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.jobs.OutboxRelay;
+import io.quorumlog.jobs.OutboxStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Runs, inspects and repairs the relay of a database's outbox. */
+public record OutboxCommand(
+        QuorumLogClient.Builder cluster,
+        Options options,
+        Map<String, String> environment,
+        Output output,
+        ErrorLines errors,
+        Confirmation confirmation) {
+    public static final String NAME = "outbox";
+
+    private static final String RECEIPTS_AGE = "--receipts-age";
+    private static final String RECEIPTS_SIZE = "--receipts-size";
+    private static final String MAX_AGE = "--max-age";
+    private static final String JSON = "--json";
+
+    /** Returns the exit status. */
+    public int run(final List<String> words) throws Options.Ends {
+        final String subcommand = words.size() < 2 ? "" : words.get(1).toLowerCase(Locale.ROOT);
+        try {
+            return switch (subcommand) {
+                case "schema" -> schema(words);
+                case "run" -> relay(OutboxArguments.parse(words, List.of(), List.of(RECEIPTS_AGE, RECEIPTS_SIZE)));
+                case "status" -> status(OutboxArguments.parse(words, List.of(JSON), List.of(MAX_AGE)));
+                case "retry" -> retry(words);
+                case "resume" -> resume(OutboxArguments.parse(words, List.of(Confirmation.YES), List.of()));
+                default -> throw Options.wrong("outbox needs one of schema, run, status, retry and resume");
+            };
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(e.getMessage(), Options.WRONG);
+        } catch (JobsException e) {
+            throw new CommandFailure(e.getMessage());
+        }
+    }
+
+    private int schema(final List<String> words) {
+        OutboxArguments.requireNone(words);
+        output.text(OutboxAdmin.schema());
+        return 0;
+    }
+
+    /** It runs until a signal ends the process, so returning is a failure. */
+    private int relay(final OutboxArguments arguments) {
+        final PGSimpleDataSource source = DatabaseUrl.dataSource(environment);
+        try (Jobs jobs = connect()) {
+            final OutboxRelay.Builder builder = OutboxRelay.builder(jobs, source);
+            arguments.duration(RECEIPTS_AGE).ifPresent(builder::receiptsAge);
+            arguments.size(RECEIPTS_SIZE).ifPresent(builder::receiptsSize);
+            errors.line("relaying jobs " + route(source));
+            final OutboxRelay relay = builder.start();
+            Runtime.getRuntime().addShutdownHook(new Thread(relay::close));
+            relay.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return 1;
+    }
+
+    private int status(final OutboxArguments arguments) {
+        final Duration maxAge = arguments.duration(MAX_AGE).orElse(OutboxStatus.DEFAULT_MAX_AGE);
+        final OutboxStatus status = new OutboxAdmin(DatabaseUrl.dataSource(environment)).status();
+        final List<String> problems = status.problems(maxAge);
+        if (arguments.has(JSON) || options.format() == Format.JSON) {
+            output.bytes(JsonText.object(json -> write(json, status, problems))).endLine();
+        } else {
+            print(status);
+        }
+        output.flush();
+        problems.forEach(errors::line);
+        return problems.isEmpty() ? 0 : 1;
+    }
+
+    private void print(final OutboxStatus status) {
+        output.line("waiting:" + status.waiting());
+        output.line("oldest_age_ms:" + status.oldestAge().toMillis());
+        output.line("failed:" + status.failed());
+        output.line("held:" + status.held().size());
+        status.relaySilence().ifPresent(silence -> output.line("relay_silence_ms:" + silence.toMillis()));
+    }
+
+    private static void write(final JsonGenerator json, final OutboxStatus status, final List<String> problems)
+            throws IOException {
+        json.writeNumberField("waiting", status.waiting());
+        json.writeNumberField("oldest_age_ms", status.oldestAge().toMillis());
+        json.writeNumberField("failed", status.failed());
+        json.writeObjectFieldStart("held");
+        for (final Map.Entry<String, String> hold : status.held().entrySet()) {
+            json.writeStringField(hold.getKey(), hold.getValue());
+        }
+        json.writeEndObject();
+        json.writeObjectField("relay_silence_ms", status.relaySilence().map(Duration::toMillis).orElse(null));
+        json.writeFieldName("problems");
+        json.writeArray(problems.toArray(String[]::new), 0, problems.size());
+    }
+
+    private int retry(final List<String> words) {
+        OutboxArguments.requireNone(words);
+        final int count = new OutboxAdmin(DatabaseUrl.dataSource(environment)).retry();
+        output.line("failed rows that will be tried again: " + count);
+        if (count > 0) {
+            errors.line("later rows have passed them, so a row with a key may undo a later replacement or cancellation");
+        }
+        return 0;
+    }
+
+    private int resume(final OutboxArguments arguments) {
+        final PGSimpleDataSource source = DatabaseUrl.dataSource(environment);
+        try (Jobs jobs = connect()) {
+            if (!new OutboxAdmin(source).resume(jobs, () -> confirmResume(source, arguments))) {
+                throw new CommandFailure("nothing was changed; to resume, add " + Confirmation.YES);
+            }
+        }
+        output.line("resumed; running relays continue by themselves");
+        return 0;
+    }
+
+    private boolean confirmResume(final PGSimpleDataSource source, final OutboxArguments arguments) {
+        output.line("Relays will send jobs " + route(source) + ".");
+        output.line("Waiting rows: " + new OutboxAdmin(source).status().waiting());
+        output.line("A row that was sent before, and whose receipt is gone, will be sent again.");
+        output.line("If this database is a copy, do not resume: its rows would become the original's jobs.");
+        return arguments.has(Confirmation.YES) || confirmation.ask("Resume?");
+    }
+
+    private String route(final PGSimpleDataSource source) {
+        return "from " + DatabaseUrl.describe(source) + " to the cluster at " + options.servers();
+    }
+
+    private Jobs connect() {
+        return Jobs.connect(cluster, Objects.requireNonNullElse(options.timeout(), QuorumLogClient.DEFAULT_TIMEOUT));
+    }
+}

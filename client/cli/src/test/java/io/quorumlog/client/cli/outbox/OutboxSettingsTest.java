@@ -1,0 +1,64 @@
+package io.quorumlog.client.cli.outbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.time.Duration;
+import org.postgresql.ds.PGSimpleDataSource;
+
+
+final class OutboxSettingsTest {
+    private static PGSimpleDataSource parse(final String url) {
+        return DatabaseUrl.dataSource(Map.of("QUORUMLOG_OUTBOX_URL", url, "PGPASSWORD", "variable"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jdbc:postgresql://db/shop?user=ada&password=a@b%26, a@b&",
+        "postgres://ada:a+b%2F@db:5432/shop?sslmode=require, a+b/",
+        "postgresql+psycopg://ada:a@b@db/shop, a@b",
+        "postgresql://ada@db/shop, variable"
+    })
+    void readsTheUsualUrls(final String url, final String password) {
+        final PGSimpleDataSource source = parse(url);
+        assertEquals("the database 'shop' on db:5432", DatabaseUrl.describe(source));
+        assertEquals("ada", source.getUser());
+        assertEquals(password, source.getPassword());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', is not set",
+        "jdbc:mysql://db/shop?password=secret, is for mysql",
+        "jdbc:oracle:thin:ada/secret@db, is for oracle",
+        "postgresql://ada:1/secret@db/shop, not a valid URL",
+        "postgresql://ada:secret%@db/shop, not a valid URL",
+        "jdbc:postgresql://db:x/shop?password=secret, not a valid URL",
+        "jdbc:postgresql://db/shop;password=secret, not a valid URL",
+        "host=db password=secret, not a valid URL"
+    })
+    void refusalQuotesNoPassword(final String url, final String reason) {
+        final String message = assertThrows(IllegalArgumentException.class, () -> parse(url)).toString();
+        assertTrue(message.contains(reason), message);
+        assertFalse(message.contains("secret"), message);
+    }
+
+    @Test
+    void limitsNeedAUnit() {
+        assertEquals(Optional.of(2L << 30), limit("2GiB").size("--limit"));
+        assertEquals(Optional.of(Duration.ofDays(7)), limit("7d").duration("--limit"));
+        assertThrows(IllegalArgumentException.class, () -> limit("7").size("--limit"));
+        assertThrows(IllegalArgumentException.class, () -> limit("7").duration("--limit"));
+    }
+
+    private static OutboxArguments limit(final String value) {
+        return OutboxArguments.parse(List.of("outbox", "run", "--limit", value), List.of(), List.of("--limit"));
+    }
+}
