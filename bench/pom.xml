@@ -38,6 +38,11 @@
       <artifactId>quorumlog-jobs</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-daemon</artifactId>
     </dependency>
