@@ -1,5 +1,8 @@
 package io.quorumlog.bench.jobs;
 
+import io.quorumlog.processes.PostgresServer;
+
+
 import java.util.Objects;
 import java.util.Locale;
 import java.util.Arrays;
@@ -36,9 +39,6 @@ final class OutboxMain implements Callable<Integer> {
     private static final int PAUSE_MS = 10;
     private static final int PATIENCE_SECONDS = 120;
 
-    @Option(names = "--database", required = true, paramLabel = "JDBC-URL", description = "a PostgreSQL, which gets a temporary schema")
-    private String database = "";
-
     @Option(names = "--backlog", paramLabel = "N", description = "rows that wait when the relay starts")
     private int backlog = 1_000_000;
 
@@ -56,17 +56,11 @@ final class OutboxMain implements Callable<Integer> {
         if (backlog < 10_000 || samples < 1) {
             throw new IllegalArgumentException("--backlog must be at least 10000, and --samples at least 1");
         }
-        final String schema = "quorumlog_bench_" + System.currentTimeMillis();
-        final String url = database + (database.contains("?") ? "&" : "?") + "currentSchema=" + schema;
-        try (Connection connection = DriverManager.getConnection(url);
+        try (PostgresServer postgres = new PostgresServer();
+                Connection connection = DriverManager.getConnection(postgres.jdbcUrl("postgres", "postgres"));
                 Statement sql = connection.createStatement()) {
-            sql.execute("CREATE SCHEMA " + schema);
-            try {
-                fill(sql);
-                measure(url, sql);
-            } finally {
-                sql.execute("DROP SCHEMA " + schema + " CASCADE");
-            }
+            fill(sql);
+            measure(postgres.url(), sql);
         }
         return 0;
     }

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.quorumlog.process.PostgresServer;
+import io.quorumlog.processes.PostgresServer;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;

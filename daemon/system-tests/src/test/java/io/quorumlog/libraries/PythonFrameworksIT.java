@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.process.PostgresServer;
+import io.quorumlog.processes.PostgresServer;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;

@@ -1,5 +1,8 @@
 package io.quorumlog.process;
 
+import io.quorumlog.processes.PostgresServer;
+
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import org.junit.jupiter.api.Test;

@@ -1,23 +1,23 @@
-package io.quorumlog.process;
+package io.quorumlog.processes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.processes.FileTree;
-import io.quorumlog.processes.FreePorts;
-import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
-/** A real PostgreSQL on a free port of 127.0.0.1. Its superuser and its database are named postgres, and no user needs a password. */
+/**
+ * A real PostgreSQL for tests and benchmarks, on a free port of 127.0.0.1. Its superuser and its database are named postgres, and no
+ * user needs a password.
+ */
+@NullMarked
 public final class PostgresServer implements AutoCloseable {
     private static final Path PROGRAMS = Path.of(System.getProperty("quorumlog.root"))
             .resolve("target/libraries/postgresql/bin")
@@ -26,11 +26,11 @@ public final class PostgresServer implements AutoCloseable {
     private final int port = FreePorts.next();
     private final Path directory;
     private final List<String> asOwner;
-    private Process process;
+    private NodeProcess process;
 
     /** Creates a database, and starts the server. */
     public PostgresServer() throws IOException {
-        assertTrue(Files.isDirectory(PROGRAMS), "install " + PROGRAMS + " with .ci/install");
+        check(Files.isDirectory(PROGRAMS), "install " + PROGRAMS + " with .ci/install");
         directory = Files.createTempDirectory("quorumlog-postgresql");
         asOwner = chooseOwner();
         output(server("initdb", "--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"));
@@ -74,18 +74,18 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Starts a stopped or killed server, and waits until it accepts connections. */
     public void start() throws IOException {
-        final Path log = directory.resolve("server.log");
-        process = server("postgres", "--listen_addresses=127.0.0.1", "--unix_socket_directories=", "--fsync=off")
+        final Path log = Files.createTempFile(directory, "server", ".log");
+        final ProcessBuilder builder = server("postgres", "--listen_addresses=127.0.0.1", "--unix_socket_directories=")
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        until(() -> !process.isAlive() || Files.readString(log).contains("ready to accept connections"));
-        assertTrue(process.isAlive(), Files.readString(log));
+                .redirectOutput(log.toFile());
+        process = NodeProcess.start(log, builder);
+        until(() -> !process.isAlive() || process.output().contains("ready to accept connections"));
+        check(process.isAlive(), process.output());
     }
 
     /** Ends all connections, and shuts down cleanly. */
     public void stop() {
-        signal("INT", List.of(process.toHandle()));
+        signal("INT", List.of(process.handle()));
         until(() -> !process.isAlive());
     }
 
@@ -104,7 +104,7 @@ public final class PostgresServer implements AutoCloseable {
 
     public void pause() {
         // The parent stops first, so that it starts no further child.
-        signal("STOP", List.of(process.toHandle()));
+        signal("STOP", List.of(process.handle()));
         signal("STOP", processes());
     }
 
@@ -117,15 +117,15 @@ public final class PostgresServer implements AutoCloseable {
         if (process.isAlive()) {
             // Unlike a kill, this frees the shared memory.
             resume();
-            signal("QUIT", List.of(process.toHandle()));
+            signal("QUIT", List.of(process.handle()));
             until(() -> !process.isAlive());
         }
         FileTree.delete(directory);
     }
 
     private List<ProcessHandle> processes() {
-        final List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
-        all.add(process.toHandle());
+        final List<ProcessHandle> all = new ArrayList<>(process.handle().descendants().toList());
+        all.add(process.handle());
         return all;
     }
 
@@ -157,7 +157,7 @@ public final class PostgresServer implements AutoCloseable {
         try {
             final Process started = builder.redirectErrorStream(true).start();
             final String output = new String(started.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(0, started.onExit().join().exitValue(), builder.command() + ": " + output);
+            check(started.onExit().join().exitValue() == 0, builder.command() + ": " + output);
             return output.strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -172,9 +172,17 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    private static void until(final Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(20))
-                .atMost(Duration.ofSeconds(90))
-                .until(condition);
+    private static void until(final BooleanSupplier condition) {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+        while (!condition.getAsBoolean()) {
+            check(System.nanoTime() - deadlineNs < 0, "PostgreSQL has not started or stopped in time");
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+    }
+
+    private static void check(final boolean condition, final String problem) {
+        if (!condition) {
+            throw new IllegalStateException(problem);
+        }
     }
 }
