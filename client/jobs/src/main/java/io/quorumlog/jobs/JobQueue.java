@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,6 +40,11 @@ public final class JobQueue {
     /** Returns its name. */
     public String name() {
         return name;
+    }
+
+    /** Returns a sender whose jobs are added only if this PostgreSQL connection's transaction commits. */
+    public Outbox outbox(final Connection connection) {
+        return new Outbox(jobs, name, connection);
     }
 
     /** Adds a job. */

@@ -31,6 +31,7 @@ public final class Jobs implements AutoCloseable {
     final Backend backend;
     final Calls calls = new Calls();
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+    final Set<OutboxRelay> relays = ConcurrentHashMap.newKeySet();
 
     Jobs(final Link link) {
         this(link, List.of(), null);
@@ -133,6 +134,7 @@ public final class Jobs implements AutoCloseable {
             return;
         }
         drain();
+        relays.forEach(OutboxRelay::stop);
         backend.close();
     }
 

@@ -28,6 +28,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private record Report(@Nullable String problem, Map<String, String> held) {}
 
+    private final Jobs jobs;
     private final OutboxDatabase database;
     private final OutboxTables tables;
     private final OutboxHolds holds;
@@ -42,10 +43,11 @@ public final class OutboxRelay implements AutoCloseable {
 
     OutboxRelay(final Builder builder, final LongSupplier clockNs) {
         this.clockNs = clockNs;
+        jobs = builder.jobs;
         database = new OutboxDatabase(builder.source);
         tables = new OutboxTables(database);
         holds = new OutboxHolds(clockNs);
-        transfer = new OutboxTransfer(builder.jobs, tables, holds, builder.retention);
+        transfer = new OutboxTransfer(jobs, tables, holds, builder.retention);
         nextMaintenanceNs = clockNs.getAsLong();
     }
 
@@ -98,6 +100,7 @@ public final class OutboxRelay implements AutoCloseable {
             } catch (JobsException e) {
                 relay.setProblem(e.getMessage());
             }
+            jobs.relays.add(relay);
             relay.thread.start();
             return relay;
         }
@@ -122,6 +125,7 @@ public final class OutboxRelay implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            jobs.relays.remove(this);
             problem = "the relay has ended";
         }
     }
@@ -158,7 +162,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private void onFailure(final RuntimeException error) {
         if (error instanceof JobsException known && known.kind() == JobsException.Kind.CLOSED) {
-            closing.countDown();
+            stop();
             return;
         }
         setProblem(error instanceof JobsException ? error.getMessage() : error.toString());
@@ -192,10 +196,14 @@ public final class OutboxRelay implements AutoCloseable {
         return one.replaceAll("\\d", "").equals(other.replaceAll("\\d", ""));
     }
 
+    void stop() {
+        closing.countDown();
+    }
+
     /** Stops the relay, and waits up to five seconds for its batch. The next relay completes an unfinished one. */
     @Override
     public void close() {
-        closing.countDown();
+        stop();
         try {
             thread.join(CLOSING.toMillis());
         } catch (InterruptedException e) {

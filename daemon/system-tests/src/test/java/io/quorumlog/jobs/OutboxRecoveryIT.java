@@ -106,7 +106,7 @@ final class OutboxRecoveryIT extends OutboxFixture {
         createTables();
         relayOneByOne("copy");
         assertEquals(1, length(original));
-        assertEquals(1, length(receipts()));
+        assertJobs("mail", "original", "copy");
     }
 
     @Test
