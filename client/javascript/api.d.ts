@@ -250,6 +250,30 @@ export interface Queue {
     scheduled(most: number): Promise<ScheduledJob[]>;
     /** Counts the jobs by state. It needs the right to read the queue, its scheduled jobs and its dead letters. */
     counts(): Promise<JobCounts>;
+    /** Returns a sender whose jobs are added only if this client's open transaction commits. */
+    outbox(client: PostgresClient): Outbox;
+}
+
+/** A client of node-postgres, as from `pool.connect()`. A pool is not one. */
+export interface PostgresClient {
+    query(text: string, values: unknown[]): Promise<unknown>;
+    escapeLiteral(text: string): string;
+    /** Without it, as in older versions, a call outside a transaction is not refused. */
+    getTransactionStatus?(): string | null;
+}
+
+/**
+ * Each call only inserts a row, and a relay adds the job after the commit. Fields are those of a {@link Queue}, but
+ * must be UTF-8 without NUL. A delay counts from the call, by the database's clock.
+ */
+export interface Outbox {
+    send<F extends object>(fields: FieldsOf<F>): Promise<void>;
+    sendIn<F extends object>(delay: number, fields: FieldsOf<F>): Promise<void>;
+    sendAt<F extends object>(time: Date, fields: FieldsOf<F>): Promise<void>;
+    /** Adds a job at a time or after a delay, and replaces the job with this key if that still waits. */
+    schedule<F extends object>(key: string, when: Date | number, fields: FieldsOf<F>): Promise<void>;
+    /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
+    cancel(key: string): Promise<void>;
 }
 
 /** Resolving finishes the job, and rejecting fails it; see {@link Retry}, {@link Postpone} and {@link Reject}. */

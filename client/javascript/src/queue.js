@@ -5,6 +5,7 @@
 /** @import * as api from '../api.js' */
 /** @import {NewJob} from './fields.js' */
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('./fields.js');
+const {Outbox} = require('./outbox.js');
 
 /**
  * The cluster, or the test client's memory.
@@ -41,12 +42,9 @@ class Queue {
         this.#middleware = middleware;
     }
 
-    /**
-     * For code that stores a queue's jobs elsewhere first.
-     * @param {Queue} queue
-     */
-    static middlewareOf(queue) {
-        return queue.#middleware;
+    /** @param {api.PostgresClient} client */
+    outbox(client) {
+        return new Outbox(this.name, this.#middleware, client);
     }
 
     /** @param {api.Fields} fields @param {unknown[]} extra */

@@ -16,6 +16,7 @@ from ._job import Job, JobResult, ScheduledJob
 from ._job_type import JobType
 from ._jobs import Jobs
 from ._middleware import Middleware, OutgoingJob
+from ._outbox import Outbox
 from ._queue import Queue
 from ._router import JobRouter
 from ._worker import Worker
@@ -31,6 +32,7 @@ __all__ = [
     "Jobs",
     "JobsError",
     "Middleware",
+    "Outbox",
     "OutgoingJob",
     "Postpone",
     "Queue",

@@ -13,6 +13,7 @@ from ._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream,
 from ._job import Job, ScheduledJob, utc
 from ._link import Link, checked
 from ._middleware import Chain
+from ._outbox import Outbox
 from ._producer import Producer, send_error
 from ._setup import LEVEL_0_8, Overlap, Setup
 
@@ -36,6 +37,10 @@ class Queue:
         self._setup = setup
         self._producer = producer
         self._chain = chain
+
+    def outbox(self, connection: object) -> Outbox:
+        """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits."""
+        return Outbox(self.name, self._chain, connection)
 
     def send(self, fields: Fields) -> str:
         """Adds a job, and returns its ID."""

@@ -1,0 +1,55 @@
+// Makes the calls that OutboxSendersIT expects. Its arguments are the database's URL and the path of node-postgres.
+
+import {rejects} from 'node:assert/strict';
+import {createRequire} from 'node:module';
+import {Jobs, JobType} from 'quorumlog';
+
+const [connectionString, driver] = process.argv.slice(2);
+const {Pool} = createRequire(import.meta.url)(driver);
+const time = new Date('2040-01-01T00:00:00Z');
+const fields = {
+    ...new JobType('welcome').job({to: 'ada'}),
+    text: '"\'\\\n\x01 $1 😀 \ud800',
+    bytes: Buffer.from('\ufeffé'),
+    number: 1e21,
+    flag: true,
+};
+const tenant = {
+    send(job, next) {
+        job.fields.tenant = 't';
+        return next();
+    },
+};
+
+const jobs = new Jobs({middleware: [tenant]});
+const mail = jobs.queue('javascript');
+await mail.send(fields);
+
+const pool = new Pool({connectionString});
+const client = await pool.connect();
+const outbox = mail.outbox(client);
+await rejects(mail.outbox(pool).send({}), /no pool/);
+await rejects(outbox.send({}), /commits automatically/);
+
+await client.query('BEGIN');
+await outbox.send({a: 'x'.repeat(999_975)});
+await client.query('ROLLBACK');
+
+await client.query('BEGIN');
+await rejects(outbox.send({a: Buffer.of(255)}), /UTF-8/);
+await rejects(outbox.send({a: '\0'}), /NUL/);
+await rejects(outbox.send({a: 'é'.repeat(499_988)}), /has 1000000/);
+await rejects(outbox.send({'job-at': 1}), /reserved/);
+await rejects(outbox.send({}, {delay: 1}), /sendIn/);
+await rejects(outbox.cancel('k'.repeat(1025)), /1,024/);
+await outbox.send(fields);
+await outbox.sendIn(3_600_000, {to: 'in'});
+await outbox.sendAt(time, {to: 'at'});
+await outbox.schedule('kept', time, {to: 'keyed'});
+await outbox.schedule('canceled', 3_600_000, {});
+await outbox.cancel('canceled');
+await client.query('COMMIT');
+
+client.release();
+await pool.end();
+await jobs.close();
