@@ -58,10 +58,11 @@ final class OutboxTables {
     private static final String READ_STREAM =
             READ.replace("<condition>", "CASE WHEN error IS NOT NULL THEN false ELSE stream = ? END");
 
+    /** With NOT EXISTS, the planner would expect an early match, and scan the whole backlog. */
     private static final String MOVE = """
             UPDATE quorumlog_outbox_position SET position = ?, total_bytes = ?
             WHERE receipts = ? AND position = ? AND NOT row_security_active('quorumlog_outbox')
-              AND NOT EXISTS (SELECT FROM quorumlog_outbox WHERE uid = ANY (?::uuid[]))
+              AND (SELECT count(*) FROM quorumlog_outbox WHERE uid = ANY (?::uuid[])) = 0
             """;
 
     private static final String REPORT = """

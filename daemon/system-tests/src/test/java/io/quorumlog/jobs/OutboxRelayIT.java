@@ -1,5 +1,9 @@
 package io.quorumlog.jobs;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -229,6 +233,21 @@ final class OutboxRelayIT extends OutboxFixture {
         assertEquals(502, length("mail"));
         relay.poll();
         assertEquals(503, length("mail"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void batchDoesNotReadTheWholeBacklog(final boolean hasStatistics) throws SQLException {
+        sql("INSERT INTO quorumlog_outbox (queue, fields) SELECT 'mail', jsonb_build_object('to', repeat('x', 100)) FROM generate_series(1, 50000)");
+        if (hasStatistics) {
+            sql("ANALYZE quorumlog_outbox");
+        }
+        relay.poll();
+        assertEquals(500, length("mail"));
+        pool.connection.setAutoCommit(true);
+        sql(pool.connection, "SELECT pg_stat_force_next_flush()");
+        final String rows = sql(pool.connection, "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'quorumlog_outbox'");
+        assertEquals(1500, Integer.parseInt(rows), 1000.0);
     }
 
     @Test
