@@ -87,6 +87,8 @@
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <hibernate.version>7.4.15.Final</hibernate.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <!-- The same as that of the Kubernetes model, which decides the version of the Jackson annotations. -->
     <jackson-databind.version>3.2.3</jackson-databind.version>
     <jedis.version>8.0.2</jedis.version>

@@ -19,5 +19,5 @@ import org.springframework.context.annotation.Import;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Import(TestJobsConfiguration.class)
-@ImportAutoConfiguration(QuorumLogAutoConfiguration.class)
+@ImportAutoConfiguration({QuorumLogAutoConfiguration.class, OutboxAutoConfiguration.class})
 public @interface AutoConfigureTestJobs {}

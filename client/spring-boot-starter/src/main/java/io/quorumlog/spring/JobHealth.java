@@ -30,6 +30,7 @@ record JobHealth(String status, Map<String, Object> details) {
             details.put("error", e.toString());
             isUp = false;
         }
+        beans.getBeanProvider(OutboxMonitor.class).ifAvailable(outbox -> details.put("outbox", outbox.details()));
         return new JobHealth(isUp ? "UP" : "DOWN", details);
     }
 }

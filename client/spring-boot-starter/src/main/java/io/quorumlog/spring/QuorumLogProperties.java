@@ -33,6 +33,7 @@ import org.springframework.boot.convert.DurationUnit;
  * @param workersEnabled whether this process runs its listeners
  * @param queues the queues to declare at startup, by their names
  * @param recurring the recurring jobs to register at startup, by their keys
+ * @param outbox the relay for jobs that are sent in a database transaction
  */
 @ConfigurationProperties(prefix = "quorumlog", ignoreUnknownFields = false)
 public record QuorumLogProperties(
@@ -46,7 +47,16 @@ public record QuorumLogProperties(
         @DurationUnit(SECONDS) @DefaultValue("20s") Duration gracePeriod,
         @DefaultValue("true") boolean workersEnabled,
         @DefaultValue Map<String, Queue> queues,
-        @DefaultValue Map<String, Recurring> recurring) {
+        @DefaultValue Map<String, Recurring> recurring,
+        @DefaultValue OutboxProperties outbox) {
+    /** Binds the properties. */
+    @ConstructorBinding
+    public QuorumLogProperties {}
+
+    /** Creates the properties of an application without a relay. */
+    public QuorumLogProperties(final List<String> servers, final @Nullable String user, final @Nullable String password, final @Nullable String tlsCa, final @Nullable String tlsCert, final @Nullable String tlsKey, final Duration sendTimeout, final Duration gracePeriod, final boolean workersEnabled, final Map<String, Queue> queues, final Map<String, Recurring> recurring) {
+        this(servers, user, password, tlsCa, tlsCert, tlsKey, sendTimeout, gracePeriod, workersEnabled, queues, recurring, OutboxProperties.DISABLED);
+    }
 
     /** The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. */
     public record Queue(

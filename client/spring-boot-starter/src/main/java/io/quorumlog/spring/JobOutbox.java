@@ -1,0 +1,107 @@
+package io.quorumlog.spring;
+
+import java.util.Map;
+import java.util.Objects;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import java.time.Duration;
+import java.time.Instant;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.Outbox;
+
+
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Sends jobs as part of the current JDBC or JPA transaction, through an {@link Outbox}. It is thread-safe. Outside a transaction of its
+ * database, a call throws an {@link IllegalTransactionStateException}.
+ */
+public final class JobOutbox {
+    @FunctionalInterface
+    private interface Call {
+        void run(Outbox outbox) throws SQLException;
+    }
+
+    private final Jobs jobs;
+    private final DataSource source;
+    private final JdbcTemplate jdbc;
+    private final TransactionTemplate mandatory;
+
+    /** The starter provides one for the primary {@code DataSource}. */
+    public JobOutbox(final Jobs jobs, final DataSource source) {
+        final DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+        this.jobs = jobs;
+        // The manager has removed any TransactionAwareDataSourceProxy.
+        this.source = Objects.requireNonNull(manager.getDataSource());
+        jdbc = new JdbcTemplate(this.source);
+        mandatory = new TransactionTemplate(manager);
+        mandatory.setPropagationBehavior(TransactionDefinition.PROPAGATION_MANDATORY);
+    }
+
+    /** Adds a job. */
+    public void send(final String queue, final Map<String, ?> fields) {
+        run(queue, outbox -> outbox.send(fields));
+    }
+
+    /** Adds a job after a delay, which counts from this call by the database's clock. */
+    public void sendIn(final String queue, final Duration delay, final Map<String, ?> fields) {
+        run(queue, outbox -> outbox.sendIn(delay, fields));
+    }
+
+    /** Adds a job at a time. */
+    public void sendAt(final String queue, final Instant time, final Map<String, ?> fields) {
+        run(queue, outbox -> outbox.sendAt(time, fields));
+    }
+
+    /** Like {@link #sendAt}, but replaces the job with this key if that still waits for its time. */
+    public void schedule(final String queue, final String key, final Instant time, final Map<String, ?> fields) {
+        run(queue, outbox -> outbox.schedule(key, time, fields));
+    }
+
+    /** Does the same with a delay. */
+    public void schedule(final String queue, final String key, final Duration delay, final Map<String, ?> fields) {
+        run(queue, outbox -> outbox.schedule(key, delay, fields));
+    }
+
+    /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
+    public void cancel(final String queue, final String key) {
+        run(queue, outbox -> outbox.cancel(key));
+    }
+
+    private void run(final String queue, final Call call) {
+        if (!isInTransaction()) {
+            throw new IllegalTransactionStateException("the outbox needs an open transaction on its DataSource;"
+                    + " call it from a @Transactional method, and not from a listener that runs after the commit");
+        }
+        jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            call.run(jobs.queue(queue).outbox(connection));
+            return true;
+        });
+    }
+
+    /** Spring also keeps connections that it will never commit: after a commit, and during another database's transaction. */
+    private boolean isInTransaction() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !(TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder)) {
+            return false;
+        }
+        final boolean belongsToJpa = !holder.isSynchronizedWithTransaction();
+        return belongsToJpa || isInJdbcTransaction();
+    }
+
+    private boolean isInJdbcTransaction() {
+        try {
+            mandatory.executeWithoutResult(status -> {});
+            return true;
+        } catch (IllegalTransactionStateException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorumlog.spring;
+
+import javax.sql.DataSource;
+import java.time.Duration;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.OutboxRelay;
+import io.quorumlog.jobs.OutboxStatus;
+
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DataSizeUnit;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
+import org.springframework.util.unit.DataUnit;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The properties under {@code quorumlog.outbox}.
+ *
+ * @param enabled whether the application runs a relay, and monitors the outbox
+ * @param relay if false, it only monitors
+ * @param maxAge for how long a row may wait before that counts as a problem
+ * @param receiptsAge for how long the cluster keeps receipts, by default seven days
+ * @param receiptsSize how much the receipts may take on each node, by default 1 GB
+ */
+public record OutboxProperties(
+        boolean enabled,
+        @DefaultValue("true") boolean relay,
+        @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("1m") Duration maxAge,
+        @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receiptsAge,
+        @DataSizeUnit(DataUnit.MEGABYTES) @Nullable DataSize receiptsSize) {
+    static final OutboxProperties DISABLED = new OutboxProperties(false, true, OutboxStatus.DEFAULT_MAX_AGE, null, null);
+
+    OutboxRelay startRelay(final Jobs jobs, final DataSource source) {
+        final OutboxRelay.Builder builder = OutboxRelay.builder(jobs, source);
+        if (receiptsAge != null) {
+            builder.receiptsAge(receiptsAge);
+        }
+        if (receiptsSize != null) {
+            builder.receiptsSize(receiptsSize.toBytes());
+        }
+        return builder.start();
+    }
+}

@@ -1,0 +1,165 @@
+package io.quorumlog.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import java.time.Duration;
+import java.io.IOException;
+import io.quorumlog.processes.PostgresServer;
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.OutboxAdmin;
+
+
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.persistence.EntityManagerFactory;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The outbox on a pool of one connection without auto-commit, which would silently drop a row outside a transaction. */
+final class OutboxIT extends Applications {
+    private static PostgresServer postgres;
+
+    private ConfigurableApplicationContext context;
+
+    static class Shop {
+        @Bean
+        HikariDataSource pool() {
+            final HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(postgres.jdbcUrl("postgres", "postgres"));
+            pool.setMaximumPoolSize(1);
+            pool.setAutoCommit(false);
+            return pool;
+        }
+
+        @JobListener(queues = "${q}")
+        void onJob(final Job job) {
+            events.add(job.text("to"));
+        }
+    }
+
+    @BeforeAll
+    static void startDatabase() throws IOException {
+        postgres = new PostgresServer();
+    }
+
+    @AfterAll
+    static void stopDatabase() {
+        postgres.close();
+    }
+
+    @BeforeEach
+    void createTables() {
+        postgres.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public;" + OutboxAdmin.schema());
+    }
+
+    private void send(final String name) {
+        context.getBean(JobOutbox.class).send(queue, Map.of("to", name));
+    }
+
+    private TransactionTemplate jdbcTransaction() {
+        return new TransactionTemplate(new DataSourceTransactionManager(context.getBean(DataSource.class)));
+    }
+
+    private EntityManagerFactory hibernate() {
+        final LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+        factory.setDataSource(context.getBean(DataSource.class));
+        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setManagedTypes(PersistenceManagedTypes.of());
+        factory.afterPropertiesSet();
+        return factory.getObject();
+    }
+
+    @Test
+    void onlyCommittedJobsOfJdbcAndJpaTransactionsRun() throws InterruptedException {
+        context = start(Shop.class, "quorumlog.outbox.enabled=true");
+        try (EntityManagerFactory entities = hibernate()) {
+            final TransactionTemplate jpaTransaction = new TransactionTemplate(new JpaTransactionManager(entities));
+            for (final TransactionTemplate transaction : List.of(jdbcTransaction(), jpaTransaction)) {
+                transaction.executeWithoutResult(status -> {
+                    send("rolled back");
+                    status.setRollbackOnly();
+                });
+                transaction.executeWithoutResult(status -> send("committed"));
+                assertEvents("committed");
+            }
+        }
+    }
+
+    @Test
+    void callsThatNothingWouldCommitAreRefused() throws InterruptedException {
+        context = start(Shop.class);
+        assertRefused();
+
+        final DataSource other = new DriverManagerDataSource(postgres.jdbcUrl("template1", "postgres"));
+        new TransactionTemplate(new DataSourceTransactionManager(other)).executeWithoutResult(status -> {
+            new JdbcTemplate(context.getBean(DataSource.class)).execute("SELECT 1");
+            assertRefused();
+        });
+
+        final TransactionSynchronization listener = new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(final int status) {
+                assertRefused();
+                events.add("refused");
+            }
+        };
+        jdbcTransaction().executeWithoutResult(status -> TransactionSynchronizationManager.registerSynchronization(listener));
+        assertEvents("refused");
+        assertEquals("", postgres.sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
+    }
+
+    private void assertRefused() {
+        assertThrows(IllegalTransactionStateException.class, () -> send("lost"));
+    }
+
+    @Test
+    void aDeadRelayAndAnUnreadableStatusShowWhileTheApplicationIsUp() {
+        postgres.sql("INSERT INTO quorumlog_outbox (queue, fields, created_at) VALUES ('q', '{}', now() - interval '20 s')");
+        context = start(Shop.class, "quorumlog.outbox.enabled=true", "quorumlog.outbox.relay=false", "quorumlog.outbox.max-age=10s");
+        awaitUpWith("check that a relay is running");
+        assertEquals(1, gauge("problems"));
+        assertEquals(1, gauge("waiting"));
+        assertEquals(80, gauge("oldest.age"), 60);
+
+        postgres.sql("DROP TABLE quorumlog_outbox");
+        awaitUpWith("outbox schema");
+        assertEquals(1, gauge("problems"));
+        assertEquals(Double.NaN, gauge("waiting"));
+    }
+
+    private void awaitUpWith(final String detail) {
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            final Health health = context.getBean("quorumlogHealthIndicator", HealthIndicator.class).health();
+            assertHas(health.getDetails().get("outbox").toString(), detail);
+            assertEquals(Status.UP, health.getStatus());
+        });
+    }
+
+    private double gauge(final String name) {
+        return context.getBean(MeterRegistry.class).get("quorumlog.outbox." + name).gauge().value();
+    }
+}
