@@ -50,7 +50,10 @@ final class LicencesIT {
             new Licence("org/jline/", "META-INF/licenses/jline.txt", "Neither the name of JLine"),
             new Licence("org/openjdk/jmh/", "LICENSE", "CLASSPATH"),
             new Licence("org/postgresql/", "META-INF/LICENSE", "PostgreSQL Global Development Group"),
-            new Licence("org/postgresql/shaded/", "META-INF/licenses/com.ongres.scram/scram-client-3.2/META-INF/LICENSE", "OnGres"),
+            new Licence(
+                    "org/postgresql/shaded/",
+                    "META-INF/licenses/com.ongres.scram/scram-client-3.2/META-INF/LICENSE",
+                    "OnGres"),
             new Licence("org/slf4j/", JOINED, "QOS.ch"),
             new Licence("picocli/", APACHE, "Apache License"),
             new Licence("tlschannel/", "META-INF/licenses/tls-channel.txt", "[2015-2021] all contributors"));

@@ -1,37 +1,34 @@
 package io.quorumlog.bench.jobs;
 
-import io.quorumlog.processes.PostgresServer;
-
-
-import java.util.Objects;
-import java.util.Locale;
-import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
-import java.sql.Connection;
-import java.sql.Statement;
-import java.sql.SQLException;
-import java.sql.DriverManager;
-import java.io.IOException;
-import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
-
-
-import io.quorumlog.bench.Program;
-import io.quorumlog.bench.cluster.LocalCluster;
-import io.quorumlog.bench.cluster.ProcessGroup;
+import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.processes.PostgresServer;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code scripts/bench outbox}: the CLI's relay between PostgreSQL and three nodes. */
 @Command(
         name = "scripts/bench outbox",
-        description = "Measures how fast the relay drains a backlog, its memory meanwhile, and the delay from an INSERT to the handler.",
+        description =
+                "Measures how fast the relay drains a backlog, its memory meanwhile, and the delay from an INSERT to the handler.",
         showDefaultValues = true,
         sortOptions = false)
 final class OutboxMain implements Callable<Integer> {
@@ -42,7 +39,10 @@ final class OutboxMain implements Callable<Integer> {
     @Option(names = "--backlog", paramLabel = "N", description = "rows that wait when the relay starts")
     private int backlog = 1_000_000;
 
-    @Option(names = "--samples", paramLabel = "N", description = "jobs whose delay is measured, at up to 100 per second")
+    @Option(
+            names = "--samples",
+            paramLabel = "N",
+            description = "jobs whose delay is measured, at up to 100 per second")
     private int samples = 2000;
 
     private OutboxMain() {}
@@ -70,14 +70,17 @@ final class OutboxMain implements Callable<Integer> {
         // As in production, the planner last saw an empty table.
         sql.execute("ANALYZE quorumlog_outbox");
         sql.execute("INSERT INTO quorumlog_outbox (queue, fields)"
-                + " SELECT 'backlog', jsonb_build_object('data', repeat('x', 100)) FROM generate_series(1, " + backlog + ")");
+                + " SELECT 'backlog', jsonb_build_object('data', repeat('x', 100)) FROM generate_series(1, " + backlog
+                + ")");
     }
 
     private void measure(final String url, final Statement sql) throws IOException, InterruptedException, SQLException {
         try (LocalCluster cluster = LocalCluster.launch(3);
                 ProcessGroup relays = new ProcessGroup("relay")) {
-            final String leader = "127.0.0.1:" + cluster.address(cluster.awaitLeader()).getPort();
-            final ProcessBuilder relay = new ProcessBuilder(LocalCluster.root() + "/scripts/client", "--servers", leader, "outbox", "run");
+            final String leader =
+                    "127.0.0.1:" + cluster.address(cluster.awaitLeader()).getPort();
+            final ProcessBuilder relay =
+                    new ProcessBuilder(LocalCluster.root() + "/scripts/client", "--servers", leader, "outbox", "run");
             relay.environment().put("QUORUMLOG_OUTBOX_URL", url);
             try (Jobs jobs = Jobs.connect(leader);
                     QuorumLogClient client = QuorumLogClient.connect(leader)) {
@@ -116,9 +119,12 @@ final class OutboxMain implements Callable<Integer> {
 
     private void measureDelay(final Jobs jobs, final Statement sql) throws InterruptedException, SQLException {
         final BlockingQueue<Long> delaysNs = new LinkedBlockingQueue<>();
-        jobs.worker(jobs.declare("delay")).concurrency(16).start(job -> delaysNs.add(System.nanoTime() - Long.parseLong(job.text("ns"))));
+        jobs.worker(jobs.declare("delay"))
+                .concurrency(16)
+                .start(job -> delaysNs.add(System.nanoTime() - Long.parseLong(job.text("ns"))));
         for (int i = 0; i < samples; i++) {
-            sql.execute("INSERT INTO quorumlog_outbox (queue, fields) VALUES ('delay', '{\"ns\": " + System.nanoTime() + "}')");
+            sql.execute("INSERT INTO quorumlog_outbox (queue, fields) VALUES ('delay', '{\"ns\": " + System.nanoTime()
+                    + "}')");
             Thread.sleep(PAUSE_MS);
         }
         final double[] delaysMs = new double[samples];
@@ -127,7 +133,10 @@ final class OutboxMain implements Callable<Integer> {
             delaysMs[i] = Objects.requireNonNull(delayNs, "a job has not arrived") / 1e6;
         }
         Arrays.sort(delaysMs);
-        System.out.printf(Locale.ROOT, "From the INSERT to the handler: median %.0f ms, 99th percentile %.0f ms%n",
-                delaysMs[samples / 2], delaysMs[(int) (samples * 0.99)]);
+        System.out.printf(
+                Locale.ROOT,
+                "From the INSERT to the handler: median %.0f ms, 99th percentile %.0f ms%n",
+                delaysMs[samples / 2],
+                delaysMs[(int) (samples * 0.99)]);
     }
 }

@@ -151,13 +151,12 @@ final class OutboxTransfer {
 
     /** Throws the error if it concerns all streams, as an outage does. */
     private static String reasonOfRefusal(final JobsException error) {
-        final boolean isRefusal =
-                switch (error.kind()) {
-                    case FULL, FORBIDDEN, MISSING, OTHER -> error.getCause() == null;
-                    // A suspended schedule answers so for as long as the operator wishes.
-                    case UNAVAILABLE -> error.hasCode("TRYAGAIN");
-                    case UNAUTHENTICATED, CLOSED -> false;
-                };
+        final boolean isRefusal = switch (error.kind()) {
+            case FULL, FORBIDDEN, MISSING, OTHER -> error.getCause() == null;
+            // A suspended schedule answers so for as long as the operator wishes.
+            case UNAVAILABLE -> error.hasCode("TRYAGAIN");
+            case UNAUTHENTICATED, CLOSED -> false;
+        };
         if (!isRefusal) {
             throw error;
         }

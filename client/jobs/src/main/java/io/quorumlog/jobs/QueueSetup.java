@@ -83,7 +83,8 @@ final class QueueSetup {
         final Settings settings = new Settings(
                 Duration.ofSeconds(Replies.number(config.get("idmp-duration"))),
                 Replies.number(config.get("idmp-maxsize")),
-                Stream.of("schedule-field", "replaceby").anyMatch(name -> !Replies.text(config.get(name)).isEmpty()),
+                Stream.of("schedule-field", "replaceby")
+                        .anyMatch(name -> !Replies.text(config.get(name)).isEmpty()),
                 System.nanoTime());
         known.put(stream, settings);
         return settings;

@@ -1,25 +1,23 @@
 package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.DatabaseMetaData;
-import javax.sql.DataSource;
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-
-
 import java.util.concurrent.Callable;
-import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** The outbox's rules that need no database. */
 final class OutboxTest {
@@ -30,7 +28,8 @@ final class OutboxTest {
 
     @Test
     void anotherDatabaseIsRefused() {
-        final Connection connection = answering(Connection.class, () -> answering(DatabaseMetaData.class, () -> "MySQL"));
+        final Connection connection =
+                answering(Connection.class, () -> answering(DatabaseMetaData.class, () -> "MySQL"));
         final DataSource source = answering(DataSource.class, () -> connection);
         try (Jobs jobs = new Jobs(new ScriptedLink())) {
             final List<Executable> calls = List.of(
@@ -38,7 +37,8 @@ final class OutboxTest {
                     () -> new OutboxAdmin(source).status(),
                     () -> jobs.queue("mail").outbox(connection).send(Map.of()));
             for (final Executable call : calls) {
-                final String message = assertThrows(IllegalArgumentException.class, call).toString();
+                final String message =
+                        assertThrows(IllegalArgumentException.class, call).toString();
                 assertTrue(message.contains("needs PostgreSQL, but the database is MySQL"), message);
             }
         }

@@ -124,7 +124,8 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private List<ProcessHandle> processes() {
-        final List<ProcessHandle> all = new ArrayList<>(process.handle().descendants().toList());
+        final List<ProcessHandle> all =
+                new ArrayList<>(process.handle().descendants().toList());
         all.add(process.handle());
         return all;
     }

@@ -1,15 +1,13 @@
 package io.quorumlog.spring;
 
-import java.util.Map;
-import java.util.Objects;
-import java.sql.SQLException;
-import javax.sql.DataSource;
-import java.time.Duration;
-import java.time.Instant;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.Outbox;
-
-
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;

@@ -1,28 +1,24 @@
 package io.quorumlog.spring;
 
-import java.util.function.ToDoubleFunction;
-import javax.sql.DataSource;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxStatus;
-
-
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import io.quorumlog.jobs.TestJobs;
+import java.util.function.ToDoubleFunction;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
-import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Provides {@link JobOutbox}. With {@code quorumlog.outbox.enabled}, it also runs a relay, and adds gauges and health details. */
@@ -46,7 +42,8 @@ public final class OutboxAutoConfiguration {
     static final class RelayConfiguration {
         @Bean
         OutboxMonitor quorumlogOutboxMonitor(final DataSource source, final QuorumLogProperties properties) {
-            return new OutboxMonitor(new OutboxAdmin(source), properties.outbox().maxAge());
+            return new OutboxMonitor(
+                    new OutboxAdmin(source), properties.outbox().maxAge());
         }
 
         @Bean
@@ -72,15 +69,19 @@ public final class OutboxAutoConfiguration {
         @Bean
         MeterBinder quorumlogOutboxGauges(final OutboxMonitor monitor) {
             return registry -> {
-                Gauge.builder("quorumlog.outbox.problems", monitor::problemCount).register(registry);
+                Gauge.builder("quorumlog.outbox.problems", monitor::problemCount)
+                        .register(registry);
                 gauge("waiting", monitor, OutboxStatus::waiting).register(registry);
                 gauge("failed", monitor, OutboxStatus::failed).register(registry);
                 gauge("held", monitor, status -> status.held().size()).register(registry);
-                gauge("oldest.age", monitor, status -> status.oldestAge().toMillis() / 1000.0).baseUnit("seconds").register(registry);
+                gauge("oldest.age", monitor, status -> status.oldestAge().toMillis() / 1000.0)
+                        .baseUnit("seconds")
+                        .register(registry);
             };
         }
 
-        private static Gauge.Builder<?> gauge(final String name, final OutboxMonitor monitor, final ToDoubleFunction<OutboxStatus> metric) {
+        private static Gauge.Builder<?> gauge(
+                final String name, final OutboxMonitor monitor, final ToDoubleFunction<OutboxStatus> metric) {
             return Gauge.builder("quorumlog.outbox." + name, () -> monitor.measure(metric));
         }
     }

@@ -1,14 +1,12 @@
 package io.quorumlog.spring;
 
-import java.util.List;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.function.ToDoubleFunction;
-import java.time.Duration;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxStatus;
-
-
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the outbox's latest status, so that no health check or scrape waits for the database. Thread-safe. */

@@ -1,19 +1,17 @@
 package io.quorumlog.spring;
 
-import javax.sql.DataSource;
-import java.time.Duration;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxRelay;
 import io.quorumlog.jobs.OutboxStatus;
-
-
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DataSizeUnit;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 import org.springframework.util.unit.DataUnit;
-import java.time.temporal.ChronoUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The properties under {@code quorumlog.outbox}.
@@ -27,10 +25,14 @@ import org.jspecify.annotations.Nullable;
 public record OutboxProperties(
         boolean enabled,
         @DefaultValue("true") boolean relay,
-        @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("1m") Duration maxAge,
+
+        @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("1m")
+        Duration maxAge,
+
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receiptsAge,
         @DataSizeUnit(DataUnit.MEGABYTES) @Nullable DataSize receiptsSize) {
-    static final OutboxProperties DISABLED = new OutboxProperties(false, true, OutboxStatus.DEFAULT_MAX_AGE, null, null);
+    static final OutboxProperties DISABLED =
+            new OutboxProperties(false, true, OutboxStatus.DEFAULT_MAX_AGE, null, null);
 
     OutboxRelay startRelay(final Jobs jobs, final DataSource source) {
         final OutboxRelay.Builder builder = OutboxRelay.builder(jobs, source);

@@ -54,8 +54,31 @@ public record QuorumLogProperties(
     public QuorumLogProperties {}
 
     /** Creates the properties of an application without a relay. */
-    public QuorumLogProperties(final List<String> servers, final @Nullable String user, final @Nullable String password, final @Nullable String tlsCa, final @Nullable String tlsCert, final @Nullable String tlsKey, final Duration sendTimeout, final Duration gracePeriod, final boolean workersEnabled, final Map<String, Queue> queues, final Map<String, Recurring> recurring) {
-        this(servers, user, password, tlsCa, tlsCert, tlsKey, sendTimeout, gracePeriod, workersEnabled, queues, recurring, OutboxProperties.DISABLED);
+    public QuorumLogProperties(
+            final List<String> servers,
+            final @Nullable String user,
+            final @Nullable String password,
+            final @Nullable String tlsCa,
+            final @Nullable String tlsCert,
+            final @Nullable String tlsKey,
+            final Duration sendTimeout,
+            final Duration gracePeriod,
+            final boolean workersEnabled,
+            final Map<String, Queue> queues,
+            final Map<String, Recurring> recurring) {
+        this(
+                servers,
+                user,
+                password,
+                tlsCa,
+                tlsCert,
+                tlsKey,
+                sendTimeout,
+                gracePeriod,
+                workersEnabled,
+                queues,
+                recurring,
+                OutboxProperties.DISABLED);
     }
 
     /** The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. */

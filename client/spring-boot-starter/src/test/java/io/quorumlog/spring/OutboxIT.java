@@ -1,26 +1,24 @@
 package io.quorumlog.spring;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import java.util.Map;
-import javax.sql.DataSource;
-import java.time.Duration;
-import java.io.IOException;
-import io.quorumlog.processes.PostgresServer;
-import io.quorumlog.jobs.Job;
-import io.quorumlog.jobs.OutboxAdmin;
-
-
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.processes.PostgresServer;
 import jakarta.persistence.EntityManagerFactory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -34,7 +32,6 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.IllegalTransactionStateException;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -127,7 +124,8 @@ final class OutboxIT extends Applications {
                 events.add("refused");
             }
         };
-        jdbcTransaction().executeWithoutResult(status -> TransactionSynchronizationManager.registerSynchronization(listener));
+        jdbcTransaction()
+                .executeWithoutResult(status -> TransactionSynchronizationManager.registerSynchronization(listener));
         assertEvents("refused");
         assertEquals("", postgres.sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
     }
@@ -138,8 +136,13 @@ final class OutboxIT extends Applications {
 
     @Test
     void aDeadRelayAndAnUnreadableStatusShowWhileTheApplicationIsUp() {
-        postgres.sql("INSERT INTO quorumlog_outbox (queue, fields, created_at) VALUES ('q', '{}', now() - interval '20 s')");
-        context = start(Shop.class, "quorumlog.outbox.enabled=true", "quorumlog.outbox.relay=false", "quorumlog.outbox.max-age=10s");
+        postgres.sql(
+                "INSERT INTO quorumlog_outbox (queue, fields, created_at) VALUES ('q', '{}', now() - interval '20 s')");
+        context = start(
+                Shop.class,
+                "quorumlog.outbox.enabled=true",
+                "quorumlog.outbox.relay=false",
+                "quorumlog.outbox.max-age=10s");
         awaitUpWith("check that a relay is running");
         assertEquals(1, gauge("problems"));
         assertEquals(1, gauge("waiting"));
@@ -153,13 +156,17 @@ final class OutboxIT extends Applications {
 
     private void awaitUpWith(final String detail) {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            final Health health = context.getBean("quorumlogHealthIndicator", HealthIndicator.class).health();
+            final Health health = context.getBean("quorumlogHealthIndicator", HealthIndicator.class)
+                    .health();
             assertHas(health.getDetails().get("outbox").toString(), detail);
             assertEquals(Status.UP, health.getStatus());
         });
     }
 
     private double gauge(final String name) {
-        return context.getBean(MeterRegistry.class).get("quorumlog.outbox." + name).gauge().value();
+        return context.getBean(MeterRegistry.class)
+                .get("quorumlog.outbox." + name)
+                .gauge()
+                .value();
     }
 }

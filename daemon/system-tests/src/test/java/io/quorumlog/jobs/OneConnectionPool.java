@@ -1,13 +1,12 @@
 package io.quorumlog.jobs;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import org.postgresql.ds.PGSimpleDataSource;
-
 
 /** A pool that has auto-commit off and resets nothing. A test can interrupt a relay whenever that returns the connection. */
 @SuppressWarnings("serial")
@@ -46,7 +45,8 @@ final class OneConnectionPool extends PGSimpleDataSource implements AutoCloseabl
                 throw e.getCause();
             }
         };
-        return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, handler);
+        return (Connection)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, handler);
     }
 
     private void onReturned() {

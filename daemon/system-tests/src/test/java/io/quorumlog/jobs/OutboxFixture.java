@@ -1,35 +1,35 @@
 package io.quorumlog.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import java.util.List;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
-import java.sql.Connection;
-import java.sql.Statement;
-import java.sql.SQLException;
-import javax.sql.DataSource;
-import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import io.quorumlog.processes.PostgresServer;
+
+import io.quorumlog.auth.Users;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;
+import io.quorumlog.processes.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.postgresql.ds.PGSimpleDataSource;
-import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.codec.resp.Reply;
-import io.quorumlog.auth.Users;
-
 
 /** A real database and a real node. The test runs each round of a relay itself, with only the rights that the manual lists. */
 abstract class OutboxFixture {
@@ -65,7 +65,9 @@ abstract class OutboxFixture {
                 relay streams HASH add=mail* add=sms* add=outbox:* read=outbox:* trim=outbox:*
                 """.replace("HASH", Users.hash(PASSWORD.getBytes(UTF_8)));
         cluster.setting("users", Files.writeString(cluster.directory().resolve("users"), users));
-        cluster.setting("table-bytes", 1 << 20).setting("max-entry-bytes", 1 << 19).startAll();
+        cluster.setting("table-bytes", 1 << 20)
+                .setting("max-entry-bytes", 1 << 19)
+                .startAll();
         postgres = new PostgresServer();
         postgres.sql("CREATE USER relay; CREATE USER app");
     }
@@ -158,7 +160,8 @@ abstract class OutboxFixture {
 
     static String sql(final Connection connection, final String statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            final boolean hasRow = statement.execute(statements) && statement.getResultSet().next();
+            final boolean hasRow =
+                    statement.execute(statements) && statement.getResultSet().next();
             return hasRow ? statement.getResultSet().getString(1) : null;
         }
     }

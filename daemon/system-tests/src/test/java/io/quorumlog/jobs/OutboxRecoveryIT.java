@@ -1,21 +1,21 @@
 package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.process.ProcessCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.codec.resp.Reply;
-
 
 /** After a restore or an operator's mistake, a relay continues safely, or stops and says why. */
 @Tag("slow")
@@ -155,7 +155,8 @@ final class OutboxRecoveryIT extends OutboxFixture {
         for (final int day : List.of(1, 3, 9)) {
             jobs.link.call("XADD", receipts(), Duration.ofDays(day).toMillis() + "-0", "to", "day" + day);
         }
-        sql("UPDATE quorumlog_outbox_position SET position = '" + Duration.ofDays(9).toMillis() + "-0'");
+        sql("UPDATE quorumlog_outbox_position SET position = '"
+                + Duration.ofDays(9).toMillis() + "-0'");
         relayOneByOne("a");
         assertEquals(List.of("day3", "day9"), names(receipts()).subList(0, 2));
     }

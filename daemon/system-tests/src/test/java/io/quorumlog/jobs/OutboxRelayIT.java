@@ -1,25 +1,23 @@
 package io.quorumlog.jobs;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.ArrayList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each committed row becomes one job, and a refused row holds up no other queue. */
 @Tag("slow")
@@ -165,7 +163,8 @@ final class OutboxRelayIT extends OutboxFixture {
         assertFalse(names("mail:scheduled").contains("first"));
         assertEquals("last", sql("SELECT string_agg(job_key, ' ') FROM quorumlog_outbox WHERE cancel"));
 
-        sql("INSERT INTO quorumlog_outbox (queue, job_key, cancel) SELECT 'mail', 'key' || n, true FROM generate_series(1, 4000) n");
+        sql(
+                "INSERT INTO quorumlog_outbox (queue, job_key, cancel) SELECT 'mail', 'key' || n, true FROM generate_series(1, 4000) n");
         drain();
         advanceSeconds(5);
         drain();
@@ -201,7 +200,8 @@ final class OutboxRelayIT extends OutboxFixture {
                 ('mail', '{"data": {"a": [1, "é", null, []]}, "n": 1.50, "yes": true, "no": null, "": "NULL"}'), ('mail', '{}')
                 """);
         drain();
-        final Map<String, String> first = Map.of("data", "{\"a\": [1, \"é\", null, []]}", "n", "1.50", "yes", "true", "", "NULL");
+        final Map<String, String> first =
+                Map.of("data", "{\"a\": [1, \"é\", null, []]}", "n", "1.50", "yes", "true", "", "NULL");
         assertEquals(List.of(first, Map.of("job-at", "0")), messages("mail"));
     }
 
@@ -218,8 +218,8 @@ final class OutboxRelayIT extends OutboxFixture {
                 "(queue, fields, job_key) VALUES ('mail', '{}', '')", "job_key_has",
                 "(queue, cancel) VALUES ('mail', true)", "cancel_needs_job_key",
                 "(queue, fields, uid) VALUES ('mail', '{}', gen_random_uuid())", "permission denied");
-        refusals.forEach((row, reason) ->
-                assertContains(reason, assertThrows(SQLException.class, () -> sql(app, "INSERT INTO quorumlog_outbox " + row))));
+        refusals.forEach((row, reason) -> assertContains(
+                reason, assertThrows(SQLException.class, () -> sql(app, "INSERT INTO quorumlog_outbox " + row))));
         assertThrows(SQLException.class, () -> sql(app, "DELETE FROM quorumlog_outbox"));
     }
 
@@ -238,7 +238,8 @@ final class OutboxRelayIT extends OutboxFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void batchDoesNotReadTheWholeBacklog(final boolean hasStatistics) throws SQLException {
-        sql("INSERT INTO quorumlog_outbox (queue, fields) SELECT 'mail', jsonb_build_object('to', repeat('x', 100)) FROM generate_series(1, 50000)");
+        sql(
+                "INSERT INTO quorumlog_outbox (queue, fields) SELECT 'mail', jsonb_build_object('to', repeat('x', 100)) FROM generate_series(1, 50000)");
         if (hasStatistics) {
             sql("ANALYZE quorumlog_outbox");
         }
@@ -246,7 +247,9 @@ final class OutboxRelayIT extends OutboxFixture {
         assertEquals(500, length("mail"));
         pool.connection.setAutoCommit(true);
         sql(pool.connection, "SELECT pg_stat_force_next_flush()");
-        final String rows = sql(pool.connection, "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'quorumlog_outbox'");
+        final String rows = sql(
+                pool.connection,
+                "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'quorumlog_outbox'");
         assertEquals(1500, Integer.parseInt(rows), 1000.0);
     }
 

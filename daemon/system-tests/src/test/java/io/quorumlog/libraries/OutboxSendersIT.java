@@ -1,49 +1,48 @@
 package io.quorumlog.libraries;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
-import java.io.IOException;
-import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobCodec;
+import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobType;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.Middleware;
+import io.quorumlog.jobs.Outbox;
+import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.jobs.OutboxRelay;
+import io.quorumlog.jobs.OutgoingJob;
+import io.quorumlog.jobs.ScheduledJob;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import io.quorumlog.processes.NodeProcess;
 import io.quorumlog.processes.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
-import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.jobs.Jobs;
-import io.quorumlog.jobs.Job;
-import io.quorumlog.jobs.JobQueue;
-import io.quorumlog.jobs.JobType;
-import io.quorumlog.jobs.Middleware;
-import io.quorumlog.jobs.OutgoingJob;
-import io.quorumlog.jobs.Outbox;
-import io.quorumlog.jobs.OutboxAdmin;
-import io.quorumlog.jobs.OutboxRelay;
-
-
-import io.quorumlog.jobs.JobCodec;
-import io.quorumlog.jobs.ScheduledJob;
 
 /** Each language sends one job directly, and then makes the same calls through the outbox. No refusal may end its transaction. */
 @Tag("slow")
@@ -69,7 +68,8 @@ final class OutboxSendersIT {
                 next.run();
             }
         };
-        jobs = Jobs.connect(QuorumLogClient.builder().servers(CLUSTER.servers()), ProcessCluster.PATIENCE, List.of(tenant));
+        jobs = Jobs.connect(
+                QuorumLogClient.builder().servers(CLUSTER.servers()), ProcessCluster.PATIENCE, List.of(tenant));
     }
 
     @AfterAll
@@ -123,8 +123,14 @@ final class OutboxSendersIT {
 
     @Test
     void javaScript() {
-        final Path driver = Version.ROOT.resolve("target/libraries/node-postgres/node_modules/pg").toAbsolutePath();
-        run("javascript", Language.JAVASCRIPT.installed("nodejs/bin/node", "outbox-sender.mjs"), postgres.url(), driver);
+        final Path driver = Version.ROOT
+                .resolve("target/libraries/node-postgres/node_modules/pg")
+                .toAbsolutePath();
+        run(
+                "javascript",
+                Language.JAVASCRIPT.installed("nodejs/bin/node", "outbox-sender.mjs"),
+                postgres.url(),
+                driver);
     }
 
     private static void run(final String queue, final ProcessBuilder program, final Object... arguments) {
@@ -132,7 +138,8 @@ final class OutboxSendersIT {
         Stream.of(arguments).map(Object::toString).forEach(program.command()::add);
         program.environment().put("QUORUMLOG_SERVERS", CLUSTER.servers());
         final Path log = CLUSTER.directory().resolve(queue + ".log");
-        try (NodeProcess process = NodeProcess.start(log, program.redirectErrorStream(true).redirectOutput(log.toFile()))) {
+        try (NodeProcess process =
+                NodeProcess.start(log, program.redirectErrorStream(true).redirectOutput(log.toFile()))) {
             assertEquals(0, process.awaitExit(), process::output);
         }
         relayAndCheck(mail);
@@ -146,8 +153,11 @@ final class OutboxSendersIT {
         checkFields(mail);
 
         final List<ScheduledJob> later = mail.scheduled(10);
-        assertEquals(List.of("in", "at", "keyed"), later.stream().map(each -> each.job().text("to")).toList());
-        final Duration delay = Duration.between(Instant.now(), later.get(0).nextRun().orElseThrow());
+        assertEquals(
+                List.of("in", "at", "keyed"),
+                later.stream().map(each -> each.job().text("to")).toList());
+        final Duration delay =
+                Duration.between(Instant.now(), later.get(0).nextRun().orElseThrow());
         assertEquals(55, delay.toMinutes(), 5.0);
         assertEquals(Optional.of(TIME), later.get(1).nextRun());
         assertEquals(Optional.of("kept"), later.get(2).job().key());

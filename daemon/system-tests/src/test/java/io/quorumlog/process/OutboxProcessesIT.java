@@ -1,37 +1,35 @@
 package io.quorumlog.process;
 
-import io.quorumlog.processes.PostgresServer;
-
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.sql.DriverManager;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import io.quorumlog.processes.NodeProcess;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.Jobs;
-
+import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.processes.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The CLI's relay, with real faults and a real restore. */
 @Tag("slow")
@@ -80,7 +78,8 @@ final class OutboxProcessesIT {
 
     private NodeProcess startRelay() throws IOException {
         final Path log = Files.createTempFile(cluster.directory(), "relay", ".log");
-        final NodeProcess relay = NodeProcess.start(log, command("run").redirectErrorStream(true).redirectOutput(log.toFile()));
+        final NodeProcess relay =
+                NodeProcess.start(log, command("run").redirectErrorStream(true).redirectOutput(log.toFile()));
         relays.add(relay);
         return relay;
     }
@@ -90,11 +89,16 @@ final class OutboxProcessesIT {
     }
 
     private void awaitEmptyOutbox() {
-        untilTrue("an empty outbox", () -> postgres.sql("SELECT count(*) FROM quorumlog_outbox").equals("0"));
+        untilTrue(
+                "an empty outbox",
+                () -> postgres.sql("SELECT count(*) FROM quorumlog_outbox").equals("0"));
     }
 
     private List<String> jobNames() {
-        try (QuorumLogClient client = QuorumLogClient.builder().servers(cluster.servers()).timeout(ProcessCluster.PATIENCE).build()) {
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build()) {
             final List<String> names = new ArrayList<>();
             for (final Reply message : elements(client.command("XRANGE", "mail", "-", "+"))) {
                 final List<Reply> fields = elements(elements(message).get(1));
@@ -176,7 +180,8 @@ final class OutboxProcessesIT {
         }
         awaitEmptyOutbox();
 
-        final List<String> committed = postgres.sql("SELECT name FROM orders ORDER BY id").lines().toList();
+        final List<String> committed =
+                postgres.sql("SELECT name FROM orders ORDER BY id").lines().toList();
         assertEquals(WRITERS, byWriter(committed).size());
         assertEquals(byWriter(committed), byWriter(jobNames()));
         System.out.println(committed.size() + " jobs came exactly once");

@@ -111,7 +111,9 @@ public record OutboxCommand(
             json.writeStringField(hold.getKey(), hold.getValue());
         }
         json.writeEndObject();
-        json.writeObjectField("relay_silence_ms", status.relaySilence().map(Duration::toMillis).orElse(null));
+        json.writeObjectField(
+                "relay_silence_ms",
+                status.relaySilence().map(Duration::toMillis).orElse(null));
         json.writeFieldName("problems");
         json.writeArray(problems.toArray(String[]::new), 0, problems.size());
     }
@@ -121,7 +123,8 @@ public record OutboxCommand(
         final int count = new OutboxAdmin(DatabaseUrl.dataSource(environment)).retry();
         output.line("failed rows that will be tried again: " + count);
         if (count > 0) {
-            errors.line("later rows have passed them, so a row with a key may undo a later replacement or cancellation");
+            errors.line(
+                    "later rows have passed them, so a row with a key may undo a later replacement or cancellation");
         }
         return 0;
     }

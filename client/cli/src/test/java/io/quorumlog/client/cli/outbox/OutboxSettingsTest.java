@@ -1,18 +1,18 @@
 package io.quorumlog.client.cli.outbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
-
 
 final class OutboxSettingsTest {
     private static PGSimpleDataSource parse(final String url) {
@@ -45,7 +45,8 @@ final class OutboxSettingsTest {
         "host=db password=secret, not a valid URL"
     })
     void refusalQuotesNoPassword(final String url, final String reason) {
-        final String message = assertThrows(IllegalArgumentException.class, () -> parse(url)).toString();
+        final String message =
+                assertThrows(IllegalArgumentException.class, () -> parse(url)).toString();
         assertTrue(message.contains(reason), message);
         assertFalse(message.contains("secret"), message);
     }
