@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class OutboxIT extends Applications {
     private static PostgresServer postgres;
 
+    @SuppressWarnings("NullAway.Init") // Each test starts it.
     private ConfigurableApplicationContext context;
 
     static class Shop {
@@ -87,7 +89,7 @@ final class OutboxIT extends Applications {
         factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         factory.setManagedTypes(PersistenceManagedTypes.of());
         factory.afterPropertiesSet();
-        return factory.getObject();
+        return Objects.requireNonNull(factory.getObject());
     }
 
     @Test
@@ -158,7 +160,7 @@ final class OutboxIT extends Applications {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             final Health health = context.getBean("quorumlogHealthIndicator", HealthIndicator.class)
                     .health();
-            assertHas(health.getDetails().get("outbox").toString(), detail);
+            assertHas(String.valueOf(Objects.requireNonNull(health).getDetails().get("outbox")), detail);
             assertEquals(Status.UP, health.getStatus());
         });
     }

@@ -15,7 +15,7 @@ final class OneConnectionPool extends PGSimpleDataSource implements AutoCloseabl
     boolean isBorrowed;
 
     private int statementsLeft;
-    private Runnable interruption;
+    private Runnable interruption = () -> {};
 
     OneConnectionPool(final DataSource source) throws SQLException {
         connection = source.getConnection();

@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,7 +155,7 @@ abstract class OutboxFixture {
         }
     }
 
-    /** Returns the first value of a query, or null. */
+    /** Returns the first value of a query, which is empty if there is none. */
     String sql(final String statements) {
         return assertDoesNotThrow(() -> sql(owner, statements));
     }
@@ -162,7 +164,7 @@ abstract class OutboxFixture {
         try (Statement statement = connection.createStatement()) {
             final boolean hasRow =
                     statement.execute(statements) && statement.getResultSet().next();
-            return hasRow ? statement.getResultSet().getString(1) : null;
+            return hasRow ? Objects.toString(statement.getResultSet().getString(1), "") : "";
         }
     }
 
@@ -225,7 +227,7 @@ abstract class OutboxFixture {
         return admin.status().problems(Duration.ofHours(1));
     }
 
-    static void assertContains(final String expected, final Object actual) {
+    static void assertContains(final String expected, final @Nullable Object actual) {
         assertTrue(String.valueOf(actual).contains(expected), () -> "'" + expected + "' is not in: " + actual);
     }
 }

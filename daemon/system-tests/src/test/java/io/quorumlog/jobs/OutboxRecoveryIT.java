@@ -2,7 +2,6 @@ package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a restore or an operator's mistake, a relay continues safely, or stops and says why. */
 @Tag("slow")
 final class OutboxRecoveryIT extends OutboxFixture {
-    private String backup;
+    private String backup = "";
 
     private void backUpDatabase() {
         backup = postgres.run("pg_dump", "--clean", "--inserts").replaceAll("(?m)^\\\\.*", "");
@@ -92,7 +91,7 @@ final class OutboxRecoveryIT extends OutboxFixture {
         restoreDatabase();
         sql("DELETE FROM quorumlog_outbox_position");
         relayOneByOne("b");
-        assertNull(receipts());
+        assertEquals("", receipts());
         assertContains("outbox resume", problems());
         admin.resume(relayJobs, () -> true);
         drain();
@@ -145,7 +144,7 @@ final class OutboxRecoveryIT extends OutboxFixture {
         relayOneByOne("a");
         assertJobs("mail");
         assertContains("format 2", relay.problem());
-        assertNull(sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
+        assertEquals("", sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
         assertContains("format 2", assertThrows(JobsException.class, admin::retry));
         assertContains("format 2", assertThrows(JobsException.class, () -> admin.resume(relayJobs, () -> true)));
     }

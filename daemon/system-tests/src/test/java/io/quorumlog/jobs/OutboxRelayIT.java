@@ -3,7 +3,6 @@ package io.quorumlog.jobs;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -260,7 +259,7 @@ final class OutboxRelayIT extends OutboxFixture {
         assertFalse(pool.isBorrowed);
         assertFalse(pool.connection.getAutoCommit());
         assertEquals(0, pool.connection.getNetworkTimeout());
-        assertNull(sql(pool.connection, "SELECT statement FROM pg_prepared_statements"));
+        assertEquals("", sql(pool.connection, "SELECT statement FROM pg_prepared_statements"));
     }
 
     @Test

@@ -158,7 +158,7 @@ final class OutboxSendersIT {
                 later.stream().map(each -> each.job().text("to")).toList());
         final Duration delay =
                 Duration.between(Instant.now(), later.get(0).nextRun().orElseThrow());
-        assertEquals(55, delay.toMinutes(), 5.0);
+        assertEquals(55, (double) delay.toMinutes(), 5.0);
         assertEquals(Optional.of(TIME), later.get(1).nextRun());
         assertEquals(Optional.of("kept"), later.get(2).job().key());
     }

@@ -14,8 +14,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Reads the database's URL, in the form of JDBC or of libpq. No error quotes it, because it may have a password. */
 final class DatabaseUrl {
     private static final String VARIABLE = "QUORUMLOG_OUTBOX_URL";
-    private static final String EXPECTED =
-            "set it to jdbc:postgresql://HOST:PORT/DATABASE?user=NAME, or to a URL as psql takes it";
+    private static final String EXPECTED = "set it to postgresql://HOST:PORT/DATABASE?user=NAME, or to a JDBC URL";
 
     private static final Pattern SCHEME = Pattern.compile("(?:jdbc:)?(\\w+)[\\w+:]*://|jdbc:(\\w+):");
 
