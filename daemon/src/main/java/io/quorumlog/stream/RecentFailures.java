@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.group.JobKey;
+import io.quorumlog.table.RowMap;
 import io.quorumlog.table.StagedBatch;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -18,24 +19,33 @@ public final class RecentFailures {
 
     /** The attempt is the message's delivery count when it failed. */
     @SuppressWarnings("ArrayRecordComponent") // A reason need not be text, and failures are never compared.
-    public record Failure(long timeMs, StreamId id, long attempt, byte[] reason) {}
+    public record Failure(long timeMs, JobKey job, long attempt, long consumer, byte[] reason) {}
 
     private final StagedBatch staged;
+    private final FailureReasons reasons;
 
     /** The group whose last failure is the oldest comes first, and each group's newest failure does. */
     private final Map<Long, ArrayDeque<Failure>> groups = new LinkedHashMap<>();
 
     private int bytes;
 
-    RecentFailures(final StagedBatch staged) {
+    RecentFailures(final RowMap rows, final StagedBatch staged) {
         this.staged = staged;
+        reasons = new FailureReasons(rows);
     }
 
-    public void add(final long group, final Failure failure) {
-        staged.unlessDiscarded(() -> store(group, failure));
+    /** The same failures by their job and by their text. */
+    public FailureReasons reasons() {
+        return reasons;
     }
 
-    private void store(final long group, final Failure failure) {
+    public void add(final Failure failure) {
+        staged.unlessDiscarded(() -> store(failure));
+    }
+
+    private void store(final Failure failure) {
+        reasons.add(failure);
+        final long group = failure.job().group();
         final ArrayDeque<Failure> known = groups.remove(group);
         final ArrayDeque<Failure> failures = known == null ? new ArrayDeque<>(MAX_PER_GROUP + 1) : known;
         groups.put(group, failures);
@@ -62,6 +72,7 @@ public final class RecentFailures {
 
     public void clear() {
         if (bytes > 0) {
+            reasons.clear();
             groups.clear();
             bytes = 0;
         }

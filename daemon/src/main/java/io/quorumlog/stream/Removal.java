@@ -58,6 +58,9 @@ public final class Removal {
     /** Whether another group has been selected since. */
     private boolean hasLeftGroup;
 
+    /** Whether that group gives its messages up, instead of having finished them. */
+    private boolean isDiscarding;
+
     private @Nullable List<UnsafeBuffer> limited;
 
     public Removal(final Streams streams, final Mode mode) {
@@ -125,6 +128,25 @@ public final class Removal {
         if (rank < tree.first() + oldest) {
             return group == null ? ABSENT : DELETED;
         }
+        return deleteAt(rank, id);
+    }
+
+    /** Plans one ID of XACKDEL with IFSTATE, which need not be pending. The group is selected, and only the others can keep the message. */
+    public int discard(final StreamId id, final UnsafeBuffer group) {
+        final boolean wasPending = isPending(id);
+        final long rank = tree.canFind(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
+        acknowledging = group;
+        isDiscarding = true;
+        if (wasPending) {
+            acknowledge(group, id);
+        }
+        if (rank < tree.first() + oldest) {
+            return wasPending ? DELETED : ABSENT;
+        }
+        return isNeeded(id) ? NEEDED : deleteAt(rank, id);
+    }
+
+    private int deleteAt(final long rank, final StreamId id) {
         remove(rank, id);
         maxDeleted.set(id.compare(maxDeleted) > 0 ? id : maxDeleted);
         return DELETED;
@@ -211,6 +233,9 @@ public final class Removal {
 
     private boolean isNeeded(final StreamId id) {
         for (boolean has = groups.first(); has; has = groups.next()) {
+            if (isDiscarding && groupName().equals(acknowledging)) {
+                continue;
+            }
             if (id.compare(groups.row().lastId()) > 0
                     || isPending(id)
                     || groups.queues().awaitsReplay(id)) {
@@ -305,7 +330,7 @@ public final class Removal {
                     groups.writer().dropRemoved(ids.get(i));
                 }
             }
-            if (group.equals(acknowledging)) {
+            if (group.equals(acknowledging) && !isDiscarding) {
                 streams.jobCounters().onFinished(groups.row().number, ids.size());
             }
             groups.writer().store();
@@ -324,7 +349,7 @@ public final class Removal {
 
     /** ACKED keeps a message for a replay, and the other modes delete it. */
     private void acknowledgeReserved(final StreamId id) {
-        if (mode == Mode.ACKED) {
+        if (mode == Mode.ACKED && !isDiscarding) {
             groups.writer().finish(id);
         } else {
             groups.writer().acknowledge(id);

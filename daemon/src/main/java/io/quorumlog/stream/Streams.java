@@ -45,6 +45,7 @@ public final class Streams {
     private final TrimmedPending trimmedPending;
     private final TableRoom room;
     private final RecentFailures failures;
+    private final RunStarts runStarts;
     private final JobCounters jobCounters;
     private final DueClock dueClock = new DueClock();
     private final Row row = new Row();
@@ -98,7 +99,8 @@ public final class Streams {
         operations = new StreamOperations(this);
         trimmedPending = new TrimmedPending(this);
         room = new TableRoom(this, rows);
-        failures = new RecentFailures(staged);
+        failures = new RecentFailures(rows, staged);
+        runStarts = new RunStarts(rows, staged);
         jobCounters = new JobCounters(staged);
     }
 
@@ -112,6 +114,7 @@ public final class Streams {
         if (!proposer.isLeader()) {
             // If this member led again, they would lack what has happened meanwhile.
             failures.clear();
+            runStarts.clear(wallClockMs);
             jobCounters.clear();
         }
         // As in Redis, time stands still during a transaction.
@@ -329,6 +332,10 @@ public final class Streams {
 
     public RecentFailures failures() {
         return failures;
+    }
+
+    public RunStarts runStarts() {
+        return runStarts;
     }
 
     public JobCounters jobCounters() {

@@ -60,6 +60,7 @@ class StreamRightsTest {
         CM  XACK S g 1
         CM  XNACK S g FAIL IDS 1 1
         M   XACKDEL S g IDS 1 1
+        M   XACKDEL S g ACKED IFSTATE unread 0 IDS 1 1
         TM  XDELEX S IDS 1 1
         RCM XPENDING S g
         CM  XCLAIM S g c 0 1 FORCE
@@ -71,6 +72,8 @@ class StreamRightsTest {
         ARCM XINFO CONFIG S g
         RCM XINFO WAITING S g
         RCM XINFO PENDING S g - 1
+        RCM XINFO JOBS S g - 1
+        RCM XINFO REASONS S g 1
         RCM XINFO FAILURES S g
         RCM XINFO ACTIVITY S g
         RCM XINFO SCHEDULED S 1

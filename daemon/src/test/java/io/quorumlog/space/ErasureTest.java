@@ -157,10 +157,14 @@ class ErasureTest {
         leader.ask("XGROUP CREATE q g 0 MKSTREAM", "XADD q 1 f v", "XREADGROUP GROUP g c STREAMS q >");
         leader.ask("XNACK q g FAIL IDS 1 1 REASON hunter2", "XACKDEL q g IDS 1 1", "ERASE CHECK");
         assertTrue(leader.ask("XINFO FAILURES q g").endsWith("hunter2"));
+        leader.ask("XADD q 2 f v", "XREADGROUP GROUP g c STREAMS q >", "XNACK q g FAIL IDS 1 2 REASON hunter2");
+        assertTrue(leader.ask("XINFO JOBS q g - 9").contains("hunter2"));
 
         erase(() -> {});
 
         assertEquals("*0", leader.ask("XINFO FAILURES q g"));
+        assertEquals("*0", leader.ask("XINFO REASONS q g 9"));
+        assertFalse(leader.ask("XINFO JOBS q g - 9").contains("hunter2"));
     }
 
     @Test

@@ -156,7 +156,7 @@ class JobOutcomesTest extends QueueFixture {
 
         assertTrue(leader.ask(FAILURES).endsWith(" forwarded"));
         assertTrue(leader.ask(ACTIVITY).endsWith(" failed :1"));
-        for (final String request : List.of(FAILURES, ACTIVITY)) {
+        for (final String request : List.of(FAILURES, ACTIVITY, "XINFO JOBS s g - 1", "XINFO REASONS s g 1")) {
             assertEquals("-NOTLEADER " + leader.id + " client:" + leader.id, follower.ask(request));
         }
         assertEquals(lastIndex, leader.log.lastIndex());
@@ -168,6 +168,7 @@ class JobOutcomesTest extends QueueFixture {
         assertFalse(follower.ask("TRANSFER " + leader.id).startsWith("-"));
         assertEquals(leader, cluster.awaitAllFollow());
         assertEquals("*0", leader.ask(FAILURES));
+        assertEquals("*0", leader.ask("XINFO REASONS s g 1"));
         assertTrue(leader.ask(ACTIVITY).endsWith(" failed :0"));
     }
 }

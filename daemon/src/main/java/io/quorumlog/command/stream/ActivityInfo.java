@@ -1,27 +1,32 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
+import io.quorumlog.stream.FailureReasons;
 import io.quorumlog.stream.JobCounters;
 import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
 import java.util.List;
 
 /**
- * XINFO FAILURES and XINFO ACTIVITY, which only the leader can answer. They are not forwarded, even in a transaction, because
+ * XINFO FAILURES, REASONS and ACTIVITY, which only the leader can answer. They are not forwarded, even in a transaction, because
  * that would write each reply to the log.
  */
 final class ActivityInfo {
     private static final int GROUP = 3;
+    private static final int MAX_REASONS = 1000;
 
     private ActivityInfo() {}
 
     static boolean isRequested(final Request request) {
-        return Keyword.FAILURES.isAt(request, 1) || Keyword.ACTIVITY.isAt(request, 1);
+        return Keyword.FAILURES.isAt(request, 1)
+                || Keyword.REASONS.isAt(request, 1)
+                || Keyword.ACTIVITY.isAt(request, 1);
     }
 
     /** The stream is selected. */
@@ -35,6 +40,9 @@ final class ActivityInfo {
             return result.error(refusal);
         }
         final long group = streams.groups().row().number;
+        if (Keyword.REASONS.isAt(request, 1)) {
+            return reasons(group, call.arguments(request, GROUP + 1), call, result);
+        }
         final ReplyPlan plan = call.newPlan();
         if (Keyword.FAILURES.isAt(request, 1)) {
             write(streams.failures().of(group), plan.replies);
@@ -49,14 +57,38 @@ final class ActivityInfo {
         return result.plan(plan);
     }
 
+    private static Result reasons(
+            final long group, final ArgumentCursor arguments, final Call call, final Result result) {
+        final long most = arguments.number("count", 1, MAX_REASONS);
+        final String error = arguments.error();
+        if (error != null) {
+            return result.error(error);
+        }
+        final FailureReasons all = call.streams().failures().reasons();
+        call.streams().work().addSteps(all.size());
+        final List<FailureReasons.Reason> reasons = all.of(group, most);
+        final ReplyPlan plan = call.newPlan();
+        plan.replies.arrayHeader(reasons.size());
+        for (int i = 0; i < reasons.size() && plan.mayContinue(); i++) {
+            plan.replies.arrayHeader(5);
+            writeValues(reasons.get(i).latest(), plan.replies);
+            plan.replies.integer(reasons.get(i).failures());
+        }
+        return plan.asListing(result);
+    }
+
     private static void write(final List<RecentFailures.Failure> failures, final Replies replies) {
         replies.arrayHeader(failures.size());
         for (final RecentFailures.Failure failure : failures) {
             replies.arrayHeader(4);
-            replies.id(failure.id());
-            replies.integer(failure.timeMs());
-            replies.integer(failure.attempt());
-            replies.bulk(failure.reason());
+            writeValues(failure, replies);
         }
+    }
+
+    private static void writeValues(final RecentFailures.Failure failure, final Replies replies) {
+        replies.id(failure.job().id());
+        replies.integer(failure.timeMs());
+        replies.integer(failure.attempt());
+        replies.bulk(failure.reason());
     }
 }

@@ -38,6 +38,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
     private @Nullable UnsafeBuffer group;
     private Removal.@Nullable Mode mode;
     private final OwnerCheck owner = new OwnerCheck();
+    private @Nullable StateCheck expected;
     private int first;
     private int count;
     private final Parts parts;
@@ -66,6 +67,8 @@ public final class DeleteExCommand implements Handler, LongRequest {
                 count = (int) number;
                 first = arguments.position();
                 arguments.at(first + count);
+            } else if (group != null && expected == null && arguments.accept(Keyword.IFSTATE, 2)) {
+                expected = StateCheck.parse(arguments);
             } else if (group == null || !owner.accept(arguments)) {
                 mode = mode == null ? TrimOptions.acceptMode(arguments) : null;
                 arguments.require(mode != null, Errors.SYNTAX);
@@ -73,6 +76,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
         }
         arguments.require(first > 0, "ERR IDS option is required");
         owner.endOptions(arguments, false);
+        arguments.require(
+                expected == null || (mode == Removal.Mode.ACKED && !owner.isGiven()),
+                "ERR XACKDEL with IFSTATE needs ACKED, and can't have IFOWNER");
         final StreamId id = new StreamId();
         for (arguments.at(first); ids.size() < count && arguments.acceptId(id); ) {
             ids.add(id);
@@ -89,7 +95,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public boolean guardsTransaction(final Request request) {
-        return OwnerCheck.isMentioned(request);
+        return OwnerCheck.isMentioned(request) || StateCheck.isMentioned(request);
     }
 
     @Override
@@ -99,7 +105,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public @Nullable String conflict(final Request request, final Call call) {
-        return owner.conflict(request, first, first + count, call);
+        return expected == null
+                ? owner.conflict(request, first, first + count, call)
+                : expected.conflict(request, first, first + count, call);
     }
 
     private boolean select() {
@@ -109,7 +117,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
-        final String tooLow = owner.levelError(call);
+        final String tooLow = expected == null ? owner.levelError(call) : StateCheck.levelError(call);
         if (tooLow != null) {
             return result.error(tooLow);
         }
@@ -125,8 +133,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
         // It is logged before it runs, because its later parts no longer have the request.
         if (parts.position() == 0 && select()) {
             final long length = streams.row().length();
-            // XACKDEL deletes only finished messages, which is routine in any number.
-            call.auditRemoval(group == null ? Math.min(count, length) : 1, length, request, request.argumentCount());
+            // Without IFSTATE, XACKDEL deletes only finished messages, which is routine in any number.
+            final boolean isRoutine = group != null && expected == null;
+            call.auditRemoval(isRoutine ? 1 : Math.min(count, length), length, request, request.argumentCount());
         }
         return result.blocking(this);
     }
@@ -170,6 +179,14 @@ public final class DeleteExCommand implements Handler, LongRequest {
         return result.plan(reply.addAll(results));
     }
 
+    private int planOne(final Removal removal, final StreamId id) {
+        if (expected == null || group == null) {
+            return removal.delete(id, group);
+        }
+        streams.groups().select(group);
+        return expected.holds(id, streams.groups()) ? removal.discard(id, group) : Removal.ABSENT;
+    }
+
     /** Returns the position after the part. */
     private int plan(final @Nullable Removal removal, final ReplyPlan part) {
         final int position = parts.position();
@@ -177,7 +194,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
         int next = position;
         try {
             for (; next < end && (next == position || removal == null || !removal.isFull()); next++) {
-                final int outcome = removal == null ? Removal.ABSENT : removal.delete(ids.get(next), group);
+                final int outcome = removal == null ? Removal.ABSENT : planOne(removal, ids.get(next));
                 if (outcome == Removal.UNFINISHED) {
                     break;
                 }

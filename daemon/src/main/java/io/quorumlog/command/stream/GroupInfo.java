@@ -106,7 +106,12 @@ final class GroupInfo {
     }
 
     /** The selected group's pending messages from an ID on, with their state. An empty set means all states. */
-    ReplyPlan states(final StreamId from, final long most, final Set<PendingState> wanted, final ReplyPlan list) {
+    ReplyPlan states(
+            final StreamId from,
+            final long most,
+            final Set<PendingState> wanted,
+            final boolean hasDetails,
+            final ReplyPlan list) {
         groups.updateOutages();
         final PendingCursor pending = groups.pending();
         final ConsumerNames names = new ConsumerNames(groups);
@@ -118,13 +123,16 @@ final class GroupInfo {
                 has = pending.nextRun();
                 continue;
             }
-            PendingCommand.writeMessage(2, names, groups, list.replies);
+            PendingCommand.writeMessage(hasDetails ? 2 + JobDetails.VALUES : 2, names, groups, list.replies);
             list.replies.bulk(state.text());
             final long nextMs = DueOrder.REDELIVERY.timeMs(groups, pending.deliveredMs(), pending.deliveries());
             if (nextMs == Policy.NEVER) {
                 list.replies.nullBulk();
             } else {
                 list.replies.integer(Math.max(nextMs, groups.nowMs()));
+            }
+            if (hasDetails) {
+                JobDetails.write(state, streams, list.replies);
             }
             listed++;
             has = list.mayContinue() && pending.next();

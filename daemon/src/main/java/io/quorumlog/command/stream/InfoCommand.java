@@ -49,6 +49,10 @@ public final class InfoCommand implements Handler {
                 FULL also counts the group's messages by their state, and tells whether it is paused or has a rate limit.
             XINFO PENDING key group start count [state ...]
                 Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
+            XINFO JOBS key group start count [state ...]
+                Does the same on the leader, and adds how long each has been running, and its last reason of XNACK.
+            XINFO REASONS key group count
+                Lists the distinct reasons of XNACK that the leader has, and how often each has occurred.
             XINFO FAILURES key group
                 Lists the latest reasons of XNACK. Only the leader has them, so a failover loses them.
             XINFO ACTIVITY key group
@@ -70,9 +74,13 @@ public final class InfoCommand implements Handler {
     public void parse(final ArgumentCursor arguments) {
         if (Keyword.SCHEDULED.isAt(arguments.request(), 1)) {
             scheduled = new ScheduledInfo(arguments);
-        } else if (Keyword.PENDING.isAt(arguments.request(), 1)) {
+        } else if (listsPending(arguments.request())) {
             parsePending(arguments);
         }
+    }
+
+    private static boolean listsPending(final Request request) {
+        return Keyword.PENDING.isAt(request, 1) || Keyword.JOBS.isAt(request, 1);
     }
 
     private void parsePending(final ArgumentCursor arguments) {
@@ -141,11 +149,9 @@ public final class InfoCommand implements Handler {
                     ? new GroupInfo(streams, plan, backlogLags).consumers().asListing(result)
                     : result.error(Lookups.noGroup(request));
         }
-        if (Keyword.PENDING.isAt(request, 1)) {
+        if (listsPending(request)) {
             return Lookups.selectGroup(request, 3, streams)
-                    ? new GroupInfo(streams, plan, backlogLags)
-                            .states(pendingFrom, pendingCount, wantedStates, call.newPlan())
-                            .asListing(result)
+                    ? pending(Keyword.JOBS.isAt(request, 1), call, plan, result)
                     : result.error(Lookups.noGroup(request));
         }
         if (Keyword.CONFIG.isAt(request, 1)) {
@@ -184,6 +190,16 @@ public final class InfoCommand implements Handler {
         }
         final long most = count < 0 ? DEFAULT_COUNT : count == 0 ? Long.MAX_VALUE : count;
         return isFull ? full(most, streams, plan).asListing(result) : result.plan(summary(streams, plan));
+    }
+
+    private Result pending(final boolean hasDetails, final Call call, final ReplyPlan plan, final Result result) {
+        final String refusal = hasDetails ? call.leaderOnlyError() : null;
+        if (refusal != null) {
+            return result.error(refusal);
+        }
+        return new GroupInfo(call.streams(), plan, backlogLags)
+                .states(pendingFrom, pendingCount, wantedStates, hasDetails, call.newPlan())
+                .asListing(result);
     }
 
     private static ReplyPlan summary(final Streams streams, final ReplyPlan plan) {

@@ -13,6 +13,7 @@ import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
@@ -44,6 +45,7 @@ public final class NackCommand implements Handler {
 
     private final List<RecentFailures.Failure> failures = new ArrayList<>();
     private final OwnerCheck owner = new OwnerCheck();
+    private @Nullable StateCheck expected;
     private boolean isSilent;
     private boolean isFatal;
     private boolean isForced;
@@ -80,6 +82,8 @@ public final class NackCommand implements Handler {
                 reason = cut(arguments.request().argumentBytes(arguments.skip()));
             } else if (arguments.accept(Keyword.FORCE)) {
                 isForced = true;
+            } else if (expected == null && arguments.accept(Keyword.IFSTATE, 2)) {
+                expected = StateCheck.parse(arguments);
             } else if (!owner.accept(arguments)) {
                 arguments.fail(
                         "ERR Unrecognized XNACK option '" + arguments.request().echo(arguments.position()) + "'");
@@ -87,17 +91,25 @@ public final class NackCommand implements Handler {
         }
         arguments.require(first > 0, "ERR syntax error, expected IDS keyword");
         owner.endOptions(arguments, isForced);
+        arguments.require(
+                expected == null || (!owner.isGiven() && delayMs == NO_DELAY),
+                "ERR IFSTATE can't be used with IFOWNER or DELAY");
         error = arguments.deferError();
     }
 
     @Override
     public boolean guardsTransaction(final Request request) {
-        return OwnerCheck.isMentioned(request);
+        return OwnerCheck.isMentioned(request) || StateCheck.isMentioned(request);
     }
 
     @Override
     public @Nullable String conflict(final Request request, final Call call) {
-        return error == null ? owner.conflict(request, first, end, call) : null;
+        if (error != null) {
+            return null;
+        }
+        return expected == null
+                ? owner.conflict(request, first, end, call)
+                : expected.conflict(request, first, end, call);
     }
 
     /** It does not end inside a UTF-8 character, which a consumer could not decode. */
@@ -125,6 +137,7 @@ public final class NackCommand implements Handler {
             error = rest.error();
         }
         error = error == null ? owner.levelError(call) : error;
+        error = error == null && expected != null ? StateCheck.levelError(call) : error;
         error = error == null ? refusal(call, streams.groups().row().policy()) : error;
         if (error == null) {
             choose(rest.at(Math.max(first, position)), call);
@@ -159,6 +172,9 @@ public final class NackCommand implements Handler {
         next = Math.min(end, rest.position() + IDS_PER_PART);
         while (rest.position() < next) {
             final StreamId id = rest.id();
+            if (expected != null && (!expected.holds(id, streams.groups()) || ids.contains(id))) {
+                continue;
+            }
             final boolean isPending = writer.isPendingFor(consumer, id);
             if (isPending
                     ? !isForced && streams.groups().stateOf(id) == PendingState.WAITING_FOR_KEY
@@ -173,8 +189,9 @@ public final class NackCommand implements Handler {
                 }
             }
             // Postponing a job is no failure, and neither is a repeated report.
-            if (isPending && !isSilent && writer.consumerOfPending() != PendingCursor.RELEASED && !ids.contains(id)) {
-                onFailure(id, writer.deliveries(), streams.nowMs());
+            final boolean isHeld = isPending && writer.consumerOfPending() != PendingCursor.RELEASED;
+            if (isHeld && !isSilent && !ids.contains(id) && !staysTimedOut(id, streams.groups())) {
+                onFailure(id, streams);
             }
             ids.add(id);
             if (streams.groups().row().policy().isLimited() && !streams.tree().contains(id)) {
@@ -191,10 +208,25 @@ public final class NackCommand implements Handler {
         }
     }
 
-    private void onFailure(final StreamId id, final long attempt, final long nowMs) {
+    /** An operator's retry leaves a message that has timed out with its consumer, because a release would end its isolation. */
+    private boolean staysTimedOut(final StreamId id, final Groups groups) {
+        if (expected == null || isFatal) {
+            return false;
+        }
+        final PendingState state = groups.stateOf(id);
+        return state != null
+                && state != PendingState.IN_FLIGHT
+                && groups.writer().consumerOfPending() != PendingCursor.RELEASED;
+    }
+
+    /** The writer has just found the message. */
+    private void onFailure(final StreamId id, final Streams streams) {
         failed++;
         if (reason != null) {
-            failures.add(new RecentFailures.Failure(nowMs, id.copy(), attempt, reason));
+            final GroupWriter writer = streams.groups().writer();
+            final JobKey job = JobKey.of(streams.groups().row(), id);
+            failures.add(new RecentFailures.Failure(
+                    streams.nowMs(), job, writer.deliveries(), writer.consumerOfPending(), reason));
         }
     }
 
@@ -229,7 +261,7 @@ public final class NackCommand implements Handler {
             call.wakeReaders(request.argumentBytes(1));
         }
         streams.jobCounters().onFailed(group, failed);
-        failures.forEach(failure -> streams.failures().add(group, failure));
+        failures.forEach(failure -> streams.failures().add(failure));
         return call.parts()
                 .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);
     }
@@ -273,7 +305,10 @@ public final class NackCommand implements Handler {
         final long count =
                 deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0));
         final boolean isRetried = count != Policy.FATAL && !policy.isExhausted(count) && !deleted.contains(id);
-        if (isRetried && delayMs > 0) {
+        if (staysTimedOut(id, groups)) {
+            // A higher count would have a longer timeout.
+            groups.writer().setDeliveries(id, Math.min(before, count));
+        } else if (isRetried && delayMs > 0) {
             groups.writer().releaseAfterDelay(id, delayMs, count);
         } else if (isRetried
                 && delayMs == NO_DELAY

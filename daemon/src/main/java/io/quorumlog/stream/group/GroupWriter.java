@@ -522,6 +522,15 @@ public final class GroupWriter {
         group.onPending(1, owner, deliveries);
     }
 
+    /** Changes only the delivery count of a message that has a consumer. */
+    public void setDeliveries(final StreamId id, final long deliveries) {
+        final long owner = editor.find(id);
+        final long timeMs = editor.deliveredMs();
+        due.onAssigned(-1, timeMs, editor.deliveries());
+        editor.set(id, owner, timeMs, deliveries);
+        due.onAssigned(1, timeMs, deliveries);
+    }
+
     /** Changes the delivery time of a pending message and the rest of its run. Needs no {@link #store}. */
     public void setTimeOfRun(final StreamId id, final long timeMs) {
         editor.flush();

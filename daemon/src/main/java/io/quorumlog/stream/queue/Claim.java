@@ -1,16 +1,20 @@
 package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.RunStarts;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What XCLAIM and XAUTOCLAIM share: giving the selected group's idle messages to the selected consumer, and dropping deleted ones. */
 public final class Claim {
@@ -53,6 +57,7 @@ public final class Claim {
     private final Streams streams;
     private final Groups groups;
     private final GroupWriter writer;
+    private final List<RunStarts.Renewal> renewed = new ArrayList<>();
     private boolean hasChanged;
 
     public Claim(final Streams streams) {
@@ -108,6 +113,10 @@ public final class Claim {
         }
         if (hasChanged) {
             writer.store();
+        }
+        if (!renewed.isEmpty()) {
+            streams.runStarts().onRenewed(List.copyOf(renewed), groups.nowMs());
+            renewed.clear();
         }
         return true;
     }
@@ -196,11 +205,34 @@ public final class Claim {
         final boolean keepsCount = isJustId || action == Action.RENEW;
         writer.activateConsumer(groups.nowMs());
         if (action == Action.RENEW_RUN) {
-            writer.setTimeOfRun(id, groups.nowMs());
+            renewRow(id);
         } else {
+            if (keepsCount
+                    && deliveries < 0
+                    && writer.isPendingFor(groups.consumer().number(), id)) {
+                onRenewed(id, before, writer.deliveredMs(), timeMs);
+            }
             writer.assign(id, timeMs, deliveries >= 0 ? deliveries : keepsCount ? before : Policy.increment(before));
         }
         claimed.add(id);
         return true;
+    }
+
+    /** The writer has just found the message. */
+    private void renewRow(final StreamId id) {
+        final long deliveredMs = writer.deliveredMs();
+        writer.setTimeOfRun(id, groups.nowMs());
+        final PendingCursor row = groups.pending();
+        boolean has = row.seekRun(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        while (has && deliveredMs != groups.nowMs()) {
+            onRenewed(row.id(), row.deliveries(), deliveredMs, groups.nowMs());
+            has = row.nextInRun();
+        }
+    }
+
+    private void onRenewed(final StreamId id, final long count, final long beforeMs, final long afterMs) {
+        final RunStarts.Run run =
+                new RunStarts.Run(JobKey.of(groups.row(), id), groups.consumer().number(), count, beforeMs);
+        renewed.add(new RunStarts.Renewal(run, afterMs));
     }
 }

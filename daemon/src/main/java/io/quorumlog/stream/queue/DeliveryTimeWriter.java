@@ -141,6 +141,7 @@ public final class DeliveryTimeWriter implements BackgroundTask {
         if (pending.deliveredMs() != timeMs
                 && groups.writer().reserve(groups.writer().changeBytes(1))) {
             groups.writer().setTimeOfRun(nextId, timeMs);
+            streams.runStarts().onUnknownRenewals(groups.nowMs());
             hasChangedTimes = true;
             rowsLeft -= ROWS_PER_CHANGE;
         }
