@@ -41,6 +41,8 @@ enum Feature {
     KEYED_JOBS(40),
     /** Rules that skip runs. See {@link SimRuleClient}. */
     RECURRING_MODES(40),
+    /** IFSTATE. It implies {@link #WORKERS}. See {@link SimJobOperator}. */
+    JOB_ACTIONS(25),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

@@ -37,6 +37,9 @@ record Mix(Set<Feature> features) {
         if (all.contains(Feature.POLICIES)) {
             all.add(Feature.GROUPS);
         }
+        if (all.contains(Feature.JOB_ACTIONS)) {
+            all.add(Feature.WORKERS);
+        }
         if (all.contains(Feature.OPERATOR_MISTAKES) && all.size() > 1) {
             throw new IllegalArgumentException("operator-mistakes is a script, and runs without other features");
         }
@@ -77,13 +80,16 @@ record Mix(Set<Feature> features) {
         final int density = DENSITIES.get(random.below(DENSITIES.size()));
         final Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (final Feature feature : Feature.values()) {
-            if (random.percent(density * feature.weight / 100)) {
+            if (feature.weight > 0 && random.percent(density * feature.weight / 100)) {
                 features.add(feature);
             }
         }
         features.removeAll(without);
         if (without.contains(Feature.GROUPS)) {
             features.remove(Feature.POLICIES);
+        }
+        if (without.contains(Feature.WORKERS)) {
+            features.remove(Feature.JOB_ACTIONS);
         }
         features.addAll(with);
         final List<Feature> allowed =

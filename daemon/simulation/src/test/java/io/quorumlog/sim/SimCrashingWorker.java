@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.invariant.CrashingJobsRunAlone.CRASHES;
 import static io.quorumlog.sim.invariant.CrashingJobsRunAlone.GROUP;
 import static io.quorumlog.sim.invariant.CrashingJobsRunAlone.ISOLATING_CONSUMER;
 import static io.quorumlog.sim.invariant.CrashingJobsRunAlone.STREAM;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 final class SimCrashingWorker {
     private static final String QUEUE = STREAM + " " + GROUP;
     private static final String DEAD_LETTERS = STREAM + ":dead";
-    private static final String CRASHES = "crashes";
     private static final List<String> LIMITS = List.of("", " MAXPENDING 3", " MAXPENDING 1 UNORDERED", " ORDERBY k");
 
     private final Simulation simulation;

@@ -179,6 +179,9 @@ final class Simulation {
         if (has(Feature.RECURRING_MODES)) {
             ruleClients.add(new SimRuleClient(this, ++id, random.split()));
         }
+        if (has(Feature.JOB_ACTIONS)) {
+            queue.at(0, new SimJobOperator(this, ++id, random.split())::step);
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();

@@ -8,6 +8,7 @@ import static io.quorumlog.sim.Feature.FINITE_DISKS;
 import static io.quorumlog.sim.Feature.FORWARDING;
 import static io.quorumlog.sim.Feature.GATHERING;
 import static io.quorumlog.sim.Feature.GROUPS;
+import static io.quorumlog.sim.Feature.JOB_ACTIONS;
 import static io.quorumlog.sim.Feature.KEYED_JOBS;
 import static io.quorumlog.sim.Feature.LONG_OUTAGES;
 import static io.quorumlog.sim.Feature.MEMBERSHIP_CHANGES;
@@ -1312,6 +1313,30 @@ enum SourceDefect implements KnownMistake {
             "stream/group/DueOrder.java",
             "this != ISOLATED && this != NOT_ISOLATED",
             "this != ISOLATED"),
+    RETRY_OF_A_RUNNING_JOB(
+            "69",
+            "an operator's retry takes a job from the worker that has just received it",
+            Mix.of(JOB_ACTIONS),
+            Set.of("ActionsSpareChangedJobs"),
+            "command/stream/NackCommand.java",
+            "!expected.holds(id, streams.groups())",
+            "false"),
+    RETRY_THAT_ENDS_AN_ISOLATION(
+            "69",
+            "an operator's retry releases a job that has crashed its worker",
+            Mix.of(JOB_ACTIONS),
+            Set.of("ActionsSpareChangedJobs"),
+            "command/stream/NackCommand.java",
+            "expected == null || isFatal",
+            "true"),
+    DELETION_OF_A_LATER_ATTEMPT(
+            "69",
+            "an operator deletes a job that has run since it was listed",
+            Mix.of(JOB_ACTIONS),
+            Set.of("ActionsSpareChangedJobs"),
+            "command/stream/DeleteExCommand.java",
+            "expected.holds(id, streams.groups())",
+            "true"),
     FOLLOW_UP_WITHOUT_A_RESERVE(
             "69",
             "a follow-up of its job's size gets no more disk space than a producer",

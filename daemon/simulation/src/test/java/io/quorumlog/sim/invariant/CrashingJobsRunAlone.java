@@ -14,6 +14,9 @@ public final class CrashingJobsRunAlone extends SimulationInvariant {
     public static final char GROUP = 'i';
     public static final String ISOLATING_CONSUMER = "alone";
 
+    /** Is in the value of a job that crashes its worker. */
+    public static final String CRASHES = "crashes";
+
     private final TableIsReplay tables;
     private ObservedGroup group = ObservedGroup.of(new TreeMap<>(Arrays::compareUnsigned), GROUP);
     private boolean isUsed;

@@ -37,6 +37,7 @@ public final class Invariants {
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final QueuesKeepTheirPromises queues = new QueuesKeepTheirPromises(tables, streams);
     private final CrashingJobsRunAlone crashingJobs = new CrashingJobsRunAlone(tables);
+    private final ActionsSpareChangedJobs jobActions = new ActionsSpareChangedJobs(tables, streams);
     private final WorkersKeepTheirBounds workers = new WorkersKeepTheirBounds(tables, streams);
     private final BacklogsKeepTheirOrder backlogs = new BacklogsKeepTheirOrder(tables, streams);
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
@@ -98,6 +99,7 @@ public final class Invariants {
             groups,
             queues,
             crashingJobs,
+            jobActions,
             workers,
             backlogs,
             schedules,
@@ -117,6 +119,10 @@ public final class Invariants {
 
     public QueuesKeepTheirPromises queues() {
         return queues;
+    }
+
+    public ActionsSpareChangedJobs jobActions() {
+        return jobActions;
     }
 
     public CrashingJobsRunAlone crashingJobs() {
