@@ -67,7 +67,7 @@ class GroupCommandsTest {
         assertTrue(member.ask("XREADGROUP GROUP g a STREAMS s $")
                 .startsWith("-ERR The $ ID is meaningless in the context of XREADGROUP"));
         assertTrue(member.ask("XGROUP HELP").startsWith("*18 +XGROUP CREATE"));
-        assertTrue(member.ask("XINFO HELP").startsWith("*21 +XINFO STREAM"));
+        assertTrue(member.ask("XINFO HELP").startsWith("*25 +XINFO STREAM"));
     }
 
     @Test
