@@ -76,6 +76,8 @@ class FollowUpsTest extends ScriptedTest {
         link.always("XREADGROUP .* STREAMS mail", (Supplier<Object>)
                 () -> delivery("mail", runs.get() + "-0", "x".repeat(bytes)));
         jobs.worker(mail, jobs.queue("other")).start(this::followUp);
+        // On a busy machine, all of the jobs together can outlast one wait.
+        IntStream.rangeClosed(1, most).forEach(count -> ScriptedLink.until(() -> runs.get() >= count));
         link.await("XREADGROUP .* STREAMS other >$");
         assertEquals(most, runs.get());
     }
