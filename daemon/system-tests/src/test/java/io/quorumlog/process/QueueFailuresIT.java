@@ -47,6 +47,9 @@ final class QueueFailuresIT {
                 lines);
         run(follower, "queue failures q --json")
                 .expect(0, "\"id\":\"2-0\",\"attempt\":1,\"next_ms\":null,\"reason\":\"poison\"}");
+        final String grouped = run(follower, "queue failures q --by-reason").output();
+        assertTrue(grouped.matches("(?s)1\t" + TIME + "\t2-0\t1\t-\tpoison\n.*"), grouped);
+        run(follower, "queue jobs q --state retrying").expect(0, "\tw\ttwo\\nlines\t");
         run(follower, "queue failures missing").expect(1, "there is no queue 'missing'");
     }
 }

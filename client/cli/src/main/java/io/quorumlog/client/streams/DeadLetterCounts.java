@@ -82,6 +82,17 @@ public final class DeadLetterCounts {
                 || !Arrays.equals(GroupReader.Policy.of(policy).deadLetters(), deadLetters);
     }
 
+    /** Whether a group's dead letters that name another stream are its own, from before an import with a prefix. */
+    public static boolean isFormerName(
+            final QuorumLogClient client,
+            final byte[] deadLetters,
+            final byte[] named,
+            final byte[] stream,
+            final byte[] group) {
+        return isRenamed(
+                new Origin(text(named), text(group)), new Origin(text(stream), text(group)), client, deadLetters);
+    }
+
     private Tally tally(final QuorumLogClient client, final byte[] deadLetters, final StreamInfo info) {
         final Tally known = tallies.get(text(deadLetters));
         if (known != null && known.info().equals(info)) {

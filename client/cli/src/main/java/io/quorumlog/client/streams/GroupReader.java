@@ -154,6 +154,14 @@ public final class GroupReader {
                 .map(reply -> array(reply, 0).stream().map(FailedAttempt::of).toList());
     }
 
+    /** The reason that occurred last comes first. Empty if the node's version keeps none. */
+    public Optional<List<FailureGroup>> failureGroups(final byte[] group, final int count) {
+        final Reply reply = client.command(StreamReplies.words("XINFO", "REASONS", stream, group, count));
+        return GroupCounts.isRefused(reply)
+                ? failures(group).map(FailureGroup::byReason)
+                : Optional.of(array(reply, 0).stream().map(FailureGroup::of).toList());
+    }
+
     /** Empty if the node's version does not count jobs. */
     public Optional<GroupActivity> activity(final byte[] group) {
         return newerInfo("ACTIVITY", group).map(GroupActivity::of);

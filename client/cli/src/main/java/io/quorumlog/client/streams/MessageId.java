@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A message's ID. Both numbers are unsigned. */
-public record MessageId(long ms, long sequence) {
+public record MessageId(long ms, long sequence) implements Comparable<MessageId> {
     /** Below the ID of every message. */
     public static final MessageId ZERO = new MessageId(0, 0);
     /** The highest ID, which stands for the end of a stream. */
@@ -33,8 +33,12 @@ public record MessageId(long ms, long sequence) {
     }
 
     public boolean isAfter(MessageId other) {
-        return (ms != other.ms ? Long.compareUnsigned(ms, other.ms) : Long.compareUnsigned(sequence, other.sequence))
-                > 0;
+        return compareTo(other) > 0;
+    }
+
+    @Override
+    public int compareTo(MessageId other) {
+        return ms != other.ms ? Long.compareUnsigned(ms, other.ms) : Long.compareUnsigned(sequence, other.sequence);
     }
 
     /** The highest ID below this one; {@link #ZERO} if there is none. */

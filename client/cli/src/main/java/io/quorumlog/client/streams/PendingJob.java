@@ -24,7 +24,7 @@ public record PendingJob(GroupReader.Pending pending, String state, long nextAtt
         return array(reply, 0).stream().map(PendingJob::of).toList();
     }
 
-    private static PendingJob of(final Reply element) {
+    public static PendingJob of(final Reply element) {
         final List<Reply> parts = array(element, 4);
         final GroupReader.Pending pending = GroupReader.Pending.of(element);
         if (parts.size() >= 6) {

@@ -69,17 +69,29 @@ public final class Requeue {
      */
     public long all(final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
         final String end = options.target() == null ? "+" : endOfOneOrigin().toString();
-        new StreamReader(client, deadLetters).forward("-", end, Long.MAX_VALUE, letter -> {
-            if (batch.size() == BATCH_LETTERS
-                    || letter.bytes() + batch.stream().mapToLong(Message::bytes).sum() > BATCH_BYTES) {
-                sendBatch(requeued, firstRefusal);
-            }
-            if (isWanted(letter)) {
-                batch.add(letter);
-            }
-        });
+        new StreamReader(client, deadLetters)
+                .forward("-", end, Long.MAX_VALUE, letter -> add(letter, requeued, firstRefusal));
         sendBatch(requeued, firstRefusal);
         return left;
+    }
+
+    /** Like {@link #all}, for those of these dead letters that still exist. */
+    public long some(
+            final List<MessageId> ids, final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
+        new StreamReader(client, deadLetters)
+                .lookUp(ids, found -> found.ifPresent(letter -> add(letter, requeued, firstRefusal)));
+        sendBatch(requeued, firstRefusal);
+        return left;
+    }
+
+    private void add(final Message letter, final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
+        if (batch.size() == BATCH_LETTERS
+                || letter.bytes() + batch.stream().mapToLong(Message::bytes).sum() > BATCH_BYTES) {
+            sendBatch(requeued, firstRefusal);
+        }
+        if (isWanted(letter)) {
+            batch.add(letter);
+        }
     }
 
     private boolean isWanted(final Message message) {

@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamNames.quoted;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -86,8 +87,7 @@ final class RequeuePlanner {
         }
         final String obstacle = hasGroup ? obstacleToOriginal(stream, letter) : quoted(stream) + " lacks its group";
         if (obstacle == null) {
-            final byte[][] release =
-                    words("XNACK", stream, letter.group(), "FAIL", "IDS", 1, letter.id(), "RETRYCOUNT", 0, "FORCE");
+            final byte[][] release = release(stream, letter);
             return new Move(message.id(), stream, release, letter.id(), expiresInMs(stream, letter));
         }
         final Move copy = copy(message.id(), letter, stream);
@@ -98,6 +98,37 @@ final class RequeuePlanner {
                     + " it with requeue --all-groups");
         }
         return copy;
+    }
+
+    /** After a reset or an earlier requeue, the original can be with a worker again, from which FORCE would take it. */
+    private byte[][] release(final byte[] stream, final DeadLetter letter) {
+        final PendingJob pending = new GroupReader(client, stream)
+                .pendingAfter(letter.group(), letter.id().previous(), 1).stream()
+                        .filter(job -> job.pending().id().equals(letter.id()))
+                        .findFirst()
+                        .orElse(null);
+        if (pending != null && pending.isInFlight()) {
+            throw new StreamException("the original " + letter.id()
+                    + " is running again; requeue or delete its dead letter once it has ended");
+        }
+        final List<Object> command = new ArrayList<>(
+                List.of("XNACK", stream, letter.group(), "FAIL", "IDS", 1, letter.id(), "RETRYCOUNT", 0, "FORCE"));
+        if (StreamReplies.level(askOnce("LEVEL")) >= Level.VERSION_0_8) {
+            command.addAll(
+                    pending == null
+                            ? List.of("IFSTATE", isUnread(stream, letter) ? "unread" : "ended", 0)
+                            : List.of(
+                                    "IFSTATE",
+                                    pending.state(),
+                                    pending.pending().deliveries()));
+        }
+        return words(command.toArray());
+    }
+
+    private boolean isUnread(final byte[] stream, final DeadLetter letter) {
+        return GroupReader.groupsOf(askOnce("XINFO", "GROUPS", stream)).stream()
+                .anyMatch(group -> Arrays.equals(group.name(), letter.group())
+                        && letter.id().isAfter(group.lastDeliveredId()));
     }
 
     /** After an import with a prefix, or from a producer that imitates the fields, a dead letter names a stream that is not its own. */

@@ -5,6 +5,7 @@ import static io.quorumlog.client.streams.StreamNames.word;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -105,11 +106,29 @@ public final class StreamReader {
     /** Sizes the next page by the largest message of this one. */
     private List<Message> measured(Reply reply) {
         List<Message> page = StreamReplies.messages(reply);
+        sizeNextPage(page);
+        return page;
+    }
+
+    private void sizeNextPage(List<Message> page) {
         page.stream()
                 .mapToLong(Message::bytes)
                 .max()
                 .ifPresent(largest -> pageLength = (int) Math.min(LONGEST_PAGE, 1 + PAGE_BYTES / (largest + 1)));
-        return page;
+    }
+
+    /** Visits the message of each ID, in few round trips. It is empty if the stream does not have it. */
+    public void lookUp(List<MessageId> ids, Consumer<Optional<Message>> visitor) {
+        for (int done = 0; done < ids.size(); ) {
+            List<MessageId> part = ids.subList(done, Math.min(ids.size(), done + pageLength));
+            List<Optional<Message>> page =
+                    Pipelines.ask(client, part, id -> StreamReplies.words("XRANGE", name, id, id, "COUNT", 1)).stream()
+                            .map(reply -> StreamReplies.messages(reply).stream().findFirst())
+                            .toList();
+            sizeNextPage(page.stream().flatMap(Optional::stream).toList());
+            page.forEach(visitor);
+            done += part.size();
+        }
     }
 
     /** Null if the stream does not have it. */

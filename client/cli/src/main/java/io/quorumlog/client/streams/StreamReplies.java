@@ -101,6 +101,11 @@ public final class StreamReplies {
         return null;
     }
 
+    /** Reads the reply to LEVEL. */
+    public static long level(final Reply reply) {
+        return number(array(reply, 1).get(0));
+    }
+
     /** Reads the reply to TIME. */
     static long timeMs(final Reply reply) {
         final List<Reply> time = array(reply, 2);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record StreamSettings(
         long maxAgeMs,
         boolean trimsAcknowledged,
+        long keptMessages,
         byte @Nullable [] scheduleField,
         byte @Nullable [] scheduleTarget,
         byte @Nullable [] keyField) {
@@ -26,6 +27,7 @@ public record StreamSettings(
         return new StreamSettings(
                 optional(map, "maxage") instanceof Reply.Number age ? age.value() : 0,
                 optional(map, "trimacked") != null,
+                optional(map, "trimacked") instanceof Reply.Number kept ? kept.value() : 0,
                 optional(map, "schedule-field") instanceof Reply.Bulk field ? field.bytes() : null,
                 optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null,
                 optional(map, "replaceby") instanceof Reply.Bulk key ? key.bytes() : null);

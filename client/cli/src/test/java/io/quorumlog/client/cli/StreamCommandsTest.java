@@ -235,7 +235,7 @@ class StreamCommandsTest {
 
         assertEquals("""
                 stream              group           consumers  pending  lag       oldest pending
-                orders              billing         2          3        40        7-0 with worker-2 for 5 min, delivered 4 times
+                orders              billing         2          3        40        7-0 with worker-2, idle for 5 min, delivered 4 times
                 orders              billing         2          3        40
                 consumer                        pending  idle
                 worker-2                        3        1 s

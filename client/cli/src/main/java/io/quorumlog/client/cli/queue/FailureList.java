@@ -8,6 +8,7 @@ import io.quorumlog.client.cli.text.JsonLine;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.FailedAttempt;
+import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
@@ -15,27 +16,41 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** {@code queue failures}: prints why a group's jobs have failed lately, and when each is tried again. */
 final class FailureList {
-    private static final String COLUMNS = "%-24s %-17s %7s  %-24s %s";
+    static final String BY_REASON = "--by-reason";
+
+    private static final String COLUMNS = "%8s  %-24s %-17s %7s  %-24s %s";
+    private static final int MAX_REASONS = 1000;
+    private static final int REASONS_IN_TABLE = 20;
 
     private FailureList() {}
 
-    static void print(final Session session, final GroupReader reader, final byte[] group, final ReplyPrinter printer) {
-        final List<FailedAttempt> failures = reader.failures(group)
-                .orElseThrow(() -> new CommandFailure(
-                        "the node's version keeps no reasons of failures: upgrade all members to 0.7 or later"));
+    /** A table is always grouped by reason. Scripts rely on one line per failure, so they must ask for that. */
+    static void print(
+            final Session session,
+            final GroupReader reader,
+            final byte[] group,
+            final boolean byReason,
+            final ReplyPrinter printer) {
         final boolean isTable = printer.isForPerson() && !printer.isJson();
+        final boolean isGrouped = isTable || byReason;
+        final Optional<List<FailureGroup>> known = isGrouped
+                ? reader.failureGroups(group, byReason ? MAX_REASONS : REASONS_IN_TABLE)
+                : reader.failures(group).map(FailureList::ungrouped);
+        final List<FailureGroup> failures = known.orElseThrow(() -> new CommandFailure(
+                "the node's version keeps no reasons of failures: upgrade all members to 0.7 or later"));
         if (isTable && !failures.isEmpty()) {
-            printer.line(COLUMNS.formatted("failed at", "ID", "attempt", "next attempt", "reason"));
+            printer.line(COLUMNS.formatted("failures", "last at", "ID", "attempt", "next attempt", "reason"));
         }
         final Set<MessageId> printed = new HashSet<>();
-        for (final FailedAttempt failure : failures) {
-            final boolean isNewestOfJob = printed.add(failure.id());
-            print(failure, isNewestOfJob ? nextAttemptMs(failure, reader, group) : 0, printer);
+        for (final FailureGroup each : failures) {
+            final boolean isNewestOfJob = printed.add(each.latest().id());
+            print(each, isGrouped, isNewestOfJob ? nextAttemptMs(each.latest(), reader, group) : 0, printer);
         }
         if (failures.isEmpty()) {
             printer.none("failures");
@@ -44,8 +59,12 @@ final class FailureList {
             printer.flush();
             session.errors()
                     .line(
-                            "the leader keeps only the latest reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed");
+                            "the leader keeps a limited number of reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed");
         }
+    }
+
+    private static List<FailureGroup> ungrouped(final List<FailedAttempt> failures) {
+        return failures.stream().map(failure -> new FailureGroup(failure, 1)).toList();
     }
 
     /** Returns 0 unless the job still waits for the retry that follows this failure. */
@@ -59,10 +78,15 @@ final class FailureList {
                 .orElse(0);
     }
 
-    private static void print(final FailedAttempt failure, final long nextMs, final ReplyPrinter printer) {
+    private static void print(
+            final FailureGroup failures, final boolean hasCount, final long nextMs, final ReplyPrinter printer) {
+        final FailedAttempt failure = failures.latest();
         if (printer.isJson()) {
             printer.line(new String(
                     JsonText.object(json -> {
+                        if (hasCount) {
+                            json.writeNumberField("failures", failures.count());
+                        }
                         json.writeNumberField("time_ms", failure.timeMs());
                         json.writeStringField("id", failure.id().toString());
                         json.writeNumberField("attempt", failure.attempt());
@@ -73,6 +97,7 @@ final class FailureList {
             return;
         }
         final Object[] columns = {
+            failures.count(),
             Instant.ofEpochMilli(failure.timeMs()),
             failure.id(),
             failure.attempt(),
@@ -82,6 +107,9 @@ final class FailureList {
         printer.line(
                 printer.isForPerson()
                         ? COLUMNS.formatted(columns)
-                        : Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
+                        : Arrays.stream(columns)
+                                .skip(hasCount ? 0 : 1)
+                                .map(String::valueOf)
+                                .collect(Collectors.joining("\t")));
     }
 }

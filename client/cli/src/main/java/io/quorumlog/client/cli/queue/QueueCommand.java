@@ -11,6 +11,8 @@ import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.queue.JobAction;
+import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.QueueActions;
@@ -51,12 +53,25 @@ public final class QueueCommand {
                 scheduled(Set.of(ScheduledCommand.KEY), session, words, printer).list();
             case "cancel" -> scheduled(ONE_JOB, session, words, printer).cancel();
             case "run" -> scheduled(ONE_JOB, session, words, printer).run();
+            case "jobs" ->
+                jobs(session, words, new NamedOptions(words, Set.of(), JobsCommand.VALUED), printer)
+                        .list();
+            case "retry", "requeue", "delete" -> {
+                final NamedOptions options =
+                        new NamedOptions(words, Set.of(JobsCommand.ALL, Confirmation.YES), JobsCommand.VALUED);
+                if (!JobsCommand.choosesJobs(options)) {
+                    throw new CommandFailure("nothing was sent: choose the jobs with --id, --match, --state or --all"
+                            + hint(subcommand));
+                }
+                jobs(session, words, options, printer)
+                        .change(JobAction.parse(subcommand).orElseThrow());
+            }
             case "failures" -> {
-                final NamedOptions options = new NamedOptions(words, Set.of(), Set.of(GROUP));
+                final NamedOptions options = new NamedOptions(words, Set.of(FailureList.BY_REASON), Set.of(GROUP));
                 final byte[] stream = stream(session, words, options);
                 final GroupReader reader = new GroupReader(session.client(), stream);
-                FailureList.print(
-                        session, reader, group(session, stream, reader, options).name(), printer);
+                final byte[] group = group(session, stream, reader, options).name();
+                FailureList.print(session, reader, group, options.has(FailureList.BY_REASON), printer);
             }
             case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
             default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
@@ -67,9 +82,16 @@ public final class QueueCommand {
         return switch (subcommand) {
             case "retry", "requeue", "redrive" -> "; to retry a queue's dead letters, run requeue STREAM:dead";
             case "delete", "remove", "destroy" ->
-                "; queue purge STREAM drops its waiting jobs, and del STREAM STREAM:dead deletes it with its dead letters. Delete its scheduled streams too";
+                "; queue purge STREAM drops a queue's waiting jobs, and del STREAM STREAM:dead deletes it with its dead letters. Delete its scheduled streams too";
             default -> "";
         };
+    }
+
+    private static JobsCommand jobs(
+            final Session session, final List<byte[]> words, final NamedOptions options, final ReplyPrinter printer) {
+        final byte[] stream = stream(session, words, options);
+        final GroupReader.Group group = group(session, stream, new GroupReader(session.client(), stream), options);
+        return new JobsCommand(session, new QueueReader(session.client(), stream, group.name()), options, printer);
     }
 
     private static ScheduledCommand scheduled(

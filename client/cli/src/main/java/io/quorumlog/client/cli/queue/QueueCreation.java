@@ -50,9 +50,19 @@ final class QueueCreation {
     private static final String STRICT_ORDER = "--strict-order";
     private static final String ORDER_BY = "--order-by";
     private static final String DELAY_STREAM = "--delay-stream";
+    private static final String KEEP_ENDED = "--keep-ended";
 
     static final Set<String> VALUED = Set.of(
-            QueueCommand.GROUP, TIMEOUT, BACKOFF, RATE, ATTEMPTS, MAX_IN_FLIGHT, STRICT_ORDER, ORDER_BY, DELAY_STREAM);
+            QueueCommand.GROUP,
+            TIMEOUT,
+            BACKOFF,
+            RATE,
+            ATTEMPTS,
+            MAX_IN_FLIGHT,
+            STRICT_ORDER,
+            ORDER_BY,
+            DELAY_STREAM,
+            KEEP_ENDED);
 
     private static final long DEFAULT_TIMEOUT_MS = 30_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
@@ -104,9 +114,11 @@ final class QueueCreation {
                         existing.map(reader::counts).orElse(GroupCounts.NONE).rate()));
         // After DEL, a scheduled job creates the stream again, but without its settings.
         final boolean isNew = groups == null || (groups.isEmpty() && isTargetOfItsSchedule());
-        final boolean trims = settings.trimsAcknowledged() || isNew || options.has(TRIM_ACKED);
-        if (trims && !settings.trimsAcknowledged()) {
-            commands.add(words("XCFGSET", stream, "TRIMACKED", 0));
+        final boolean trims =
+                settings.trimsAcknowledged() || isNew || options.has(TRIM_ACKED) || options.has(KEEP_ENDED);
+        final long kept = options.value(KEEP_ENDED).map(QueueCreation::keptJobs).orElse(settings.keptMessages());
+        if (trims && (!settings.trimsAcknowledged() || kept != settings.keptMessages())) {
+            commands.add(words("XCFGSET", stream, "TRIMACKED", kept));
         }
         options.value(DELAY_STREAM)
                 .map(session::payload)
@@ -263,8 +275,7 @@ final class QueueCreation {
                 commands.stream().flatMap(Arrays::stream).allMatch(word -> word.length <= MessageEntry.MAX_NAME_LENGTH),
                 "a name, also that of the dead-letter stream, can have at most " + MessageEntry.MAX_NAME_LENGTH
                         + " bytes");
-        final long level = StreamReplies.number(
-                StreamReplies.array(client.command("LEVEL"), 1).get(0));
+        final long level = StreamReplies.level(client.command("LEVEL"));
         require(
                 level >= neededLevel,
                 (neededLevel > Level.VERSION_0_5 ? "with these options, " : "") + "a queue needs feature level "
@@ -296,6 +307,17 @@ final class QueueCreation {
                     "nothing was sent: " + option + " needs a number from 1 to " + most, Options.WRONG);
         }
         return number;
+    }
+
+    private static long keptJobs(final byte[] word) {
+        final long count = Words.number(Words.text(word));
+        if (count < 0 || count > Integer.MAX_VALUE) {
+            throw new CommandFailure(
+                    "nothing was sent: " + KEEP_ENDED + " needs a number of jobs from 0 to " + Integer.MAX_VALUE
+                            + ", not '" + escaped(word) + "'",
+                    Options.WRONG);
+        }
+        return count;
     }
 
     /** A bare 30 could be meant as seconds. */

@@ -171,7 +171,7 @@ public final class ReplyPrinter {
         return pending.id()
                 + (pending.idleMs() < 0
                         ? " without a consumer"
-                        : " with " + escaped(pending.consumer()) + " for " + duration(pending.idleMs()))
+                        : " with " + escaped(pending.consumer()) + ", idle for " + duration(pending.idleMs()))
                 + (pending.deliveries() > 1 ? ", delivered " + pending.deliveries() + " times" : "");
     }
 

@@ -1,0 +1,169 @@
+package io.quorumlog.client.cli.queue;
+
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+
+import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.session.Session;
+import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.Confirmation;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.queue.ActionResult;
+import io.quorumlog.client.queue.JobAction;
+import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobSearch;
+import io.quorumlog.client.queue.JobSelection;
+import io.quorumlog.client.queue.JobState;
+import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.MessageId;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code queue jobs}, and {@code queue retry}, {@code requeue} and {@code delete}, which change the jobs that it finds. */
+final class JobsCommand {
+    static final String ALL = "--all";
+
+    private static final String STATE = "--state";
+    private static final String MATCH = "--match";
+    private static final String ID = ScheduledCommand.ID;
+
+    static final Set<String> VALUED = Set.of(QueueCommand.GROUP, STATE, MATCH, ID);
+
+    private final Session session;
+    private final QueueReader queue;
+    private final NamedOptions options;
+    private final ReplyPrinter printer;
+    private final JobFilter filter;
+
+    JobsCommand(
+            final Session session, final QueueReader queue, final NamedOptions options, final ReplyPrinter printer) {
+        this.session = session;
+        this.queue = queue;
+        this.options = options;
+        this.printer = printer;
+        filter = new JobFilter(states(), text(), id());
+    }
+
+    static boolean choosesJobs(final NamedOptions options) {
+        return Stream.of(ALL, STATE, MATCH, ID).anyMatch(options::has);
+    }
+
+    void list() {
+        final JobLines lines = new JobLines(printer);
+        search(new JobSearch(queue, filter, lines::print), () -> false);
+        if (lines.isEmpty()) {
+            session.errors().line("no job was found; " + queue.retention());
+        }
+    }
+
+    void change(final JobAction action) {
+        final String scope = "queue " + action.text() + " applies to " + names(action.states()) + " jobs";
+        if (Collections.disjoint(states(), action.states())) {
+            throw wrong(scope + "; see help queue");
+        }
+        final JobSelection selection = new JobSelection(queue, action);
+        search(selection.search(queue, filter), selection::isFull);
+        if (options.has(ID) && selection.size() != 1) {
+            throw new CommandFailure("nothing was changed: " + scope + ", and that ID names " + selection.text()
+                    + (selection.size() > 1 ? "; add " + STATE + " or " + MATCH : " among those"));
+        }
+        if (selection.size() == 0) {
+            session.errors().line("no job matches; " + scope);
+        } else if (!options.has(ID)) {
+            confirm(action.text() + " " + selection.text());
+        }
+        final ActionResult result = apply(selection);
+        if (!result.isComplete() || (options.has(ID) && result.changed() == 0)) {
+            throw new CommandFailure("not all jobs were " + action.pastTense);
+        }
+        if (selection.isFull()) {
+            throw new CommandFailure("one run takes at most " + selection.size() + " jobs, so more may match");
+        }
+    }
+
+    private void confirm(final String plan) {
+        if (options.has(Confirmation.YES)) {
+            session.errors().line("about to " + plan);
+        } else if (!session.confirmation().ask("Do you want to " + plan + "?")) {
+            throw new CommandFailure("nothing was changed; to " + plan + ", add " + Confirmation.YES);
+        }
+    }
+
+    private ActionResult apply(final JobSelection selection) {
+        try (LongTask task = new LongTask(session.errors(), printer)) {
+            final ActionResult result = selection.apply(soFar -> task.mayContinue(soFar::text));
+            if (printer.isJson()) {
+                final byte[] line = JsonText.object(json -> {
+                    json.writeNumberField("selected", selection.size());
+                    json.writeNumberField("changed", result.changed());
+                    json.writeStringField("text", result.text());
+                });
+                printer.line(new String(line, StandardCharsets.UTF_8));
+            } else {
+                printer.line(result.text());
+            }
+            printer.flush();
+            return result;
+        }
+    }
+
+    private void search(final JobSearch search, final BooleanSupplier hasEnough) {
+        final Supplier<String> progress = () -> "searched " + search.examined() + " messages so far; Ctrl-C stops";
+        try (LongTask task = new LongTask(session.errors(), printer)) {
+            try {
+                final boolean isComplete = search.run(() -> !hasEnough.getAsBoolean() && task.mayContinue(progress));
+                if (!isComplete && !hasEnough.getAsBoolean()) {
+                    throw new CommandFailure("the search is incomplete");
+                }
+            } finally {
+                printer.flush();
+                search.uncovered().forEach(gap -> session.errors().line("not searched: " + gap));
+            }
+        }
+    }
+
+    private Set<JobState> states() {
+        final Set<JobState> all = EnumSet.allOf(JobState.class);
+        final byte[] word = options.value(STATE).orElse(null);
+        if (word == null) {
+            return all;
+        }
+        return Set.of(JobState.parse(Words.text(word))
+                .orElseThrow(() -> wrong(STATE + " needs one of " + names(all) + ", not '" + escaped(word) + "'")));
+    }
+
+    private byte[] text() {
+        final byte[] text = options.value(MATCH).map(session::payload).orElse(new byte[0]);
+        // An unset variable in a script must not select every job.
+        if (options.has(MATCH) && text.length == 0) {
+            throw wrong(MATCH + " needs a text that is not empty");
+        }
+        return text;
+    }
+
+    private @Nullable MessageId id() {
+        final byte[] word = options.value(ID).orElse(null);
+        final MessageId id = word == null ? null : MessageId.parse(Words.text(word));
+        if (word != null && id == null) {
+            throw wrong(ID + " needs an ID as queue jobs prints it, not '" + escaped(word) + "'");
+        }
+        return id;
+    }
+
+    private static String names(final Set<JobState> states) {
+        return states.stream().map(JobState::text).collect(Collectors.joining(", "));
+    }
+
+    private static CommandFailure wrong(final String reason) {
+        return new CommandFailure("nothing was sent: " + reason, Options.WRONG);
+    }
+}

@@ -1,0 +1,185 @@
+package io.quorumlog.client.queue;
+
+import static io.quorumlog.client.streams.StreamNames.quoted;
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
+import io.quorumlog.client.streams.Pipelines;
+import io.quorumlog.client.streams.Requeue;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Applies an action to those jobs of a batch that are still in the state in which they were seen. */
+final class JobChanges {
+    /** The arguments of IFSTATE, and whether the job's last attempt has timed out. */
+    private record Condition(String state, long deliveries, boolean hasTimedOut) {}
+
+    private static final Condition UNREAD = new Condition("unread", 0, false);
+
+    // Results of XACKDEL.
+    private static final Reply DELETED = new Reply.Number(1);
+    private static final Reply STILL_NEEDED = new Reply.Number(2);
+
+    private final QueueReader queue;
+    private final JobAction action;
+    private final boolean serverChecksState;
+
+    JobChanges(final QueueReader queue, final JobAction action) {
+        this.queue = queue;
+        this.action = action;
+        serverChecksState = StreamReplies.level(queue.client.command("LEVEL")) >= Level.VERSION_0_8;
+    }
+
+    void apply(final JobSelection.Batch batch, final ActionResult result) {
+        if (!Arrays.equals(batch.stream(), queue.stream)) {
+            changeOutsideGroup(batch, result);
+        } else if (serverChecksState) {
+            changeInGroup(batch, result);
+        } else {
+            new ExclusivePause(queue).during(() -> changeInGroup(batch, result));
+        }
+    }
+
+    /** A scheduled job or a dead letter keeps its state for as long as its message exists. */
+    private void changeOutsideGroup(final JobSelection.Batch batch, final ActionResult result) {
+        switch (action) {
+            case REQUEUE -> requeue(queue.client, batch, result);
+            case DELETE -> deleteMessages(batch, result);
+            default -> throw new StreamException(quoted(batch.stream()) + " is not the queue's stream");
+        }
+    }
+
+    private void deleteMessages(final JobSelection.Batch batch, final ActionResult result) {
+        if (batch.state() == JobState.SCHEDULED && queue.allGroups().size() > 1) {
+            result.refused += batch.jobs().size();
+            result.refusal = "other groups get scheduled jobs too; to cancel one for all groups, use queue cancel";
+        } else {
+            result.changed += number(send(List.of("XDEL", batch.stream()), batch.ids()));
+        }
+    }
+
+    static void requeue(final QuorumLogClient client, final JobSelection.Batch batch, final ActionResult result) {
+        final Consumer<Requeue.Returned> count = returned -> {
+            result.requeued.add(returned);
+            result.changed++;
+        };
+        final Requeue requeue = new Requeue(client, batch.stream(), Requeue.Options.NONE);
+        result.refused += requeue.some(batch.ids(), count, reason -> result.refusal = reason);
+    }
+
+    private void changeInGroup(final JobSelection.Batch batch, final ActionResult result) {
+        unchanged(batch).forEach((condition, ids) -> {
+            switch (action) {
+                case RETRY, REQUEUE -> result.changed += makeDue(condition, ids);
+                case DEAD_LETTER -> result.changed += deadLetter(condition, ids);
+                case DELETE -> delete(condition, ids, result);
+            }
+        });
+    }
+
+    /** The server's states are finer than a job's, and change without an attempt, as when a delay ends. So they are read again. */
+    private Map<Condition, List<MessageId>> unchanged(final JobSelection.Batch batch) {
+        final MessageId delivered = queue.lastDeliveredId();
+        final List<Reply> replies = Pipelines.ask(
+                queue.client, batch.ids(), id -> words("XINFO", "PENDING", queue.stream, queue.group, id, 1));
+        final Map<Condition, List<MessageId>> found = new LinkedHashMap<>();
+        for (int i = 0; i < replies.size(); i++) {
+            final JobSelection.Seen seen = batch.jobs().get(i);
+            final PendingJob job = pending(seen.id(), replies.get(i));
+            final JobState byPosition = seen.id().isAfter(delivered) ? JobState.READY : JobState.ENDED;
+            final JobState state = job == null ? byPosition : JobState.of(job);
+            final Condition condition = job == null
+                    ? UNREAD
+                    : new Condition(job.state(), job.pending().deliveries(), job.isAbandoned());
+            if (state == batch.state() && condition.deliveries() == seen.deliveries()) {
+                found.computeIfAbsent(condition, unused -> new ArrayList<>()).add(seen.id());
+            }
+        }
+        return found;
+    }
+
+    private @Nullable PendingJob pending(final MessageId id, final Reply reply) {
+        final List<PendingJob> next = GroupCounts.isRefused(reply)
+                ? queue.groups.pendingAfter(queue.group, id.previous(), 1)
+                : PendingJob.listOf(reply);
+        return next.stream()
+                .filter(job -> job.pending().id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private long makeDue(final Condition condition, final List<MessageId> ids) {
+        if (queue.policy.redeliverMs() == 0) {
+            throw new StreamException("the group's policy has no REDELIVER, so nothing would deliver a job again");
+        }
+        if (action == JobAction.RETRY && condition.hasTimedOut() && !serverChecksState) {
+            return ids
+                    .size(); // They are due already, and a release would hide that they may have crashed their worker.
+        }
+        return release(
+                "FAIL", condition, ids, List.of("RETRYCOUNT", action == JobAction.RETRY ? condition.deliveries() : 0));
+    }
+
+    private long deadLetter(final Condition condition, final List<MessageId> ids) {
+        if (queue.policy.deadLetters() == null) {
+            throw new StreamException("the group's policy has no dead-letter stream");
+        }
+        return release("FATAL", condition, ids, List.of("REASON", "An operator has moved it here."));
+    }
+
+    private long release(
+            final String mode, final Condition condition, final List<MessageId> ids, final List<?> options) {
+        final List<?> command = List.of("XNACK", queue.stream, queue.group, mode, "IDS", ids.size());
+        return number(send(command, ids, options, guard(condition)));
+    }
+
+    private void delete(final Condition condition, final List<MessageId> ids, final ActionResult result) {
+        final boolean isUnread = condition.equals(UNREAD);
+        if (isUnread && queue.allGroups().size() > 1) {
+            leaveShared(ids.size(), result);
+            return;
+        }
+        if (isUnread && !serverChecksState) {
+            result.changed += number(send(List.of("XDEL", queue.stream), ids));
+            return;
+        }
+        final List<?> command = List.of("XACKDEL", queue.stream, queue.group, "ACKED");
+        for (final Reply outcome : array(send(command, guard(condition), List.of("IDS", ids.size()), ids), 0)) {
+            if (isUnread && outcome.equals(STILL_NEEDED)) {
+                leaveShared(1, result);
+            } else if (outcome.equals(DELETED) || outcome.equals(STILL_NEEDED)) {
+                result.changed++;
+            }
+        }
+    }
+
+    private static void leaveShared(final int count, final ActionResult result) {
+        result.refused += count;
+        result.refusal =
+                "other groups share the messages of unread jobs, so only a purge can drop them from this group";
+    }
+
+    private List<?> guard(final Condition condition) {
+        return serverChecksState ? List.of("IFSTATE", condition.state(), condition.deliveries()) : List.of();
+    }
+
+    private Reply send(final List<?>... parts) {
+        return new StreamActions(queue.client)
+                .change(Arrays.stream(parts).flatMap(List::stream).toArray());
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorumlog.client.queue;
+
+import io.quorumlog.client.streams.MessageId;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Says which jobs a search wants. */
+public final class JobFilter {
+    /** Its digits would match many a customer's number. */
+    private static final byte[] TIME_FIELD = "job-at".getBytes(StandardCharsets.US_ASCII);
+
+    public final Set<JobState> states;
+    final @Nullable MessageId id;
+
+    private final byte[] text;
+    private final String literal;
+    private final String asJson;
+
+    /**
+     * @param text a part of a value or of the last error, or a whole ID; empty for all jobs
+     * @param id unless it is null, only this ID is read
+     */
+    public JobFilter(final Set<JobState> states, final byte[] text, final @Nullable MessageId id) {
+        this.states = states;
+        this.text = text;
+        this.id = id;
+        literal = new String(text, StandardCharsets.ISO_8859_1);
+        asJson = withJsonEscapes(new String(text, StandardCharsets.UTF_8));
+    }
+
+    /** Python and PHP escape all characters beyond ASCII when they write JSON. */
+    private static String withJsonEscapes(final String text) {
+        return text.chars()
+                .mapToObj(unit -> unit < 0x80 ? Character.toString(unit) : "\\u%04x".formatted(unit))
+                .collect(Collectors.joining());
+    }
+
+    /** The same filter, for those of its states that are among these. */
+    public JobFilter within(final Set<JobState> allowed) {
+        return new JobFilter(states.stream().filter(allowed::contains).collect(Collectors.toSet()), text, id);
+    }
+
+    boolean matches(final Job job) {
+        if (id != null && !id.equals(job.id)) {
+            return false;
+        }
+        if (text.length == 0 || isNamed(job.id) || isNamed(job.originalId)) {
+            return true;
+        }
+        for (int at = 0; at < job.fields.size(); at += 2) {
+            if (!Arrays.equals(job.fields.get(at), TIME_FIELD) && isIn(job.fields.get(at + 1))) {
+                return true;
+            }
+        }
+        return job.error != null && isIn(job.error);
+    }
+
+    private boolean isNamed(final @Nullable MessageId candidate) {
+        return candidate != null && literal.equals(candidate.toString());
+    }
+
+    private boolean isIn(final byte[] value) {
+        final String bytes = new String(value, StandardCharsets.ISO_8859_1);
+        return bytes.contains(literal) || bytes.contains(asJson);
+    }
+}

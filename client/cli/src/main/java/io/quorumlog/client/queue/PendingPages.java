@@ -1,0 +1,119 @@
+package io.quorumlog.client.queue;
+
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.UnavailableException;
+import io.quorumlog.client.streams.FailedAttempt;
+import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lists a group's pending jobs, with as much detail as the cluster's version has. */
+final class PendingPages {
+    static final int LENGTH = 100;
+
+    private final QueueReader queue;
+    private final List<String> states;
+    private final Consumer<String> onGap;
+    private boolean hasDetails = true;
+    private List<FailedAttempt> latestFailures = List.of();
+
+    PendingPages(final QueueReader queue, final Set<JobState> wanted, final Consumer<String> onGap) {
+        this.queue = queue;
+        this.onGap = wanted.contains(JobState.RETRYING) ? onGap : unused -> {};
+        states =
+                wanted.stream().flatMap(state -> state.pendingStates().stream()).toList();
+    }
+
+    /** The jobs lack their fields. A node before version 0.7 also returns jobs in other states. */
+    List<Job> after(final MessageId id) {
+        if (states.isEmpty()) {
+            return List.of();
+        }
+        final Reply details = hasDetails ? askLeader(id) : null;
+        hasDetails = details != null;
+        if (details != null) {
+            return array(details, 0).stream().map(this::withDetails).toList();
+        }
+        final Reply reply = ask("PENDING", id);
+        final List<PendingJob> page = GroupCounts.isRefused(reply)
+                ? queue.groups.pendingAfter(queue.group, id, LENGTH)
+                : PendingJob.listOf(reply);
+        return page.stream().map(this::withLatestFailure).toList();
+    }
+
+    private @Nullable Reply askLeader(final MessageId id) {
+        try {
+            final Reply reply = ask("JOBS", id);
+            if (!GroupCounts.isRefused(reply)) {
+                return reply;
+            }
+            latestFailures = queue.groups.failures(queue.group).orElse(List.of());
+            onGap.accept("older errors of retrying jobs, which a leader keeps from version 0.8 on");
+        } catch (UnavailableException e) {
+            onGap.accept("the errors of retrying jobs, because the leader's own address does not respond");
+        }
+        return null;
+    }
+
+    private Reply ask(final String subcommand, final MessageId after) {
+        final List<Object> request =
+                new ArrayList<>(List.of("XINFO", subcommand, queue.stream, queue.group, "(" + after, LENGTH));
+        request.addAll(states);
+        return queue.client.command(words(request.toArray()));
+    }
+
+    private Job job(final PendingJob pending) {
+        final GroupReader.Pending delivery = pending.pending();
+        final Job job = new Job(JobState.of(pending), queue.stream, delivery.id());
+        job.pending = pending;
+        job.worker = delivery.idleMs() < 0 ? null : delivery.consumer();
+        // XNACK FATAL replaces the count.
+        job.attempts = delivery.deliveries() == Long.MAX_VALUE ? 0 : delivery.deliveries();
+        job.dueMs = job.state == JobState.RETRYING ? pending.nextAttemptMs() : 0;
+        job.runningMs = pending.isInFlight() ? delivery.idleMs() : 0;
+        return job;
+    }
+
+    private Job withLatestFailure(final PendingJob pending) {
+        final Job job = job(pending);
+        for (final FailedAttempt failure : latestFailures) {
+            if (failure.id().equals(job.id)) {
+                job.failedMs = failure.timeMs();
+                job.error = failure.reason();
+                break;
+            }
+        }
+        return job;
+    }
+
+    private Job withDetails(final Reply element) {
+        final Job job = job(PendingJob.of(element));
+        final List<Reply> parts = array(element, 8);
+        if (parts.get(6) instanceof Reply.Array) {
+            final List<Reply> run = array(parts.get(6), 2);
+            job.runningMs = number(run.get(0));
+            job.isRunningTimeExact = number(run.get(1)) == 1;
+        }
+        if (parts.get(7) instanceof Reply.Array) {
+            final List<Reply> failure = array(parts.get(7), 4);
+            job.failedMs = number(failure.get(0));
+            job.error = StreamReplies.bytes(failure.get(2));
+            final byte[] reporter = StreamReplies.bytes(failure.get(3));
+            if (job.worker == null && reporter.length > 0) {
+                job.worker = reporter;
+            }
+        }
+        return job;
+    }
+}

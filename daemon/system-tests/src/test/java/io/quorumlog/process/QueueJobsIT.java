@@ -1,0 +1,276 @@
+package io.quorumlog.process;
+
+import static io.quorumlog.client.streams.StreamReplies.words;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.queue.ActionResult;
+import io.quorumlog.client.queue.Job;
+import io.quorumlog.client.queue.JobAction;
+import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobSearch;
+import io.quorumlog.client.queue.JobSelection;
+import io.quorumlog.client.queue.JobState;
+import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.resp.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The search for jobs and the actions on them, with and without IFSTATE. */
+@Tag("slow")
+final class QueueJobsIT {
+    @RegisterExtension
+    static final SharedCluster CURRENT = atLevel(Level.VERSION_0_8);
+
+    @RegisterExtension
+    static final SharedCluster OLD = atLevel(Level.VERSION_0_7);
+
+    private static final List<String> ALL_STATES = List.of(
+            "scheduled 7-0", "scheduled 8-0", "ready 5-0", "retrying 3-0", "running 4-0", "dead 2-0", "ended 1-0");
+
+    private ProcessCluster cluster;
+    private QuorumLogClient client;
+
+    private static SharedCluster atLevel(final int level) {
+        return new SharedCluster(1, cluster -> {
+            cluster.setting("max-level", level).startAll();
+            cluster.awaitLevel(level);
+        });
+    }
+
+    private void createQueue(final int level) {
+        cluster = (level == Level.VERSION_0_8 ? CURRENT : OLD).get();
+        client = QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build();
+        call("FLUSHALL");
+        call("XGROUP CREATE q g 0 MKSTREAM");
+        call("XGROUP POLICY q g REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
+    }
+
+    private void createJobsInAllStates(final int level) {
+        createQueue(level);
+        addJobs(5);
+        call("XREADGROUP GROUP g w COUNT 4 STREAMS q >");
+        call("XACK q g 1");
+        call("XNACK q g FATAL IDS 1 2 REASON poison");
+        call("XNACK q g FAIL IDS 1 3 DELAY 3600000 REASON full\u001b[2J\n");
+        call("XCFGSET later SCHEDULE job-at q REPLACEBY job-key");
+        call("XADD later 7 job-key once job-at +10m to M\\u00fcller");
+        StreamReplies.checked(
+                client.command("XADD", "later", "8", "job-key", "digest", "job-at", "cron 0 0 29 2 * UTC"));
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private Reply call(final String command) {
+        return new StreamActions(client).change((Object[]) command.split(" "));
+    }
+
+    private void addJobs(final int count) {
+        StreamReplies.checked(client.transaction(IntStream.rangeClosed(1, count)
+                .mapToObj(id -> words("XADD", "q", id, "job-type", "mail", "to", "customer-" + id))
+                .toList()));
+    }
+
+    private void failJobs(final int count, final String mode, final String options) {
+        addJobs(count);
+        call("XREADGROUP GROUP g w STREAMS q >");
+        final String ids =
+                IntStream.rangeClosed(1, count).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        call("XNACK q g " + mode + " IDS " + count + " " + ids + " " + options);
+    }
+
+    private QueueReader queue(final String group) {
+        return new QueueReader(client, "q".getBytes(UTF_8), group.getBytes(UTF_8));
+    }
+
+    private static JobFilter matching(final String text) {
+        return new JobFilter(EnumSet.allOf(JobState.class), text.getBytes(UTF_8), null);
+    }
+
+    private List<Job> jobs(final String group, final String text) {
+        final List<Job> found = new ArrayList<>();
+        assertTrue(new JobSearch(queue(group), matching(text), found::add).run(() -> true));
+        return found;
+    }
+
+    private List<String> states(final String group, final String text) {
+        return jobs(group, text).stream()
+                .map(job -> job.state.text() + " " + Objects.requireNonNullElse(job.originalId, job.id))
+                .toList();
+    }
+
+    private JobSelection select(final JobAction action, final String text) {
+        final JobSelection selection = new JobSelection(queue("g"), action);
+        selection.search(queue("g"), matching(text)).run(() -> true);
+        return selection;
+    }
+
+    private static String apply(final JobSelection selection) {
+        return selection.apply(unused -> true).text();
+    }
+
+    @Test
+    void searchGivesEachJobOnceAndSaysWhatItHasNotCovered() {
+        createJobsInAllStates(Level.VERSION_0_8);
+        assertEquals(ALL_STATES, states("g", ""));
+        assertEquals(List.of("dead 2-0"), states("g", "customer-2"));
+        assertEquals(List.of("dead 2-0"), states("g", "2-0"));
+        assertEquals(List.of("retrying 3-0"), states("g", "full"));
+        assertEquals(List.of("scheduled 7-0"), states("g", "Müller"));
+        assertEquals(List.of(), states("g", "job-type"));
+        call("XGROUP SETID q g 2");
+        assertEquals(ALL_STATES, states("g", ""));
+
+        call("XADD q:scheduled 1 f v");
+        final JobSearch search = new JobSearch(queue("g"), matching(""), unused -> {});
+        assertFalse(search.run(() -> search.examined() < 7));
+        assertEquals(
+                List.of("'q:scheduled', which has no active SCHEDULE for this queue", "the remaining dead, ended jobs"),
+                search.uncovered());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void bulkDeleteSkipsRunningJobsRulesAndLaterJobs(final int level) {
+        createJobsInAllStates(level);
+        final JobSelection selection = select(JobAction.DELETE, "");
+        assertEquals("1 scheduled and 1 ready and 1 retrying and 1 dead jobs", selection.text());
+        call("XADD q 6 to customer-6");
+        assertEquals("deleted 4 of 4 jobs", apply(selection));
+        assertEquals(List.of("scheduled 8-0", "ready 6-0", "running 4-0", "ended 2-0", "ended 1-0"), states("g", ""));
+        assertEquals(new Reply.Number(0), call("XGROUP RESUME q g"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void jobThatHasChangedIsLeftAlone(final int level) {
+        createQueue(level);
+        failJobs(2, "FAIL", "DELAY 0");
+        call("XADD q 3 f v");
+        final JobSelection retry = select(JobAction.RETRY, "");
+        final JobSelection delete = select(JobAction.DELETE, "");
+        call("XREADGROUP GROUP g w STREAMS q >");
+        call("XNACK q g FAIL IDS 1 2 DELAY 3600000");
+        call("XGROUP PAUSE q g");
+        assertEquals("retried 0 of 2 jobs; skipped 2 whose state had changed", apply(retry));
+        assertEquals("deleted 0 of 3 jobs; skipped 3 whose state had changed", apply(delete));
+        assertEquals(List.of("running 1-0", "retrying 2-0", "running 3-0"), states("g", ""));
+        assertEquals(new Reply.Number(1), call("XGROUP RESUME q g"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void twoRetriesBesideAWorkerDeliverEachJobOnce(final int level) {
+        createQueue(level);
+        failJobs(250, "FAIL", "DELAY 0");
+        final JobSelection first = select(JobAction.RETRY, "");
+        final JobSelection second = select(JobAction.RETRY, "");
+        assertEquals(250, first.size());
+        final List<CompletableFuture<ActionResult>> runs = Stream.of(first, second)
+                .map(selection -> CompletableFuture.supplyAsync(() -> selection.apply(unused -> true)))
+                .toList();
+        while (!runs.stream().allMatch(CompletableFuture::isDone)) {
+            call("XREADGROUP GROUP g w COUNT 1 STREAMS q >");
+        }
+        runs.forEach(run -> assertTrue(run.join().isComplete(), run.join()::text));
+        call("XREADGROUP GROUP g w STREAMS q >");
+        assertEquals(
+                List.of("RUNNING 2"),
+                jobs("g", "").stream()
+                        .map(job -> job.state + " " + job.attempts)
+                        .distinct()
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void retryKeepsACrashedJobIsolated(final int level) {
+        createQueue(level);
+        addJobs(1);
+        call("XREADGROUP GROUP g w STREAMS q >");
+        call("XCLAIM q g w 0 1 IDLE 7200000 JUSTID");
+        assertEquals("retried 1 of 1 job", apply(select(JobAction.RETRY, "")));
+        assertTrue(jobs("g", "").get(0).hasTimedOut());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void deleteTakesNothingFromAnotherGroup(final int level) {
+        createJobsInAllStates(level);
+        call("XGROUP CREATE q other 0");
+        call("XGROUP POLICY q other REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
+        call("XREADGROUP GROUP other w COUNT 1 STREAMS q >");
+        call("XNACK q other FATAL IDS 1 1");
+        final List<String> before = states("other", "");
+        final String result = apply(select(JobAction.DELETE, ""));
+        assertTrue(result.startsWith("deleted 2 of 4 jobs; left 2: other groups"), result);
+        assertEquals(before, states("other", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void requeueTakesOnlyMatchesAndNoRunningOriginal(final int level) {
+        createQueue(level);
+        failJobs(3, "FATAL", "REASON poison");
+        final JobSelection selection = select(JobAction.REQUEUE, "customer-2");
+        assertEquals("requeued 1 of 1 job", apply(selection));
+        assertEquals("requeued 0 of 1 job; skipped 1 whose state had changed", apply(selection));
+        assertEquals(List.of("ready 2-0", "dead 3-0", "dead 1-0"), states("g", ""));
+        call("XCLAIM q g w 0 3 FORCE");
+        assertTrue(apply(select(JobAction.REQUEUE, "customer-3")).contains("is running again"));
+    }
+
+    @Test
+    void cliFindsAndChangesJobs() throws IOException {
+        createJobsInAllStates(Level.VERSION_0_8);
+        final String commands = """
+                queue jobs q --state retrying
+                queue jobs q --match poison --json
+                queue retry q --id 3
+                queue requeue q --all --yes
+                queue create q --keep-ended 50
+                queue create q --trim-acked
+                queue jobs q --match nobody
+                queue delete q --state ready
+                """;
+        final ToolRun run = ToolRun.client(cluster, commands);
+        for (final String text : List.of(
+                "retrying\t3-0\tmail\t1\tdue 2",
+                "Z\tw\tfull\\x1b[2J\\n\tjob-type\tmail\tto\tcustomer-3\n",
+                "\"original_id\":\"2-0\",\"type\":\"mail\",\"attempts\":1,",
+                "retried 1 of 1 job",
+                "about to requeue 1 dead job",
+                "XCFGSET q TRIMACKED 50",
+                "no job was found; ended jobs are kept while they are among the queue's newest 50 jobs",
+                "nothing was changed; to delete 2 ready jobs, add --yes")) {
+            run.expect(1, text);
+        }
+        ToolRun.client(cluster, "", "queue", "delete", "q", "--match", "", "--yes")
+                .expect(2, "not empty");
+    }
+}
