@@ -95,7 +95,50 @@ interface Delivery {
     state: 'in-flight' | 'ready' | 'waiting-for-key' | 'delayed' | 'retrying' | 'exhausted';
     /** 0 if there is none, or it is unknown. */
     nextAttemptMs: number;
-    message?: Message;
+}
+
+/** Numbers that are unknown are 0. It has no fields if its message was deleted. */
+interface Job extends Message {
+    state: 'scheduled' | 'ready' | 'running' | 'retrying' | 'dead' | 'ended';
+    /** The stream that holds it, to which the rights apply. */
+    stream: Bytes;
+    rights: Right[];
+    type?: Bytes;
+    worker?: Bytes;
+    error?: Bytes;
+    rule: string | null;
+    attempts: number;
+    addedMs: number;
+    failedMs: number;
+    dueMs: number;
+    runningMs: number;
+    isRunningTimeExact: boolean;
+    hasTimedOut: boolean;
+    /** The deliveries are text, because they can exceed a safe integer. */
+    pending?: {state: Delivery['state']; idleMs: number; deliveries: string};
+}
+
+/** What a request for jobs has reported so far. */
+interface Listing {
+    jobs: Job[];
+    /** By state. Without a search text, counting ends after the page. */
+    counts: Record<string, number>;
+    examined: number;
+    uncovered: string;
+    /** Says whether ended jobs are kept. */
+    retention: string;
+    isDone?: boolean;
+    problem?: string;
+}
+
+interface BulkProgress {
+    text?: string;
+    /** Names the counted jobs; null if there are none. */
+    selection?: string | null;
+    uncovered?: string;
+    isDone?: boolean;
+    isComplete?: boolean;
+    problem?: string;
 }
 
 interface Group {
@@ -118,7 +161,7 @@ interface Group {
     /** 0 unless it is paused. */
     pausedSinceMs: number;
     lastDeliveredId: string;
-    troubles: ('paused' | 'stuck' | 'behind' | 'dead-letters')[];
+    troubles: ('paused' | 'stuck' | 'behind' | 'retrying' | 'dead-letters')[];
     oldest?: Delivery;
     /** The pending messages that wait for an earlier one with their key. */
     waiting: number;
@@ -165,12 +208,10 @@ interface GroupDetails extends Group {
     rights: Right[];
     /** A node before version 0.7 has neither this nor the failures. */
     activity?: Activity;
-    /** Newest first. */
-    failures?: {id: string; atMs: number; attempt: number; reason: Bytes}[];
+    /** One per reason, newest first. */
+    failures?: {count: number; id: string; atMs: number; attempt: number; reason: Bytes}[];
     history: {at: number; lag: number; pending: number}[];
     members: {name: Bytes; pending: number; idleMs: number}[];
-    deliveries: Delivery[];
-    hasMore: boolean;
 }
 
 interface GroupPage {

@@ -10,15 +10,18 @@ import {execFileSync} from 'node:child_process';
 import {fileURLToPath} from 'node:url';
 import {chromium} from 'playwright-core';
 
-/** @param {string} stream @param {number} count */
-const jobs = (stream, count) => Array.from({length: count}, (_, i) => `xadd ${stream} ${i + 1} order ${460_300 + i}`);
+const FIRST_ID = Date.now();
+
+/** @param {string} type @param {number} customer */
+const job = (type, customer) => `job-type ${type} data '{"customer": ${customer}}'`;
 
 const COMMANDS = [
-    'queue create emails --scheduled', 'queue create images', 'queue create webhooks --rate 10/1m',
-    ...jobs('emails', 12), ...jobs('images', 31), ...jobs('webhooks', 140),
-    ...['emails', 'images', 'webhooks'].map(queue => `xreadgroup group workers worker-1 count 10 streams ${queue} >`),
-    'xnack images workers fatal ids 1 1 reason "unknown format"', 'xnack emails workers fail ids 2 9 10 delay 5m',
-    'xadd emails:scheduled * job-key digest job-at "cron 0 9 * * MON-FRI Europe/Berlin"',
+    'queue create emails --scheduled --timeout 10m',
+    ...['invoice', 'welcome', 'report'].map((type, i) => `xadd emails ${FIRST_ID}-${i} ${job(type, 4711 + i)}`),
+    'xreadgroup group workers worker-1 streams emails >',
+    `xnack emails workers fail ids 1 ${FIRST_ID}-0 delay 5m reason "452 mailbox is full"`,
+    `xnack emails workers fatal ids 1 ${FIRST_ID}-1 reason "550 no such user"`,
+    `xadd emails:scheduled * job-key trial-4714 job-at +2d ${job('reminder', 4714)}`,
 ];
 
 /** @param {string} name */
@@ -38,9 +41,10 @@ async function leader(answering) {
 await leader('3 of 3 reachable');
 execFileSync(fileURLToPath(new URL('../../../../scripts/client', import.meta.url)), {input: COMMANDS.join('\n')});
 await page.getByRole('link', {name: 'Queues', exact: true}).click();
-await page.locator('#queue-list').getByRole('link', {name: 'images:dead'}).waitFor();
-await page.screenshot({path: file('console'), clip: {x: 0, y: 0, width: 1280, height: 480}});
-await page.goBack();
+await page.locator('#queue-list').getByRole('link', {name: 'emails / workers'}).click();
+await page.locator('#dead-jobs').waitFor();
+await page.screenshot({path: file('console'), fullPage: true, clip: {x: 0, y: 0, width: 1280, height: 776}});
+await page.getByRole('link', {name: 'Cluster', exact: true}).click();
 
 const old = await leader('3 of 3 reachable');
 await page.getByRole('button', {name: `Kill node ${old}`, exact: true}).click();

@@ -361,7 +361,7 @@ final class ConsolePageIT {
         enter("#stream-add textarea", "x");
         assertThat(page.locator("#stream-add output")).containsText("are not times");
         link(shown).click();
-        assertThat(page.locator("#pending-list")).containsText("with " + shown + " for ");
+        assertThat(page.locator("#job-list")).containsText("with " + shown + ", attempt 1");
         assertFits("a group");
         assertThat(page.locator("main img, main script, .rows b")).hasCount(0);
     }
@@ -386,8 +386,8 @@ final class ConsolePageIT {
         assertThat(page.locator("#trouble")).containsText("1 dead letter in failed");
         inspect("cluster");
 
-        link("billing").click();
-        final Locator pending = page.locator("#pending-list li");
+        link("orders / billing").click();
+        final Locator pending = page.locator("#retrying-jobs li");
         pending.first().locator("summary").first().click();
         assertEquals(
                 "{\n  \"id\": 0,\n  \"items\": [\n    \"lamp-0\"\n  ]\n}",
@@ -400,10 +400,12 @@ final class ConsolePageIT {
         button("Claim " + stuck).click();
         inspect("dialog");
         enter("#confirm-input", "worker-3");
-        assertThat(pending.first()).containsText("with worker-3");
+        final Locator running = page.locator("#running-jobs li");
+        assertThat(running.first()).containsText("with worker-3");
+        running.first().locator("summary").first().click();
         button("Acknowledge " + stuck).click();
         button("Acknowledge").click();
-        assertThat(pending).hasCount(1);
+        assertThat(running).hasCount(1);
         button("Reset this group").click();
         page.locator("#confirm-input")
                 .fill(Instant.ofEpochMilli(firstMs + 26_000).toString());
@@ -495,7 +497,7 @@ final class ConsolePageIT {
                 .map(job -> job.id().toString())
                 .toList();
         run("XREADGROUP GROUP mailer worker-1 COUNT 3 STREAMS emails >");
-        run("XCLAIM emails mailer worker-1 0 " + ids.get(0) + " IDLE 300000 JUSTID");
+        run("XCLAIM emails mailer worker-3 0 " + ids.get(0) + " IDLE 300000 JUSTID");
         run("XNACK emails mailer FAIL IDS 1 " + ids.get(1) + " DELAY 3600000");
         client.command(
                 "XNACK", "emails", "mailer", "FATAL", "IDS", "1", ids.get(2), "REASON", "550 <b>no such mailbox</b>");
@@ -507,12 +509,12 @@ final class ConsolePageIT {
         link("Queues").click();
         final Locator queues = page.locator("#queue-list li");
         assertThat(queues.filter(new Locator.FilterOptions().setHasText("mailer")))
-                .hasText("emails / mailerReady 2In flight 1Retrying 1Delayed 2Dead 11 dead letter in emails:dead.");
+                .hasText("emails / mailerScheduled 2Ready 2Running 1Retrying 1Dead 11 dead letter in emails:dead.");
         assertThat(queues.filter(new Locator.FilterOptions().setHasText("audit")))
                 .containsText("Dead 0");
         inspect("queues");
 
-        link("mailer").click();
+        link("emails / mailer").click();
         final Locator counts = page.locator(".counts");
         button("Pause this group").click();
         page.locator("#confirm-yes").click();
@@ -523,23 +525,25 @@ final class ConsolePageIT {
         button("Resume this group").click();
         page.locator("#confirm-yes").click();
         button("Retry now " + ids.get(1)).click();
-        assertThat(page.locator("#confirm-text")).containsText("may still finish it");
-        page.locator("#confirm-yes").click();
         assertThat(page.locator("#outcome")).containsText("is due now");
         run("XREADGROUP GROUP mailer worker-2 COUNT 1 STREAMS emails >");
+        assertThat(page.locator("#running-jobs strong").first())
+                .hasText(Pattern.compile("Running for (at least )?\\d+ min"));
+        assertThat(button("Retry now " + ids.get(0))).hasCount(0);
         button("Dead-letter " + ids.get(0)).click();
+        assertThat(page.locator("#confirm-text")).containsText("stops the handler");
         page.locator("#confirm-yes").click();
-        assertThat(counts).hasText("2 Ready1 In flight0 Retrying2 Delayed2 Dead");
+        assertThat(counts).hasText("2 Scheduled2 Ready1 Running0 Retrying2 Dead Ended");
         button("Purge this group").click();
         enter("#confirm-input", "purge");
-        assertThat(counts).hasText("0 Ready1 In flight0 Retrying2 Delayed2 Dead");
+        assertThat(counts).hasText("2 Scheduled0 Ready1 Running0 Retrying2 Dead Ended");
 
         link("emails:dead").first().click();
         assertThat(page.locator("#message-list")).containsText("Failed in emails / mailer: 550 <b>no such mailbox</b>");
         inspect("dead-letters");
         link("Streams").first().click();
         link("emails:later").click();
-        assertThat(page.locator("#message-list li").first()).containsText("Due at 2098-01-02 12:00:00");
+        assertThat(page.locator("#message-list li").first()).containsText("Due at 2098-01-02 12:00:00 UTC");
         inspect("scheduled");
         button("Run now 2-0").click();
         page.locator("#confirm-yes").click();
@@ -557,7 +561,7 @@ final class ConsolePageIT {
         run("XGROUP POLICY emails mailer REDELIVER 600000 MAXDELIVER 5 DEADLETTER emails:dead");
         open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
         link("Queues").click();
-        link("mailer").click();
+        link("emails / mailer").click();
         assertThat(page.locator("#failure-list")).hasText("The leader has no reasons.");
         assertThat(page.locator("#throughput-chart")).containsText("Added 0Finished 0Failed 0");
 
@@ -569,7 +573,7 @@ final class ConsolePageIT {
         client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "8", "DELAY", "3600000", "REASON", "<b>full");
 
         assertThat(page.locator("#failure-list li")).hasText(Pattern.compile("^<b>full.*, attempt 1 of 5, job 8-0$"));
-        assertThat(page.locator("#pending-list")).containsText("awaits attempt 2 of 5, due at ");
+        assertThat(page.locator("#job-list")).containsText("Next is attempt 2 of 5, due at ");
         assertThat(page.locator("#group-view")).containsText("lost at a failover");
         for (final String line : List.of("added", "finished", "failed")) {
             // The path of a line that has stayed at 0 has no other height than 110.
@@ -580,13 +584,60 @@ final class ConsolePageIT {
     }
 
     @Test
+    @OpensItsOwnPage
+    void jobIsFoundInAFloodAndActionsApplyToTheMatches() {
+        isFailureExpected = true;
+        run("XGROUP CREATE emails mailer 0 MKSTREAM");
+        run("XGROUP POLICY emails mailer REDELIVER 600000 MAXDELIVER 5 DEADLETTER emails:dead");
+        final List<byte[][]> jobs = IntStream.rangeClosed(1, 1003)
+                .mapToObj(id -> StreamReplies.words("XADD", "emails", id, "job-type", "welcome", "to", "<" + id + ">"))
+                .toList();
+        client.commandsOnce(jobs.subList(0, 500));
+        client.commandsOnce(jobs.subList(500, jobs.size()));
+        run("XREADGROUP GROUP mailer worker-1 COUNT 1000 STREAMS emails >");
+        run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
+        run("XNACK emails mailer FAIL IDS 1 1001 DELAY 3600000 REASON <b>full");
+        run("XNACK emails mailer FATAL IDS 2 1002 1003");
+        final String flood =
+                IntStream.rangeClosed(1, 1000).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        run("XNACK emails mailer FAIL IDS 1000 " + flood + " DELAY 3600000 REASON refused");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        assertThat(page.locator("#trouble")).containsText("1,001 jobs are retrying.");
+        link("emails / mailer").click();
+        assertThat(page.locator("#headline")).hasText("emails");
+        assertThat(page.locator("#failure-list li"))
+                .containsText(new String[] {"refused1,000 failures", "<b>full1 failure"});
+
+        enter("#job-query", "<1001>");
+        assertThat(page.locator("#job-list li")).containsText(new String[] {"1001-0welcometo <1001>"});
+        assertThat(page.locator(".job-error")).hasText("<b>full");
+        enter("#job-query", "nobody");
+        assertThat(page.locator("#job-status")).containsText("ended jobs are kept until");
+        link("1,000 failures").click();
+        assertThat(page.locator("#job-status")).containsText("Found 1,000 jobs");
+        inspect("job-search");
+        button("Delete all matching retrying jobs").click();
+        assertThat(page.locator("#confirm-preview")).hasText("This applies to 1000 retrying jobs.");
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).hasText("Deleted 1000 of 1000 jobs.");
+        assertThat(link("1 Retrying")).isVisible();
+
+        link("emails:dead").first().click();
+        enter("#message-query", "<1003>");
+        button("Requeue all matching dead letters").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).hasText("Requeued 1 of 1 job.");
+        assertEquals(new Reply.Number(1), client.command("XLEN", "emails:dead"));
+    }
+
+    @Test
     void reasonWithManyLinesDoesNotFillThePage() {
         run("XGROUP CREATE emails mailer 0 MKSTREAM");
         run("XADD emails 1 to ada");
         run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
         client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "1", "REASON", "line\n".repeat(200));
         link("Queues").click();
-        link("mailer").click();
+        link("emails / mailer").click();
 
         assertTrue(page.locator("#failure-list li").boundingBox().height < 450);
     }

@@ -4,7 +4,6 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -74,39 +73,6 @@ public final class QueueActions {
             page = page.size() < PAGE
                     ? List.of()
                     : reader.pendingAfter(group, page.get(PAGE - 1).pending().id(), PAGE);
-        }
-    }
-
-    /** Makes a pending job due at once, with at least one attempt left. */
-    public void retryNow(final MessageId id) {
-        final GroupReader.Policy policy = reader.policy(group);
-        if (policy.redeliverMs() == 0) {
-            throw new StreamException("the group's policy has no REDELIVER, so nothing would deliver the job again");
-        }
-        final long most = policy.maxDeliveries() == 0 ? Integer.MAX_VALUE : policy.maxDeliveries() - 1;
-        release(id, "FAIL", "IDS", 1, id, "RETRYCOUNT", Math.min(pending(id).deliveries(), most));
-    }
-
-    public void deadLetterNow(final MessageId id) {
-        if (reader.policy(group).deadLetters() == null) {
-            throw new StreamException("the group's policy has no dead-letter stream");
-        }
-        release(id, "FATAL", "IDS", 1, id, "REASON", "An operator has moved it here.");
-    }
-
-    private GroupReader.Pending pending(final MessageId id) {
-        return reader.pendingAfter(group, id.previous(), 1).stream()
-                .map(PendingJob::pending)
-                .filter(job -> job.id().equals(id))
-                .findFirst()
-                .orElseThrow(() -> new StreamException(id + " is no longer pending"));
-    }
-
-    private void release(final MessageId id, final Object... arguments) {
-        if (number(actions.change(Stream.concat(Stream.of("XNACK", stream, group), Arrays.stream(arguments))
-                        .toArray()))
-                == 0) {
-            throw new StreamException(id + " is no longer pending, or waits for an earlier job with its key");
         }
     }
 }

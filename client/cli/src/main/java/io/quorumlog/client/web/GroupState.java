@@ -19,6 +19,7 @@ final class GroupState {
     private static final long OLD_MS = 60_000;
     private static final long MANY_DELIVERIES = 3;
     private static final long LARGE_LAG = 10_000;
+    private static final long MANY_RETRYING = 1000;
 
     final byte[] stream;
     final GroupReader.Group group;
@@ -85,6 +86,9 @@ final class GroupState {
         } else {
             reasons.addAll(isStuck ? List.of("stuck") : List.of());
             reasons.addAll(isBehind ? List.of("behind") : List.of());
+        }
+        if (counts.retrying() >= MANY_RETRYING) {
+            reasons.add("retrying");
         }
         if (deadLetters != null && deadLetters.value() > 0) {
             reasons.add("dead-letters");

@@ -32,6 +32,7 @@ final class Routes {
     private final DemoCluster demo;
     private final EntryPages pages;
     private final StreamPages streamPages;
+    private final JobEdits jobEdits;
     private final Semaphore streams = new Semaphore(MOST_STREAMS);
 
     /** @param demo null if there is none. */
@@ -51,6 +52,7 @@ final class Routes {
         this.demo = demo;
         this.pages = new EntryPages(client);
         this.streamPages = new StreamPages(client, cluster::responding);
+        this.jobEdits = new JobEdits(client);
     }
 
     void serve(Request request) throws IOException {
@@ -81,12 +83,15 @@ final class Routes {
             case "GET /messages" -> streamPages.messages(request);
             case "GET /lag" -> streamPages.lag(request);
             case "GET /group" -> streamPages.group(request);
+            case "GET /jobs" -> streamPages.jobs(request);
+            case "POST /select-jobs" -> jobEdits.selectJobs(request);
+            case "POST /select-dead-letters" -> jobEdits.selectDeadLetters(request);
+            case "POST /change-selected" -> jobEdits.changeSelected(request);
             case "POST /add",
                     "POST /acknowledge",
                     "POST /claim",
                     "POST /seek",
                     "POST /requeue",
-                    "POST /requeue-all",
                     "POST /create-group",
                     "POST /delete-group",
                     "POST /delete-message",
@@ -94,8 +99,7 @@ final class Routes {
                     "POST /pause",
                     "POST /resume",
                     "POST /purge",
-                    "POST /retry",
-                    "POST /dead-letter",
+                    "POST /change-job",
                     "POST /run-scheduled",
                     "POST /cancel-scheduled" -> StreamEdits.serve(request, client.get());
             case "POST /append" -> append(request);

@@ -52,7 +52,7 @@ final class StreamEdits {
                 yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + "."
                         + deadline(tally);
             }
-            case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
+            case "/change-job" -> JobEdits.changeOne(request, client);
             case "/run-scheduled" ->
                 "Added to the target as " + new ScheduledJobs(client, stream).runNow(request.id("id")) + ".";
             case "/cancel-scheduled" -> {
@@ -101,14 +101,6 @@ final class StreamEdits {
             case "/resume" -> queue.setPaused(false) ? "The group is resumed." : "The group was not paused.";
             case "/purge" ->
                 "The ready and retrying jobs are dropped." + (queue.purge() ? " The group is still paused." : "");
-            case "/retry" -> {
-                queue.retryNow(request.id("id"));
-                yield request.id("id") + " is due now.";
-            }
-            case "/dead-letter" -> {
-                queue.deadLetterNow(request.id("id"));
-                yield request.id("id") + " moves to the dead-letter stream.";
-            }
             default -> throw new IllegalArgumentException(request.path());
         };
     }
@@ -118,16 +110,6 @@ final class StreamEdits {
             throw new Refusal(409, "the " + what + " does not exist");
         }
         return "The " + what + " is deleted.";
-    }
-
-    private static String requeueAll(final Requeue requeue) throws Refusal {
-        final RequeueTally tally = new RequeueTally();
-        final StringBuilder reason = new StringBuilder();
-        final long left = requeue.all(tally::add, reason::append);
-        if (left > 0) {
-            throw new Refusal(409, tally.count() + " requeued, but " + left + " left: " + reason + deadline(tally));
-        }
-        return "Dead letters requeued: " + tally.count() + "." + deadline(tally);
     }
 
     private static String deadline(final RequeueTally tally) {

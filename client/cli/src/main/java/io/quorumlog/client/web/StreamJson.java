@@ -3,6 +3,7 @@ package io.quorumlog.client.web;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.FailedAttempt;
+import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupActivity;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Writes names and messages for the page. */
 @NullMarked
@@ -19,6 +21,7 @@ final class StreamJson {
     private static final int BYTES_PER_MESSAGE = 64 * 1024;
     private static final int MIN_BYTES_PER_WORD = 256;
     private static final int MAX_REASON_BYTES = 1024;
+    private static final int MAX_REASONS = 10;
 
     interface Element<T> {
         void write(T item) throws IOException;
@@ -39,6 +42,14 @@ final class StreamJson {
     static void name(JsonGenerator json, String key, byte[] name) throws IOException {
         json.writeFieldName(key);
         head(json, name, name.length);
+    }
+
+    /** Leaves out a null value, and cuts a long one. */
+    static void shortText(JsonGenerator json, String key, byte @Nullable [] text) throws IOException {
+        if (text != null) {
+            json.writeFieldName(key);
+            head(json, text, MAX_REASON_BYTES);
+        }
     }
 
     static void pending(JsonGenerator json, PendingJob job) throws IOException {
@@ -63,9 +74,12 @@ final class StreamJson {
             json.writeNumberField("failed", activity.failed());
             json.writeEndObject();
         }
-        final List<FailedAttempt> failures = reader.failures(group).orElse(null);
+        final List<FailureGroup> failures =
+                reader.failureGroups(group, MAX_REASONS).orElse(null);
         if (failures != null) {
-            objects(json, "failures", failures, failure -> {
+            objects(json, "failures", failures, equal -> {
+                final FailedAttempt failure = equal.latest();
+                json.writeNumberField("count", equal.count());
                 json.writeStringField("id", failure.id().toString());
                 json.writeNumberField("atMs", failure.timeMs());
                 json.writeNumberField("attempt", failure.attempt());
@@ -86,11 +100,7 @@ final class StreamJson {
             json.writeFieldName("group");
             head(json, letter.group(), MIN_BYTES_PER_WORD);
             rights.write(json, "rights", letter.stream());
-            final byte[] reason = letter.reason();
-            if (reason != null) {
-                json.writeFieldName("reason");
-                head(json, reason, MAX_REASON_BYTES);
-            }
+            shortText(json, "reason", letter.reason());
             json.writeEndObject();
         }
         json.writeNumberField("moreFields", Math.max(0, fields.size() / 2 - MAX_FIELDS));

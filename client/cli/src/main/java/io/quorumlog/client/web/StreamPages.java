@@ -7,7 +7,6 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
@@ -57,7 +56,7 @@ final class StreamPages {
                 .toList();
     }
 
-    private static Predicate<byte[]> containing(String text) {
+    static Predicate<byte[]> containing(String text) {
         String wanted = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return bytes -> wanted.isEmpty() || new String(bytes, StandardCharsets.ISO_8859_1).contains(wanted);
     }
@@ -180,12 +179,11 @@ final class StreamPages {
         });
     }
 
-    /** One group, with its consumers from {@code offset} and its pending messages after the ID {@code after}. */
+    /** One group, with its consumers from {@code offset}. */
     void group(Request request) throws IOException, Refusal {
         byte[] stream = request.name("stream");
         byte[] name = request.name("group");
         long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
-        MessageId after = request.has("after") ? request.id("after") : MessageId.ZERO;
         answer(request, json -> {
             GroupState state = groupsOf(stream).stream()
                     .filter(found -> Arrays.equals(found.group.name(), name))
@@ -208,20 +206,13 @@ final class StreamPages {
                         json.writeNumberField("idleMs", consumer.idleMs());
                     });
             StreamJson.outcomes(json, reader, name);
-            List<PendingJob> deliveries = reader.pendingAfter(name, after, LENGTH + 1);
-            json.writeBooleanField("hasMore", deliveries.size() > LENGTH);
-            StreamJson.objects(
-                    json, "deliveries", deliveries.stream().limit(LENGTH).toList(), job -> {
-                        StreamJson.pending(json, job);
-                        Message message = new StreamReader(client.get(), stream)
-                                .message(job.pending().id());
-                        if (message != null) {
-                            json.writeObjectFieldStart("message");
-                            StreamJson.message(json, message, rights);
-                            json.writeEndObject();
-                        }
-                    });
         });
+    }
+
+    /** The jobs of {@code group} that are in {@code state} and contain {@code text}. */
+    void jobs(final Request request) throws IOException, Refusal {
+        final JobListing listing = new JobListing(request, client.get());
+        ProgressAnswer.serve(request, answer -> listing.run(answer, survey));
     }
 
     /** The lag of a group of {@code stream} after a reset to {@code id}. */

@@ -68,6 +68,13 @@ final class StreamSurvey {
 
     /** The streams by name, and the groups in trouble by age. It is incomplete during the first pass. */
     record Result(List<Row> streams, List<GroupState> inTrouble, boolean isComplete, long atMs) {
+        List<byte[]> schedulesOf(final byte[] target) {
+            return streams.stream()
+                    .filter(row -> Arrays.equals(row.scheduleTarget, target))
+                    .map(row -> row.name)
+                    .toList();
+        }
+
         /** The scheduled messages that will move to a stream. */
         long delayedFor(final byte[] target) {
             return streams.stream()

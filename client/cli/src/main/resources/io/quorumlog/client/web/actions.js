@@ -1,4 +1,4 @@
-// Changes to a stream or a group. Each asks first, and is never sent twice.
+// Changes to a stream or a group. Each asks first unless it is harmless, and is never sent twice.
 
 import {$, button, fill, make, put} from './dom.js';
 
@@ -8,13 +8,17 @@ import {$, button, fill, make, put} from './dom.js';
  * @property {string} subject
  * @property {string} [label] of its button, if that is not the verb
  * @property {string} consequence
+ * @property {boolean} [isHarmless]
  * @property {string} [input] the label of a text that it needs
  * @property {(typed: string) => string} [check] what is wrong with that text
  * @property {(typed: string) => Promise<string>} [preview] what that text would do, which is shown before it can be confirmed
- * @property {(typed: string) => Promise<import('./source.js').Answer>} run
+ * @property {(report: (text: string) => void, signal: AbortSignal) => Promise<boolean>} [prepare] must succeed before it can be confirmed
+ * @property {(typed: string) => Promise<Outcome>} run
  */
 
-/** @type {(output: HTMLElement, answer: import('./source.js').Answer) => void} */
+/** @typedef {{status: number, text: string}} Outcome */
+
+/** @type {(output: HTMLElement, answer: Outcome) => void} */
 export function showOutcome(output, {status, text}) {
     output.className = `answer ${status === 200 ? 'good' : status === 504 ? 'warn' : 'bad'}`;
     output.replaceChildren(...status === 200 ? [make('b', {}, text)] : [make('b', {}, status === 504 ? 'Uncertain:' : 'Failed:'), ` ${text}`]);
@@ -22,12 +26,13 @@ export function showOutcome(output, {status, text}) {
 
 /** @type {(action: Action, refresh: (isDone: boolean) => void) => HTMLElement} */
 export function actionButton(action, refresh) {
-    return fill(button(action.label ?? action.verb, () => ask(action, refresh)),
+    const start = async () => action.isHarmless ? finish(await action.run(''), refresh) : ask(action, refresh);
+    return fill(button(action.label ?? action.verb, start),
         {'aria-label': `${action.verb} ${action.subject}`, 'data-key': `${location.search} ${action.verb} ${action.subject}`});
 }
 
 /** @type {(action: Action, refresh: (isDone: boolean) => void) => void} */
-function ask({verb, subject, consequence, input, check, preview, run}, refresh) {
+function ask({verb, subject, consequence, input, check, preview, prepare, run}, refresh) {
     const dialog = $('confirm', HTMLDialogElement);
     const field = $('confirm-input', HTMLInputElement);
     put($('confirm-title'), `${verb} ${subject}?`);
@@ -55,9 +60,27 @@ function ask({verb, subject, consequence, input, check, preview, run}, refresh) 
     dialog.onsubmit = async event => {
         event.preventDefault();
         dialog.close();
-        const answer = await run(field.value);
-        refresh(answer.status === 200); // It may open another view, which clears the outcome.
-        showOutcome($('outcome'), answer);
+        finish(await run(field.value), refresh);
     };
     dialog.showModal();
+    enableConfirmation(dialog, prepare);
+}
+
+/** @type {(outcome: Outcome, refresh: (isDone: boolean) => void) => void} */
+function finish(outcome, refresh) {
+    refresh(outcome.status === 200); // It may open another view, which clears the outcome.
+    showOutcome($('outcome'), outcome);
+}
+
+/** @param {HTMLDialogElement} dialog @param {Action['prepare']} prepare */
+async function enableConfirmation(dialog, prepare) {
+    const confirm = $('confirm-yes', HTMLButtonElement);
+    confirm.disabled = !!prepare;
+    if (prepare) {
+        const closed = new AbortController();
+        dialog.addEventListener('close', () => closed.abort(), {once: true});
+        if (await prepare(text => put($('confirm-preview'), text), closed.signal) && !closed.signal.aborted) {
+            confirm.disabled = false;
+        }
+    }
 }

@@ -2,7 +2,7 @@
 
 import {$, button, put} from './dom.js';
 import {Curve} from './curve.js';
-import {clock, ms, rounded} from './format.js';
+import {clockWithZone, ms, rounded} from './format.js';
 
 /** @typedef {import('./election.js').Election} Election */
 
@@ -55,7 +55,7 @@ export class Curves {
         this.#appends.point(second && second.at);
         this.#commits.point(second && second.at);
         const shown = second ?? this.#seconds.at(-1);
-        put($('curves-title'), second ? `At ${clock(second.at)}` : 'The last two minutes');
+        put($('curves-title'), second ? `At ${clockWithZone(second.at)}` : 'The last two minutes');
         put($('appends-now'), shown ? rounded.format(shown.appends) : '–');
         put($('p50-now'), ms(shown?.p50));
         put($('p99-now'), ms(shown?.p99));

@@ -2,7 +2,7 @@
 
 import {$, arrange, put} from './dom.js';
 import {EntryRow, disksWidth, gapRow, trimmedRow} from './entry-row.js';
-import {clock, rounded, whole} from './format.js';
+import {clockWithZone, rounded, whole} from './format.js';
 import {placeOf} from './place.js';
 import {Search} from './search.js';
 
@@ -157,7 +157,7 @@ export class Entries {
         } else {
             const isToday = new Date(place.at).toDateString() === new Date().toDateString();
             const day = isToday ? '' : `${new Date(place.at).toLocaleDateString('en', {day: 'numeric', month: 'long'})}, `;
-            await this.#window(place, `From ${day}${clock(place.at)} onward, local time.`);
+            await this.#window(place, `From ${day}${clockWithZone(place.at)} onward.`);
         }
     }
 

@@ -1,7 +1,7 @@
 // One entry in the list.
 
 import {button, make, put} from './dom.js';
-import {clock, missing, whole} from './format.js';
+import {clock, missing, whole, zone} from './format.js';
 import {cutBytes, shown} from './payload.js';
 import {payloadLink} from './source.js';
 
@@ -26,7 +26,7 @@ export class EntryRow {
         this.entry = entry;
         const utc = new Date(entry.at).toISOString();
         this.#index = button(whole.format(entry.index), onOpen, 'index');
-        this.node = make('li', {class: 'entry'}, this.#index, make('time', {datetime: utc, title: utc}, clock(entry.at, true)),
+        this.node = make('li', {class: 'entry'}, this.#index, make('time', {datetime: utc, title: utc}, `${clock(entry.at, true)} ${zone(entry.at)}`),
             this.#payload, this.#holders);
     }
 

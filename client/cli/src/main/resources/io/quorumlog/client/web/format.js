@@ -34,8 +34,23 @@ export function clock(millis, withMs = false) {
     return withMs ? `${day}.${String(time.getMilliseconds()).padStart(3, '0')}` : day;
 }
 
+const ZONE = new Intl.DateTimeFormat('en', {timeZoneName: 'short'});
+
+/** The name of the local zone at a time, which depends on daylight saving. @param {number} millis since 1970 */
+export function zone(millis) {
+    // A message's ID can be beyond the last date, for which the format throws.
+    const isDate = !Number.isNaN(new Date(millis).getTime());
+    return isDate ? ZONE.formatToParts(millis).find(part => part.type === 'timeZoneName')?.value : '';
+}
+
+/** @param {number} millis since 1970 */
+export const clockWithZone = millis => `${clock(millis)} ${zone(millis)}`;
+
 /** The local date and time. @param {number} millis since 1970 */
-export const dateAndTime = millis => `${new Date(millis).toLocaleDateString('sv')} ${clock(millis)}`;
+export const dateAndTime = millis => `${new Date(millis).toLocaleDateString('sv')} ${clockWithZone(millis)}`;
+
+/** Leaves out today's date. @param {number} millis since 1970 */
+export const moment = millis => new Date(millis).toDateString() === new Date().toDateString() ? clockWithZone(millis) : dateAndTime(millis);
 
 /**
  * Which entries are missing. Indexes have gaps, so their number is unknown.

@@ -1,12 +1,10 @@
-// What an operator can do to a group, and to one of its pending jobs.
+// What an operator can do to a group.
 
 import {dateAndTime} from './format.js';
 import {counted} from './lists.js';
 import {idOf} from './place.js';
-import {utf8} from './route.js';
 
 const END = '18446744073709551615-18446744073709551615';
-const MAY_FINISH = 'A worker that has or had this job may still finish it.';
 
 /** @typedef {import('./actions.js').Action} Action */
 /** @typedef {import('./source.js').Source} Source */
@@ -26,7 +24,7 @@ export function groupActions(source, target, isPaused) {
         consequence: 'Its workers get no further jobs, but can finish those that they have. Producers can still add jobs.',
     }, {
         verb: 'Purge', subject: 'this group', input: 'Type purge to confirm', check: typed => typed.trim() === 'purge' ? '' : 'Type the word purge.',
-        consequence: 'Its ready and retrying jobs are dropped. Jobs in flight, delayed jobs, dead letters, the settings and other groups are not affected.',
+        consequence: 'Its ready and retrying jobs are dropped. Running, scheduled and dead jobs, the settings and other groups are not affected.',
         run: () => source.change('purge', target),
     }, {
         verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
@@ -40,29 +38,9 @@ export function groupActions(source, target, isPaused) {
     }];
 }
 
-/** They all need the right consume. @type {(source: Source, group: Target, delivery: Delivery, policy: Group['policy']) => Action[]} */
-export function jobActions(source, group, {id, message}, policy) {
-    const target = {...group, id};
-    /** @type {(Action | false | undefined)[]} */
-    const actions = [message && policy.redeliverMs > 0 && {
-        verb: 'Retry now', subject: id, run: () => source.change('retry', target),
-        consequence: `The next free worker gets it without a wait. ${MAY_FINISH} It would then run twice.`,
-    }, message && policy.deadLetters && {
-        verb: 'Dead-letter', subject: id, run: () => source.change('dead-letter', target),
-        consequence: `It moves to the dead-letter stream, from where you can requeue it. ${MAY_FINISH}`,
-    }, {
-        verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, and this group does not get it again.',
-        run: () => source.change('acknowledge', target),
-    }, message && {
-        verb: 'Claim', subject: id, input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
-        consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
-    }];
-    return actions.filter(action => !!action);
-}
-
 /** @type {(position: string, result: {lag: number} | Problem) => string} */
 function resetInWords(position, result) {
     const isTime = /^\d{13}(-|$)/.test(position);
-    const place = position === END ? 'the end' : isTime ? `${dateAndTime(parseInt(position, 10))} local time` : position === '0' ? 'the start' : `the ID ${position}`;
+    const place = position === END ? 'the end' : isTime ? dateAndTime(parseInt(position, 10)) : position === '0' ? 'the start' : `the ID ${position}`;
     return `The group continues at ${place}. ${'problem' in result ? `Its lag there is unknown: ${result.problem}` : `Its lag will be ${counted(result.lag, 'message')}.`}`;
 }

@@ -2,7 +2,7 @@
 
 import {steps} from './curve.js';
 import {draw, make} from './dom.js';
-import {clock, compact, rounded, whole} from './format.js';
+import {clockWithZone, compact, rounded, whole} from './format.js';
 import {note} from './lists.js';
 
 const MIN_SPAN_MS = 60_000;
@@ -34,8 +34,8 @@ function chart(runs, series, width, description) {
         draw('svg', {viewBox: `0 0 ${width} 132`, role: 'img', 'aria-label': description},
             ...lines.flatMap(value => [draw('line', {class: 'grid', x1: 0, x2: right, y1: y(value), y2: y(value)}),
                 draw('text', {class: 'axis', x: right + 6, y: y(value) + 4}, compact.format(value))]),
-            draw('text', {class: 'axis', x: 0, y: BOTTOM + 18}, clock(start)),
-            draw('text', {class: 'axis', x: right, y: BOTTOM + 18, 'text-anchor': 'end'}, clock(end)), ...series.map(path)),
+            draw('text', {class: 'axis', x: 0, y: BOTTOM + 18}, clockWithZone(start)),
+            draw('text', {class: 'axis', x: right, y: BOTTOM + 18, 'text-anchor': 'end'}, clockWithZone(end)), ...series.map(path)),
     ];
 }
 
@@ -45,7 +45,7 @@ function chart(runs, series, width, description) {
  */
 export function lagChart({history, lag, pending}, width) {
     return chart([history], [{name: 'lag', label: 'Lag', now: whole.format(lag)}, {name: 'pending', label: 'Pending', now: whole.format(pending)}],
-        width, `The lag was ${history[0].lag} at ${clock(history[0].at)}, and is ${lag} now`);
+        width, `The lag was ${history[0].lag} at ${clockWithZone(history[0].at)}, and is ${lag} now`);
 }
 
 /**

@@ -1,9 +1,19 @@
-// The line on top, and the page's title: how the cluster is.
+// The line on top, and the page's title: how the cluster is, or the open queue's name while the cluster is healthy.
 
 import {$, make, put} from './dom.js';
-import {clock, rounded} from './format.js';
+import {clockWithZone, rounded} from './format.js';
+import {shownName} from './payload.js';
+import {nameOf} from './route.js';
+import {here} from './views.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
+
+/** Empty unless a queue is open and the cluster is healthy. @param {Cluster} cluster */
+function queueName({leader, answering, members}) {
+    const {stream, group} = here();
+    const isHealthy = leader && answering.length === members.length;
+    return isHealthy && stream !== undefined && group !== undefined ? shownName(nameOf(stream)) : '';
+}
 
 export class Headline {
     /** @type {Cluster | null} */
@@ -11,16 +21,23 @@ export class Headline {
     #rate = 0;
     #seenAt = 0;
 
+    constructor() {
+        addEventListener('popstate', () => this.#cluster && this.onCluster(this.#cluster));
+    }
+
     /** @param {Cluster} cluster */
     onCluster(cluster) {
         this.#cluster = cluster;
         this.#seenAt = Date.now();
         const {leader, answering, members} = cluster;
         const text = leader ? `Node ${leader.id} is the leader` : answering.length ? 'No leader' : 'No node is responding';
-        put($('headline'), text);
+        const queue = queueName(cluster);
+        put($('headline'), queue || text);
+        $('facts').hidden = !!queue;
         $('headline').className = leader ? '' : 'bad';
         this.#facts();
-        this.#announce(answering.length ? `${text}${leader ? `, term ${leader.term}` : ''}, ${answering.length} of ${members.length} reachable` : text);
+        const health = answering.length ? `${text}${leader ? `, term ${leader.term}` : ''}, ${answering.length} of ${members.length} reachable` : text;
+        this.#announce(queue || health);
     }
 
     /** @param {number} rate appends a second */
@@ -36,10 +53,11 @@ export class Headline {
      */
     onBroken(reason) {
         this.#cluster = null;
+        $('facts').hidden = false;
         put($('headline'), reason ? 'Live updates have stopped' : 'The console has stopped');
         $('headline').className = 'bad';
         $('facts').replaceChildren(reason ? `: ${reason}.` : '. Start it again with ', ...reason ? [] : [make('code', {}, 'scripts/client web')],
-            ...this.#seenAt ? [make('small', {}, `Showing data as of ${clock(this.#seenAt)}.`)] : []);
+            ...this.#seenAt ? [make('small', {}, `Showing data as of ${clockWithZone(this.#seenAt)}.`)] : []);
         this.#announce(reason ? `Live updates have stopped: ${reason}` : 'The console has stopped');
     }
 

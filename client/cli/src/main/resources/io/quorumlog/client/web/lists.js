@@ -6,8 +6,11 @@ import {shownName} from './payload.js';
 import {urlOf} from './route.js';
 import {here} from './views.js';
 
-const PAGE_LENGTH = 20;
+export const PAGE_LENGTH = 20;
 const STALE_MS = 10_000;
+const SILENCE_MS = 30_000;
+/** The cluster records an idle worker's reads only this often. */
+const SEEN_INTERVAL_MS = 10_000;
 
 /** @type {(id: string, ...parts: (Node | false | null | undefined)[]) => void} */
 export const render = (id, ...parts) => keepFocus($(id), () => update($(id), parts.map(part => part || new Text())));
@@ -29,6 +32,12 @@ export const streamLink = name => link({stream: atob(name.payload)}, named(name)
 
 /** @param {Group} group */
 export const groupLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, named(name));
+
+/** @param {Group} group */
+export const queueLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, make('span', {}, named(stream), ' / ', named(name)));
+
+/** A live worker reads or renews within the queue's timeout. @type {(idleMs: number, policy: Group['policy']) => boolean} */
+export const isSilent = (idleMs, {redeliverMs}) => idleMs > Math.max(SILENCE_MS, redeliverMs) + SEEN_INTERVAL_MS;
 
 /** @param {number} ageMs */
 export const age = ageMs => ageMs ? duration(ageMs) : '–';
@@ -69,10 +78,10 @@ export const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_
 export const attemptOf = (attempt, {maxDeliveries}) => `attempt ${whole.format(attempt)}${attempt <= maxDeliveries ? ` of ${whole.format(maxDeliveries)}` : ''}`;
 
 /** Who has a pending message. @param {Delivery} delivery @param {Group['policy']} policy */
-export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, policy) {
+function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, policy) {
     const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
     if (idleMs >= 0) {
-        return ['with ', named(consumer), ` for ${duration(idleMs)}${times}${state === 'in-flight' ? '' : ', timed out'}`];
+        return ['with ', named(consumer), `, idle for ${duration(idleMs)}${times}${state === 'in-flight' ? '' : ', timed out'}`];
     }
     if (state === 'waiting-for-key' || state === 'exhausted') {
         return [state === 'exhausted' ? `gets no further attempt${times}` : `waits for its key${times}`];
@@ -82,11 +91,12 @@ export function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, pol
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({troubles, oldest, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull, rateLimitedUntilMs}) {
+export function diagnosis({troubles, oldest, retrying, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull, rateLimitedUntilMs}) {
     const reasons = [
         pausedSinceMs ? [`Paused since ${dateAndTime(pausedSinceMs)}.`] : [],
         deadLetters === null && policy.deadLetters ? ['Its dead letters are unknown, because you may not read ', named(policy.deadLetters), '.'] : [],
         troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest, policy), '.'] : [],
+        troubles.includes('retrying') ? [`${counted(retrying, 'job')} are retrying.`] : [],
         troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
         deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
         !deadLetters && mayHaveMoreDeadLetters ? ['It may have older dead letters, which queue list counts in the CLI.'] : [],

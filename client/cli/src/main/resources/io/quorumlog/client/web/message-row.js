@@ -20,19 +20,25 @@ function formatted(bytes) {
         json === raw ? '' : make('details', {class: 'raw'}, make('summary', {}, 'Raw value'), make('span', {}, raw))];
 }
 
+/** @param {Bytes[]} fields */
+export const preview = fields => fields.flatMap((word, i) => [make('bdi', {class: i % 2 ? '' : 'more'}, shown(word, 'text').slice(0, PREVIEW_LENGTH)), ' ']);
+
+/** @param {Message} message */
+export const fieldList = ({fields, moreFields}) => [
+    make('dl', {}, ...fields.map((word, i) => make(i % 2 ? 'dd' : 'dt', {}, ...formatted(word)))),
+    moreFields ? `and ${whole.format(moreFields)} more fields` : '',
+];
+
 /**
- * @param {string} id
- * @param {Message | undefined} message undefined if it was deleted
-  * @param {(Node | string)[]} below
+ * @param {Message} message
+ * @param {(Node | string)[]} below
  * @param {Node | string} [inside] what only the opened message shows
  */
-export function messageRow(id, message, below, inside = '') {
-    const {fields = [], moreFields = 0} = message ?? {};
-    const preview = fields.flatMap((word, i) => [make('bdi', {class: i % 2 ? '' : 'more'}, shown(word, 'text').slice(0, PREVIEW_LENGTH)), ' ']);
+export function messageRow(message, below, inside = '') {
+    const {id, fields} = message;
     return make('li', {class: 'stream-message', 'data-key': id},
         make('details', {},
-            make('summary', {}, make('span', {class: 'message-id'}, id), time(id), make('span', {class: 'payload'}, ...message ? preview : ['(deleted)'])),
-            make('dl', {}, ...fields.map((word, i) => make(i % 2 ? 'dd' : 'dt', {}, ...formatted(word)))),
-            moreFields ? `and ${whole.format(moreFields)} more fields` : '', inside),
+            make('summary', {}, make('span', {class: 'message-id'}, id), time(id), make('span', {class: 'payload'}, ...preview(fields))),
+            ...fieldList(message), inside),
         below.length ? make('p', {class: 'delivery'}, ...below) : '');
 }

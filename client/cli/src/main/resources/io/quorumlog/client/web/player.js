@@ -1,7 +1,7 @@
 // The replay's controls, and its list of steps.
 
 import {$, button, draw, make, put, still} from './dom.js';
-import {clock, took, whole} from './format.js';
+import {clockWithZone, took, whole} from './format.js';
 
 /** @typedef {import('./election.js').Election} Election */
 /** @typedef {import('./election.js').Step} Step */
@@ -85,9 +85,9 @@ export class Player {
         this.#show(true);
         put($('steps-title'), `How node ${election.winner} became the leader`);
         const differ = election.differ >= 1000 ? ` Clocks differ by at least ${Math.floor(election.differ / 1000)}\u00a0ms.` : '';
-        put($('steps-about'), `Term ${election.term}, recorded at ${clock(election.start / 1000)}. It took ${took(election.micros)}; the bars show where the time went.${differ}`);
+        put($('steps-about'), `Term ${election.term}, recorded at ${clockWithZone(election.start / 1000)}. It took ${took(election.micros)}; the bars show where the time went.${differ}`);
         $('which-label').hidden = elections.length < 2;
-        this.#which.replaceChildren(...elections.map((e, i) => make('option', {value: i}, `Term ${e.term}, ${clock(e.start / 1000)}`)).reverse());
+        this.#which.replaceChildren(...elections.map((e, i) => make('option', {value: i}, `Term ${e.term}, ${clockWithZone(e.start / 1000)}`)).reverse());
         this.#which.value = String(number);
         $('steps').classList.toggle('many', election.ids.length > 5);
         $('lane-heads').replaceChildren(...election.ids.map(id => make('span', {}, String(id))));

@@ -2,16 +2,16 @@
 
 import {$, make} from './dom.js';
 import {whole} from './format.js';
-import {diagnosis, groupLink, note, pager, progress, render, streamLink, table} from './lists.js';
+import {diagnosis, note, pager, progress, queueLink, render, table} from './lists.js';
 import {Poll} from './poll.js';
 import {textOf, utf8} from './route.js';
 import {go, here} from './views.js';
 
-export const STATES = ['Ready', 'In flight', 'Retrying', 'Delayed', 'Dead'];
+export const STATES = ['Scheduled', 'Ready', 'Running', 'Retrying', 'Dead'];
 
 /** In the order of STATES. @param {Group} group */
 export function jobCounts({ready, inFlight, retrying, delayed, deadLetters, exhausted, mayHaveMoreDeadLetters}) {
-    return [...[ready, inFlight, retrying, delayed].map(count => whole.format(count)),
+    return [...[delayed, ready, inFlight, retrying].map(count => whole.format(count)),
         deadLetters === null ? 'unknown' : `${whole.format(deadLetters + exhausted)}${mayHaveMoreDeadLetters ? '+' : ''}`];
 }
 
@@ -39,7 +39,7 @@ function show(page) {
     }
     render('queue-list', progress(page), page.queues.length > 0 && table(STATES, page.queues.map(group => ({
         key: {...group.name, payload: `${group.stream.payload} ${group.name.payload}`},
-        name: make('span', {}, streamLink(group.stream), ' / ', groupLink(group)), figures: jobCounts(group), below: diagnosis(group),
+        name: queueLink(group), figures: jobCounts(group), below: diagnosis(group),
     }))), pager(page.total, 'queues'), page.isComplete && page.total === 0
         && (here().text ? note('No name contains this text.') : note('There are no queues yet. To make one, run ', make('code', {}, 'scripts/client queue create NAME'), '.')));
 }

@@ -245,13 +245,53 @@ export class Source {
     }
 
     /**
-     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'requeue-all' | 'pause' | 'resume' | 'purge' | 'retry'
-     *     | 'dead-letter' | 'run-scheduled' | 'cancel-scheduled' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
+     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'pause' | 'resume' | 'purge' | 'change-job'
+     *     | 'run-scheduled' | 'cancel-scheduled' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
      * @param {Route} query
      * @param {string} [body]
      */
     change(action, query, body) {
         return this.#post(`${action}?${parameters(query)}`, new TextEncoder().encode(body));
+    }
+
+    /** @param {Route} query @param {AbortSignal} signal @returns {AsyncGenerator<Partial<Listing> & {job?: Job}>} */
+    jobs(query, signal) {
+        return this.#progress('GET', `jobs?${parameters(query)}`, signal);
+    }
+
+    /**
+     * @param {'select-jobs' | 'select-dead-letters' | 'change-selected'} step
+     * @param {Route} query
+     * @param {AbortSignal} signal
+     * @returns {AsyncGenerator<BulkProgress>}
+     */
+    bulk(step, query, signal) {
+        return this.#progress('POST', `${step}?${parameters(query)}`, signal);
+    }
+
+    /**
+     * The lines of a long request. Unless it is aborted, the last one has `isDone` or `problem`.
+     *
+     * @param {string} method
+     * @param {string} path
+     * @param {AbortSignal} signal
+     */
+    async* #progress(method, path, signal) {
+        let hasEnded = false;
+        try {
+            const response = await this.#ask(path, {method, signal});
+            for await (const text of linesOf(response)) {
+                signal.throwIfAborted();
+                const line = response.ok ? JSON.parse(text) : {problem: JSON.parse(text).text};
+                hasEnded = line.isDone || 'problem' in line;
+                yield line;
+            }
+        } catch {
+            // It is reported below, like an answer that ends too early.
+        }
+        if (!hasEnded && !signal.aborted) {
+            yield {problem: 'the request to the console failed'};
+        }
     }
 
     /** @param {string} path */
@@ -295,7 +335,7 @@ export class Source {
 
 /** Names are byte strings, and are sent in Base64. @param {Route} query */
 const parameters = query => new URLSearchParams(Object.entries(query).flatMap(([key, value]) =>
-    value === undefined ? [] : [[key, ['stream', 'group', 'consumer'].includes(key) ? btoa(value) : value]]));
+    value === undefined ? [] : [[key, ['stream', 'group', 'consumer', 'holder'].includes(key) ? btoa(value) : value]]));
 
 const NOTHING = {status: 0, text: '', index: 0, micros: 0, last: 0};
 

@@ -1,6 +1,7 @@
 // One stream: its groups, and its messages.
 
 import {actionButton} from './actions.js';
+import {bulkAction} from './bulk-action.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
 import {dateAndTime, duration, whole} from './format.js';
@@ -93,10 +94,11 @@ export class StreamView {
     /** @param {boolean} hasDeadLetters */
     #showActions(hasDeadLetters) {
         const stream = this.#stream ?? '';
-        render('stream-actions', hasDeadLetters && this.#button({
-            verb: 'Requeue', subject: 'all dead letters', label: 'Requeue all', run: () => this.#source.change('requeue-all', {stream}),
+        const {from, to, text = ''} = here();
+        render('stream-actions', hasDeadLetters && this.#button(bulkAction(this.#source, 'select-dead-letters', {stream, from, to, text: textOf(text)}, {
+            verb: 'Requeue', noun: 'dead letters',
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
-        }), this.#may('manage') && actionButton({
+        })), this.#may('manage') && actionButton({
             verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
             consequence: 'All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.',
             run: () => this.#source.change('delete-stream', {stream}),
@@ -161,7 +163,7 @@ export class StreamView {
         const {origin} = message;
         const failure = origin ? [make('span', {}, 'Failed in ', named(origin.stream), ' / ', named(origin.group),
             ...origin.reason ? [': ', make('bdi', {class: 'reason'}, shown(origin.reason, 'text'))] : [', without a reason'])] : [];
-        return messageRow(message.id, message, [...failure, ...this.#mayRequeue(message) ? [this.#button({
+        return messageRow(message, [...failure, ...this.#mayRequeue(message) ? [this.#button({
             verb: 'Requeue', subject: message.id, run: () => this.#source.change('requeue', target),
             consequence: 'Its group gets it again, and it is deleted here. No other group gets it.',
         })] : [], ...this.#scheduleButtons(message)], this.#may('trim') && !this.#settings?.schedule ? make('p', {class: 'delivery'}, this.#button({
@@ -172,7 +174,7 @@ export class StreamView {
 
     /** @param {ScheduledMessage} message */
     #scheduledRow(message) {
-        return messageRow(message.id, message, [make('span', {}, message.dueMs === null ? "Can't move, because of an invalid time or its size"
+        return messageRow(message, [make('span', {}, message.dueMs === null ? "Can't move, because of an invalid time or its size"
             : `Due at ${dateAndTime(message.dueMs ?? 0)}`, ...message.key ? [', with the key ', named(message.key)] : [],
         ...message.rule ? [', and recurs: ', make('code', {}, message.rule)] : [],
         message.skipped ? `. It has skipped ${counted(message.skipped, 'run')} since it last added one.` : ''), ...this.#scheduleButtons(message)]);

@@ -2,7 +2,7 @@
 
 import {$, make, put} from './dom.js';
 import {duration, whole} from './format.js';
-import {age, counted, diagnosis, groupLink, link, note, pager, progress, render, streamLink, table} from './lists.js';
+import {age, counted, diagnosis, link, note, pager, progress, queueLink, render, streamLink, table} from './lists.js';
 import {Poll} from './poll.js';
 import {textOf, utf8} from './route.js';
 import {go, here} from './views.js';
@@ -56,7 +56,7 @@ function showSummary(page) {
     $('first-steps').hidden = total > 0 || !isComplete;
     render('trouble', totalInTrouble > 0 && make('div', {class: 'trouble'}, make('h2', {}, `${counted(totalInTrouble, 'group')} in trouble`),
         make('ol', {}, ...inTrouble.map(group => make('li', {'data-key': `${group.stream.payload} ${group.name.payload}`},
-            groupLink(group), ' of ', streamLink(group.stream), diagnosis(group) ?? ''))),
+            queueLink(group), diagnosis(group) ?? ''))),
         totalInTrouble > inTrouble.length ? link({view: 'streams', sort: 'age'}, 'All streams by age') : ''),
     overdue.length > 0 && make('div', {class: 'trouble'}, make('h2', {}, 'Scheduled messages are overdue'),
         make('ol', {}, ...overdue.map(({name, overdueMs}) => make('li', {'data-key': name.payload}, streamLink(name), ` by ${duration(overdueMs)}`)))));

@@ -21,7 +21,8 @@ export function showViews(openers) {
     let shown = '';
     const show = () => {
         const {view, stream, group} = here();
-        const tab = stream !== undefined ? 'streams' : ['queues', 'streams', 'log'].find(known => known === view) ?? 'cluster';
+        const parent = group === undefined ? 'streams' : 'queues';
+        const tab = stream !== undefined ? parent : ['queues', 'streams', 'log'].find(known => known === view) ?? 'cluster';
         const name = stream === undefined ? tab : group === undefined ? 'stream' : 'group';
         Object.keys(openers).forEach(other => $(`${other}-view`).toggleAttribute('hidden', other !== name));
         $('tabs').querySelectorAll('a').forEach(link => link.setAttribute('aria-current', link.search === `?view=${tab}` ? 'page' : 'false'));

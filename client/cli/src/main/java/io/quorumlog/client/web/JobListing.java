@@ -1,0 +1,146 @@
+package io.quorumlog.client.web;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.queue.Job;
+import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobSearch;
+import io.quorumlog.client.queue.JobState;
+import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.Message;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers one request for a queue's jobs: a page of one state, or the first few of each. */
+@NullMarked
+final class JobListing {
+    private static final int JOBS_PER_STATE = 5;
+
+    private final QuorumLogClient client;
+    private final StreamRights rights;
+    private final byte[] stream;
+    private final byte[] group;
+    private final JobFilter filter;
+    private final boolean isSearch;
+    private final boolean hasState;
+    private final long offset;
+    private final long end;
+    private final Map<JobState, Long> counts = new EnumMap<>(JobState.class);
+    private final Set<String> uncovered = new TreeSet<>();
+
+    JobListing(final Request request, final QuorumLogClient client) throws Refusal {
+        this.client = client;
+        rights = new StreamRights(client);
+        stream = request.name("stream");
+        group = request.name("group");
+        filter = filter(request);
+        isSearch = !request.text("text").isEmpty();
+        hasState = request.has("state");
+        offset = request.number("skip", 0, Integer.MAX_VALUE, 0);
+        end = offset + (hasState ? StreamPages.LENGTH : JOBS_PER_STATE);
+    }
+
+    static JobFilter filter(final Request request) throws Refusal {
+        final Set<JobState> states = request.has("state") ? Set.of(state(request)) : EnumSet.allOf(JobState.class);
+        return new JobFilter(states, request.text("text").getBytes(StandardCharsets.UTF_8), null);
+    }
+
+    static JobState state(final Request request) throws Refusal {
+        return JobState.parse(request.text("state"))
+                .orElseThrow(() -> new Refusal(400, "state=: must be the state of a job"));
+    }
+
+    JsonText.Fields run(final ProgressAnswer answer, final StreamSurvey survey) {
+        final QueueReader queue = new QueueReader(client, stream, group);
+        if (isSearch) {
+            final JobSearch search = new JobSearch(queue, filter, job -> add(job, answer));
+            answer.line(json -> writeProgress(json, search));
+            search.run(() -> answer.report(json -> writeProgress(json, search)));
+            uncovered.addAll(search.uncovered());
+        } else {
+            final List<byte[]> schedules = survey.advance().schedulesOf(stream);
+            for (final JobState state : filter.states) {
+                if (hasState || state != JobState.ENDED) {
+                    list(queue, state, schedules, answer);
+                }
+            }
+        }
+        final String retention = queue.retention();
+        return json -> {
+            writeCounts(json);
+            json.writeStringField("uncovered", String.join("; ", uncovered));
+            json.writeStringField("retention", retention);
+        };
+    }
+
+    /** The page polls this, so it reads only until it knows that a further page exists. */
+    private void list(
+            final QueueReader queue, final JobState state, final List<byte[]> schedules, final ProgressAnswer answer) {
+        final JobSearch search = new JobSearch(queue, filter.within(Set.of(state)), job -> add(job, answer));
+        search.useSchedules(schedules);
+        if (search.run(
+                () -> counts.getOrDefault(state, 0L) <= end && answer.report(json -> writeProgress(json, search)))) {
+            uncovered.addAll(search.uncovered());
+        }
+    }
+
+    private void add(final Job job, final ProgressAnswer answer) {
+        final long count = counts.merge(job.state, 1L, Long::sum);
+        if (count > offset && count <= end) {
+            answer.line(json -> {
+                writeCounts(json);
+                json.writeObjectFieldStart("job");
+                write(json, job);
+                json.writeEndObject();
+            });
+        }
+    }
+
+    private void writeProgress(final JsonGenerator json, final JobSearch search) throws IOException {
+        writeCounts(json);
+        json.writeNumberField("examined", search.examined());
+        json.writeStringField("uncovered", String.join("; ", search.uncovered()));
+    }
+
+    private void writeCounts(final JsonGenerator json) throws IOException {
+        json.writeObjectFieldStart("counts");
+        for (final Map.Entry<JobState, Long> count : counts.entrySet()) {
+            json.writeNumberField(count.getKey().text(), count.getValue());
+        }
+        json.writeEndObject();
+    }
+
+    private void write(final JsonGenerator json, final Job job) throws IOException {
+        StreamJson.message(json, new Message(job.id, job.fields), rights);
+        json.writeStringField("state", job.state.text());
+        StreamJson.name(json, "stream", job.stream);
+        rights.write(json, "rights", job.stream);
+        StreamJson.shortText(json, "type", job.type());
+        StreamJson.shortText(json, "worker", job.worker);
+        StreamJson.shortText(json, "error", job.error);
+        json.writeStringField("rule", job.rule);
+        json.writeNumberField("attempts", job.attempts);
+        json.writeNumberField("addedMs", job.addedMs());
+        json.writeNumberField("failedMs", job.failedMs);
+        json.writeNumberField("dueMs", job.dueMs);
+        json.writeNumberField("runningMs", job.runningMs);
+        json.writeBooleanField("isRunningTimeExact", job.isRunningTimeExact);
+        json.writeBooleanField("hasTimedOut", job.hasTimedOut());
+        if (job.pending != null) {
+            json.writeObjectFieldStart("pending");
+            json.writeStringField("state", job.pending.state());
+            json.writeNumberField("idleMs", job.pending.pending().idleMs());
+            json.writeStringField(
+                    "deliveries", Long.toString(job.pending.pending().deliveries()));
+            json.writeEndObject();
+        }
+    }
+}

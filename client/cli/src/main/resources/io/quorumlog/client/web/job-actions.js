@@ -1,0 +1,75 @@
+// What an operator can do to one job, or to all that match.
+
+import {bulkAction} from './bulk-action.js';
+import {utf8} from './route.js';
+
+/** @typedef {import('./actions.js').Action} Action */
+/** @typedef {import('./source.js').Source} Source */
+
+const RETRY = {action: 'retry', verb: 'Retry', consequence: 'A job that you retry skips the rest of its wait, and goes to the next free worker.'};
+const REQUEUE = {action: 'requeue', verb: 'Requeue', consequence: 'A job that you requeue returns to this group with new attempts. No other group gets it.'};
+const DELETE = {action: 'delete', verb: 'Delete', consequence: "A job that you delete does not run again, and you can't undo that. Other groups keep theirs."};
+const DEAD_LETTER = {action: 'dead-letter', verb: 'Dead-letter', consequence: 'A dead job gets no further attempt until you requeue it.'};
+const STOPS_HANDLER = ' This stops the handler: a job library cancels it at its next renewal. A handler that ignores that, or another kind of worker, may still finish it.';
+
+/** @param {Group} group */
+const targetOf = ({stream, name}) => ({stream: atob(stream.payload), group: atob(name.payload)});
+
+/** The changes that the job's state and the user's rights allow. @param {GroupDetails} group @param {Job} job */
+function changes({rights, policy}, job) {
+    const mayConsume = rights.includes('consume');
+    const mayTrim = job.rights.includes('trim');
+    const mayRetry = mayConsume && policy.redeliverMs > 0;
+    const mayDeadLetter = mayConsume && !!policy.deadLetters;
+    const mayRequeue = job.pending ? mayRetry : mayTrim && (mayConsume || rights.includes('add'));
+    /** @type {Record<Job['state'], (typeof RETRY | false)[]>} */
+    const byState = {
+        scheduled: [mayTrim && DELETE],
+        ready: [mayTrim && mayConsume && DELETE],
+        running: [mayDeadLetter && DEAD_LETTER],
+        retrying: [mayRetry && RETRY, mayDeadLetter && DEAD_LETTER, mayTrim && mayConsume && DELETE],
+        dead: [mayRequeue && REQUEUE, mayTrim && DELETE],
+        ended: [],
+    };
+    return byState[job.state].filter(change => !!change);
+}
+
+/** @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
+export function jobActions(source, group, job) {
+    const {id, state} = job;
+    const holder = atob(job.stream.payload);
+    const seen = {...targetOf(group), holder, id, state, deliveries: job.pending?.deliveries};
+    const caution = state === 'running' ? STOPS_HANDLER : job.rule ? ' Its series ends, until an application registers it again.' : '';
+    /** @type {Action[]} */
+    const actions = changes(group, job).map(({action, verb, consequence}) => ({
+        verb: action === 'retry' ? 'Retry now' : verb, subject: id, consequence: consequence + caution, isHarmless: action === 'retry',
+        run: () => source.change('change-job', {...seen, action}),
+    }));
+    if (state === 'scheduled' && job.rights.includes('trim') && group.rights.includes('add')) {
+        actions.unshift({
+            verb: 'Run now', subject: id, run: () => source.change('run-scheduled', {stream: holder, id}),
+            consequence: job.rule ? 'The queue gets a run now, even if an earlier one is unfinished. The series keeps its next time.' : 'The queue gets it now, and not again later.',
+        });
+    }
+    return actions;
+}
+
+/** For all jobs that are in the state of this one and contain the text. @type {(source: Source, group: GroupDetails, job: Job, text: string) => Action[]} */
+export function bulkActions(source, group, job, text) {
+    const {state} = job;
+    const caution = state === 'scheduled' ? ' Recurring rules stay.' : '';
+    return state === 'running' ? [] : changes(group, job).map(({action, verb, consequence}) =>
+        bulkAction(source, 'select-jobs', {...targetOf(group), action, state, text}, {verb, noun: `${state} jobs`, consequence: consequence + caution}));
+}
+
+/** The plain commands of a consumer group. @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
+export function pendingActions(source, group, {id, pending}) {
+    const target = {...targetOf(group), id};
+    return !pending || !group.rights.includes('consume') ? [] : [{
+        verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, even if a worker has it, and this group does not get it again.',
+        run: () => source.change('acknowledge', target),
+    }, {
+        verb: 'Claim', subject: id, input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
+        consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
+    }];
+}

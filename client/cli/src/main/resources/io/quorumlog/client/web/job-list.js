@@ -1,0 +1,178 @@
+// A queue's jobs by state, and the search through them.
+
+import {actionButton} from './actions.js';
+import {$, button, fill, make} from './dom.js';
+import {whole} from './format.js';
+import {bulkActions, jobActions, pendingActions} from './job-actions.js';
+import {jobRow} from './job-row.js';
+import {counted, link, loading, note, PAGE_LENGTH, render} from './lists.js';
+import {Poll} from './poll.js';
+import {jobCounts, STATES} from './queues.js';
+import {textOf, utf8} from './route.js';
+import {go, here} from './views.js';
+
+/** A list that takes more messages to fill is not read again until the user asks. */
+const LIVE_LIMIT = 10_000;
+const TITLES = [...STATES, 'Ended'];
+
+/** @returns {Listing} */
+const emptyListing = () => ({jobs: [], counts: {}, examined: 0, uncovered: '', retention: ''});
+
+export class JobList {
+    #source;
+    #onChange;
+    #poll;
+    #query = $('job-query', HTMLInputElement);
+    #request = new AbortController();
+    #listing = emptyListing();
+    #isLive = true;
+    /** Null until it is read. @type {GroupDetails | null} */
+    #group = null;
+
+    /** @param {import('./source.js').Source} source @param {() => void} onChange */
+    constructor(source, onChange) {
+        this.#source = source;
+        this.#onChange = onChange;
+        this.#poll = new Poll($('jobs'), () => this.#load(), () => this.#show());
+        $('job-search').addEventListener('submit', event => {
+            event.preventDefault();
+            const {stream, group} = here();
+            go({stream, group, text: utf8(this.#query.value.trim()) || undefined});
+        });
+        addEventListener('popstate', () => this.#request.abort());
+    }
+
+    open() {
+        this.#query.value = textOf(here().text ?? '');
+        this.#listing = emptyListing();
+        this.#show();
+        this.#reload();
+    }
+
+    /** @param {GroupDetails | null} group */
+    onGroup(group) {
+        this.#group = group;
+        this.#show();
+    }
+
+    #reload() {
+        this.#request.abort();
+        this.#request = new AbortController();
+        this.#isLive = true;
+        this.#poll.now();
+    }
+
+    async #load() {
+        const {signal} = this.#request;
+        if (!this.#isLive || signal.aborted) {
+            return;
+        }
+        const {stream, group, state, skip, text = ''} = here();
+        const listing = emptyListing();
+        const isSlow = () => listing.examined > LIVE_LIMIT;
+        for await (const {job, ...news} of this.#source.jobs({stream, group, state, skip, text: textOf(text)}, signal)) {
+            Object.assign(listing, news);
+            if (job) {
+                listing.jobs.push(job);
+            } else if (text || isSlow()) {
+                this.#listing = listing;
+                this.#show();
+            }
+        }
+        if (!signal.aborted) {
+            this.#listing = listing;
+            this.#isLive = !text && (!!listing.problem || (state !== 'ended' && !isSlow()));
+        }
+    }
+
+    #stop() {
+        this.#request.abort();
+        this.#listing.problem = 'you have stopped it';
+        this.#isLive = false;
+        this.#show();
+    }
+
+    /** @param {import('./actions.js').Action[]} actions */
+    #buttons(actions) {
+        return actions.map(action => actionButton(action, () => {
+            this.#onChange();
+            this.#reload();
+        }));
+    }
+
+    #show() {
+        const group = this.#group;
+        render('job-states', group && stateTabs(group));
+        render('job-status', ...this.#status());
+        render('job-list', ...group ? TITLES.map(title => this.#section(title, group)) : []);
+    }
+
+    #status() {
+        const {counts, examined, uncovered, retention, isDone, problem} = this.#listing;
+        const {stream, group, state, text} = here();
+        const found = Object.values(counts).reduce((sum, count) => sum + count, 0);
+        if (!isDone && !problem) {
+            const progress = `Searched ${counted(examined, 'message')}, and found ${counted(found, 'job')} so far.`;
+            return [text || examined ? make('p', {class: 'foot'}, progress, quietButton('Stop', () => this.#stop())) : loading()];
+        }
+        const noun = state ? `${state} job` : 'job';
+        const amount = found ? counted(found, noun) : `no ${noun}s`;
+        const isEmpty = isDone && !found;
+        return [
+            make('p', {class: 'foot'},
+                text ? `Found ${amount} with “${textOf(text)}”.` : isEmpty ? `There are ${amount}.` : '',
+                this.#isLive ? '' : quietButton('Refresh', () => this.#reload()),
+                text || state ? link({stream, group}, 'Show all jobs') : ''),
+            !!problem && make('p', {class: 'diagnosis'}, `The search is incomplete: ${problem}.`),
+            !!uncovered && make('p', {class: 'diagnosis'}, `Not searched: ${uncovered}.`),
+            isDone && (isEmpty || state === 'ended') && note(`In this queue, ${retention}.`),
+        ];
+    }
+
+    /** @param {string} title @param {GroupDetails} details */
+    #section(title, details) {
+        const state = title.toLowerCase();
+        const jobs = this.#listing.jobs.filter(job => job.state === state);
+        if (!jobs.length) {
+            return null;
+        }
+        const text = textOf(here().text ?? '');
+        const count = this.#listing.counts[state];
+        const heading = make('h3', {}, text ? `${title}: ${whole.format(count)}` : title);
+        const forAll = count > 1 ? bulkActions(this.#source, details, jobs[0], text) : [];
+        const rows = jobs.map(job => jobRow(job, details,
+            this.#buttons(jobActions(this.#source, details, job)), this.#buttons(pendingActions(this.#source, details, job))));
+        return make('div', {id: `${state}-jobs`, class: 'job-section', 'data-key': state},
+            make('div', {class: 'bar'}, heading, make('div', {class: 'buttons'}, ...this.#buttons(forAll))),
+            make('ol', {class: 'rows'}, ...rows),
+            pageLinks(state, jobs.length, count));
+    }
+}
+
+/** @type {(label: string, action: () => void) => HTMLElement} */
+const quietButton = (label, action) => fill(button(label, action, 'quiet'), {'data-key': label});
+
+/** @param {GroupDetails} details */
+function stateTabs(details) {
+    const {stream, group, state: chosen, text} = here();
+    const counts = jobCounts(details);
+    return make('ul', {class: 'counts'}, ...TITLES.map((title, i) => {
+        const state = title.toLowerCase();
+        const tab = link({stream, group, state}, make('b', {}, counts[i] ?? ''));
+        return make('li', {}, fill(tab, {'aria-current': state === chosen && !text}, [` ${title}`]));
+    }));
+}
+
+/** @type {(state: string, shown: number, count: number) => HTMLElement | string} */
+function pageLinks(state, shown, count) {
+    const route = here();
+    const skip = Number(route.skip ?? 0);
+    const links = [];
+    if (skip > 0) {
+        links.push(link({...route, skip: String(Math.max(0, skip - PAGE_LENGTH))}, `Previous ${state} jobs`));
+    }
+    if (count > skip + shown) {
+        links.push(link({...route, state, skip: route.state && String(skip + shown)}, `More ${state} jobs`));
+    }
+    return links.length ? make('p', {class: 'foot'}, ...links) : '';
+}

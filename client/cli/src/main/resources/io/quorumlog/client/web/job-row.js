@@ -1,0 +1,96 @@
+// A job: what it is, and why it waits.
+
+import {make} from './dom.js';
+import {duration, moment} from './format.js';
+import {attemptOf, counted, isSilent, named} from './lists.js';
+import {fieldList, preview} from './message-row.js';
+import {shown} from './payload.js';
+
+const LONG_RUN_MS = 300_000;
+/** The libraries' fields, which the row shows in other ways or only when it is open. */
+const OWN_FIELDS = ['job-type', 'job-at', 'traceparent', 'tracestate'].map(name => btoa(name));
+
+/** @typedef {(Node | string)[]} Words */
+
+/** @param {Words} words */
+const warning = (...words) => make('strong', {class: 'diagnosis'}, ...words);
+
+/** The rare buttons appear when the row is open. @type {(job: Job, group: GroupDetails, buttons: Node[], rareButtons: Node[]) => HTMLElement} */
+export function jobRow(job, group, buttons, rareButtons) {
+    const payload = job.fields.filter((_, i) => !OWN_FIELDS.includes(job.fields[i - i % 2].payload));
+    const summary = make('summary', {},
+        make('span', {class: 'message-id'}, job.id),
+        job.type ? make('strong', {class: 'job-type'}, named(job.type)) : '',
+        make('span', {class: 'payload'}, ...job.fields.length ? preview(payload) : ['(deleted)']));
+    const added = job.addedMs ? ` Added at ${moment(job.addedMs)}.` : '';
+    return make('li', {class: 'job', 'data-key': `${job.stream.payload} ${job.id}`},
+        make('div', {},
+            make('details', {}, summary, ...fieldList(job), make('p', {class: 'delivery'}, ...rareButtons)),
+            lastError(job),
+            make('p', {class: 'more'}, ...situation(job, group), added)),
+        make('div', {class: 'buttons', 'data-key': `deliveries ${job.pending?.deliveries}`}, ...buttons));
+}
+
+/** @param {Job} job */
+function lastError({error, state, hasTimedOut}) {
+    const label = hasTimedOut || state === 'running' ? 'Earlier error: ' : '';
+    return error ? make('p', {class: 'job-error'}, label, make('bdi', {}, shown(error, 'text'))) : '';
+}
+
+/** @type {(job: Job, group: GroupDetails) => Words} */
+function situation(job, group) {
+    switch (job.state) {
+    case 'scheduled':
+        return [job.dueMs ? `Due at ${moment(job.dueMs)}.` : warning("It can't run, because of an invalid time or its size."),
+            ...job.rule ? [' It recurs: ', make('code', {}, job.rule), '.'] : []];
+    case 'ready':
+        return [job.pending?.state === 'waiting-for-key' ? 'It waits for an earlier job with its key.' : obstacle(group)];
+    case 'running':
+        return run(job, group);
+    case 'retrying':
+        return [...lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy)}`, ...nextAttempt(job, group)];
+    case 'dead':
+        return [...lastAttempt(job), job.attempts ? ` It has had ${counted(job.attempts, 'attempt')}.` : ''];
+    default:
+        return ['It has ended. The queue does not record whether it succeeded.'];
+    }
+}
+
+/** @type {(job: Job, group: GroupDetails) => Words} */
+function run({runningMs, isRunningTimeExact, worker, attempts, pending}, {policy}) {
+    const time = `Running for ${isRunningTimeExact ? '' : 'at least '}${duration(runningMs)}`;
+    const idleMs = pending?.idleMs ?? 0;
+    return [runningMs >= LONG_RUN_MS ? warning(time) : time, ...worker ? [' with ', named(worker)] : [], `, ${attemptOf(attempts, policy)}.`,
+        isSilent(idleMs, policy) ? warning(` Its worker has been silent about it for ${duration(idleMs)}.`) : ''];
+}
+
+/** @type {(job: Job) => Words} */
+function lastAttempt({hasTimedOut, worker, failedMs, error}) {
+    const where = worker ? [' with ', named(worker)] : [];
+    if (hasTimedOut) {
+        return [warning('It timed out', ...where, ', which went silent or crashed.')];
+    }
+    return [...failedMs ? [`Failed at ${moment(failedMs)}`, ...where, '.'] : [], error ? '' : ' No error is known.'];
+}
+
+/** @type {(job: Job, group: GroupDetails) => Words} */
+function nextAttempt({dueMs}, group) {
+    if (!group.policy.redeliverMs) {
+        return [', once a worker claims it.'];
+    }
+    return dueMs > Date.now() ? [`, due at ${moment(dueMs)}.`] : ['. ', obstacle(group)];
+}
+
+/** Why a job that is due has not started. @param {GroupDetails} group */
+function obstacle({pausedSinceMs, rateLimitedUntilMs, isAtMaxPending, consumers}) {
+    if (pausedSinceMs) {
+        return 'It waits because the queue is paused.';
+    }
+    if (rateLimitedUntilMs) {
+        return 'It waits for the rate limit.';
+    }
+    if (isAtMaxPending) {
+        return 'It waits because the queue is at its limit of running jobs.';
+    }
+    return consumers ? 'It waits for its turn and a free worker.' : 'It waits because the queue has no worker.';
+}
