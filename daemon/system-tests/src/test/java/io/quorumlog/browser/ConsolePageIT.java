@@ -699,7 +699,10 @@ final class ConsolePageIT {
     }
 
     private static void run(final String command) {
-        final Reply reply = client.command(command.split(" "));
+        // After a slow reply, the client would repeat a read, and so take further messages.
+        final Reply reply = command.startsWith("XREADGROUP")
+                ? client.commandsOnce(List.<byte[][]>of(StreamReplies.words((Object[]) command.split(" ")))).get(0)
+                : client.command(command.split(" "));
         assertTrue(!(reply instanceof Reply.Failure), reply::toString);
     }
 
