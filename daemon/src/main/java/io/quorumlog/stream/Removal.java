@@ -131,7 +131,7 @@ public final class Removal {
         return deleteAt(rank, id);
     }
 
-    /** Plans one ID of XACKDEL with IFSTATE, which need not be pending. The group is selected, and only the others can keep the message. */
+    /** Plans one ID of XACKDEL with IFSTATE, which need not be pending. The group is selected. */
     public int discard(final StreamId id, final UnsafeBuffer group) {
         final boolean wasPending = isPending(id);
         final long rank = tree.canFind(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
@@ -143,7 +143,8 @@ public final class Removal {
         if (rank < tree.first() + oldest) {
             return wasPending ? DELETED : ABSENT;
         }
-        return isNeeded(id) ? NEEDED : deleteAt(rank, id);
+        // Even a group that is past the message may need it, to requeue its dead letter.
+        return groups.count() > 1 ? NEEDED : deleteAt(rank, id);
     }
 
     private int deleteAt(final long rank, final StreamId id) {
@@ -233,9 +234,6 @@ public final class Removal {
 
     private boolean isNeeded(final StreamId id) {
         for (boolean has = groups.first(); has; has = groups.next()) {
-            if (isDiscarding && groupName().equals(acknowledging)) {
-                continue;
-            }
             if (id.compare(groups.row().lastId()) > 0
                     || isPending(id)
                     || groups.queues().awaitsReplay(id)) {

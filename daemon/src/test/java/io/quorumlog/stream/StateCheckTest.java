@@ -118,14 +118,24 @@ class StateCheckTest extends QueueFixture {
         member.ask("XGROUP CREATE s other 0", "XREADGROUP GROUP other c COUNT 4 STREAMS s >", "XACK s other 2 4");
         member.ask(READ_ONE, READ_ONE, "XNACK s g FAIL IDS 2 1 2", "XINFO ACTIVITY s g");
 
-        assertEquals("*3 :2 :1 :-1", member.ask("XACKDEL s g ACKED IFSTATE retrying 1 IDS 3 1 2 2"));
-        assertEquals("*5 :2 :1 :-1 :2 :-1", member.ask(DELETE_UNREAD + "5 3 4 4 5 6"));
+        assertEquals("*3 :2 :2 :2", member.ask("XACKDEL s g ACKED IFSTATE retrying 1 IDS 3 1 2 2"));
+        assertEquals("*5 :2 :2 :2 :2 :-1", member.ask(DELETE_UNREAD + "5 3 4 4 5 6"));
 
         assertEquals(0, pending());
         assertEquals(0, field("XINFO ACTIVITY s g", "finished"));
-        assertEquals(List.of(1, 3, 5), read("XRANGE s - +"));
+        assertEquals(List.of(1, 2, 3, 4, 5), read("XRANGE s - +"));
         assertEquals(List.of(1, 3), read("XREADGROUP GROUP other c STREAMS s 0"));
-        assertEquals(List.of(3, 5), read());
+        assertEquals(List.of(3, 4, 5), read());
+    }
+
+    @Test
+    void repeatedIdIsDeletedOnce() {
+        start("abcde", POLICY);
+        member.ask(READ_ONE, READ_ONE, "XNACK s g FAIL IDS 2 1 2");
+
+        assertEquals("*2 :1 :-1", member.ask("XACKDEL s g ACKED IFSTATE retrying 1 IDS 2 2 2"));
+        assertEquals("*2 :1 :-1", member.ask(DELETE_UNREAD + "2 4 4"));
+        assertEquals(List.of(1, 3, 5), read("XRANGE s - +"));
     }
 
     @Test

@@ -234,6 +234,24 @@ final class QueueJobsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void deleteLeavesTheOriginalOfAnotherGroupsDeadLetter(final int level) {
+        createQueue(level);
+        failJobs(1, "FAIL", "DELAY 3600000");
+        call("XGROUP CREATE q other 0");
+        call("XGROUP POLICY q other REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
+        call("XREADGROUP GROUP other w STREAMS q >");
+        call("XNACK q other FATAL IDS 1 1");
+        assertEquals("deleted 1 of 1 job", apply(select(JobAction.DELETE, "")));
+
+        final JobSelection requeue = new JobSelection(queue("other"), JobAction.REQUEUE);
+        requeue.search(queue("other"), matching("")).run(() -> true);
+        assertEquals("requeued 1 of 1 job", apply(requeue));
+        assertEquals(List.of("ready 1-0"), states("other", ""));
+        assertEquals(List.of("ended 1-0"), states("g", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
     void requeueTakesOnlyMatchesAndNoRunningOriginal(final int level) {
         createQueue(level);
         failJobs(3, "FATAL", "REASON poison");

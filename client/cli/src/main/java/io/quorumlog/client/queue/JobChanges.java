@@ -150,8 +150,14 @@ final class JobChanges {
 
     private void delete(final Condition condition, final List<MessageId> ids, final ActionResult result) {
         final boolean isUnread = condition.equals(UNREAD);
-        if (isUnread && queue.allGroups().size() > 1) {
+        final boolean isShared = queue.allGroups().size() > 1;
+        if (isUnread && isShared) {
             leaveShared(ids.size(), result);
+            return;
+        }
+        if (isShared && !serverChecksState) {
+            // XACKDEL would remove a message that another group needs to requeue its dead letter.
+            result.changed += number(send(List.of("XACK", queue.stream, queue.group), ids));
             return;
         }
         if (isUnread && !serverChecksState) {
