@@ -264,6 +264,17 @@ final class QueueJobsIT {
     }
 
     @Test
+    void jobThatHasDiedTwiceReturnsOnce() {
+        createQueue(Level.VERSION_0_8);
+        failJobs(2, "FATAL", "REASON poison");
+        call("XGROUP SETID q g 0");
+        call("XREADGROUP GROUP g w STREAMS q >");
+        call("XNACK q g FATAL IDS 2 1 2");
+        assertEquals("requeued 4 of 4 jobs", apply(select(JobAction.REQUEUE, "")));
+        assertEquals(List.of("ready 1-0", "ready 2-0"), states("g", ""));
+    }
+
+    @Test
     void cliFindsAndChangesJobs() throws IOException {
         createJobsInAllStates(Level.VERSION_0_8);
         final String commands = """

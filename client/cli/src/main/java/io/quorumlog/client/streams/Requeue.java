@@ -217,7 +217,11 @@ public final class Requeue {
 
     /** For a leader before version 0.7, and for a copy that exceeds a small node's transactions. Only its IDMP prevents a duplicate. */
     private Returned inTwoSteps(final RequeuePlanner.Move move) {
-        final Returned returned = returned(move, actions.change((Object[]) move.command()));
+        final Reply reply = actions.change((Object[]) move.command());
+        if (move.original() != null && number(reply) != 1) {
+            throw new StreamException("the original " + move.original() + " is no longer in the stream");
+        }
+        final Returned returned = returned(move, reply);
         if (move.original() != null
                 && client.status().getOrDefault("version", "").startsWith("0.4.")) {
             throw new StreamException("message " + returned.id()
@@ -235,9 +239,8 @@ public final class Requeue {
 
     private static Returned returned(final RequeuePlanner.Move move, final Reply reply) {
         final MessageId original = move.original();
-        if (original != null && number(reply) != 1) {
-            throw new StreamException("the original " + original + " is no longer in the stream");
-        }
+        // XNACK skips an original that another dead letter of the same transaction has just returned, so 0 is no error.
+        StreamReplies.checked(reply);
         return new Returned(
                 move.letter(),
                 move.stream(),
