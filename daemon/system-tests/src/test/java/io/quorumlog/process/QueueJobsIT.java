@@ -154,6 +154,17 @@ final class QueueJobsIT {
                 search.uncovered());
     }
 
+    @Test
+    void traceContextMatchesOnlyAWholeTraceId() {
+        createQueue(Level.VERSION_0_8);
+        final String traceId = "0af7651916cd4711dd8448eb211c8031";
+        call("XADD q 1 to customer-4711");
+        call("XADD q 2 to customer-5 traceparent 00-" + traceId + "-b7ad6b7169203331-01");
+        call("XADD q 3 to customer-6 tracestate vendor=00f04711aa0ba902");
+        assertEquals(List.of("ready 1-0"), states("g", "4711"));
+        assertEquals(List.of("ready 2-0"), states("g", traceId));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
     void bulkDeleteSkipsRunningJobsRulesAndLaterJobs(final int level) {

@@ -2,15 +2,13 @@ package io.quorumlog.client.queue;
 
 import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Says which jobs a search wants. */
 public final class JobFilter {
-    /** Its digits would match many a customer's number. */
-    private static final byte[] TIME_FIELD = "job-at".getBytes(StandardCharsets.US_ASCII);
+    private static final int TRACE_ID_LENGTH = 32;
 
     public final Set<JobState> states;
     final @Nullable MessageId id;
@@ -51,11 +49,20 @@ public final class JobFilter {
             return true;
         }
         for (int at = 0; at < job.fields.size(); at += 2) {
-            if (!Arrays.equals(job.fields.get(at), TIME_FIELD) && isIn(job.fields.get(at + 1))) {
+            if (isSearched(job.fields.get(at)) && isIn(job.fields.get(at + 1))) {
                 return true;
             }
         }
         return job.error != null && isIn(job.error);
+    }
+
+    /** The digits in the libraries' own fields would match a customer's number by chance. */
+    private boolean isSearched(final byte[] field) {
+        return switch (new String(field, StandardCharsets.ISO_8859_1)) {
+            case "job-at", "tracestate" -> false;
+            case "traceparent" -> text.length >= TRACE_ID_LENGTH;
+            default -> true;
+        };
     }
 
     private boolean isNamed(final @Nullable MessageId candidate) {
