@@ -313,4 +313,20 @@ final class QueueJobsIT {
         ToolRun.client(cluster, "", "queue", "delete", "q", "--match", "", "--yes")
                 .expect(2, "not empty");
     }
+
+    @Test
+    void deleteByIdTakesNoOtherJobWithThatId() throws IOException {
+        createJobsInAllStates(Level.VERSION_0_8);
+        call("XADD q 8 to customer-8");
+        call("XREADGROUP GROUP g w STREAMS q >");
+        ToolRun.client(cluster, "", "queue", "delete", "q", "--id", "8-0").expect(2, "add --state");
+        assertEquals(List.of("scheduled 8-0", "running 8-0"), states("g", "8-0"));
+
+        final String commands = """
+                queue delete q --id 8-0 --state scheduled
+                queue delete q --id 8-0 --state ready
+                """;
+        ToolRun.client(cluster, commands).expect(1, "nothing was changed");
+        assertEquals(List.of("running 8-0"), states("g", "8-0"));
+    }
 }

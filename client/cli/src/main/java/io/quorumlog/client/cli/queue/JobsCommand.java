@@ -70,6 +70,9 @@ final class JobsCommand {
         if (Collections.disjoint(states(), action.states())) {
             throw wrong(scope + "; see help queue");
         }
+        if (action == JobAction.DELETE && options.has(ID) && !options.has(STATE)) {
+            throw wrong("jobs in different states can have the same ID, so add " + STATE + " as queue jobs prints it");
+        }
         final JobSelection selection = new JobSelection(queue, action);
         search(selection.search(queue, filter), selection::isFull);
         if (options.has(ID) && selection.size() != 1) {
