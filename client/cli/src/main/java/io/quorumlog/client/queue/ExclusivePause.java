@@ -14,6 +14,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -40,6 +41,41 @@ final class ExclusivePause {
 
     void during(final Runnable change) {
         requireRight();
+        // Ctrl-C and SIGTERM must not end the process while the group is paused.
+        final CountDownLatch released = new CountDownLatch(1);
+        final Thread onExit = new Thread(() -> awaitRelease(released));
+        try {
+            Runtime.getRuntime().addShutdownHook(onExit);
+        } catch (IllegalStateException e) {
+            throw new StreamException("the process is ending");
+        }
+        try {
+            runPaused(change);
+        } finally {
+            released.countDown();
+            removeHook(onExit);
+        }
+    }
+
+    private static void awaitRelease(final CountDownLatch released) {
+        try {
+            if (!released.await(PATIENCE_NS, TimeUnit.NANOSECONDS)) {
+                System.err.println("stopped in the middle of an action on jobs; " + REPAIR);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void removeHook(final Thread onExit) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(onExit);
+        } catch (IllegalStateException e) {
+            // The process is ending already.
+        }
+    }
+
+    private void runPaused(final Runnable change) {
         lock();
         boolean wasActive = false;
         try {

@@ -7,13 +7,16 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.fake.FakeNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +38,7 @@ class JobChangesTest {
     }
 
     /** Another action holds the lock at first, and the change itself is refused. */
-    private static List<String> requestsOfRetry(final int level) {
+    private static FakeNode node(final int level, final Runnable onChange) {
         final Queue<String> lockReplies = new ConcurrentLinkedQueue<>(List.of(":0\r\n", ":1\r\n"));
         final Map<String, String> replies = new HashMap<>();
         replies.put("LEVEL", array(level + " " + level));
@@ -47,28 +50,66 @@ class JobChangesTest {
         replies.put("XINFO PENDING", "*1\r\n" + array("1-0  -1 2 delayed 0"));
         replies.put("XNACK q", "-ERR refused\r\n");
         List.of("PAUSE", "RESUME", "DELCONSUMER").forEach(step -> replies.put("XGROUP " + step, ":1\r\n"));
-        final FakeNode node = new FakeNode().script((words, session) -> {
+        return new FakeNode().script((words, session) -> {
             final String command = words.stream().limit(2).collect(Collectors.joining(" "));
             final String reply = LOCK.startsWith(command) ? lockReplies.poll() : replies.get(command);
+            if (command.equals("XNACK q")) {
+                onChange.run();
+            }
             if (reply != null) {
                 session.reply(reply);
             }
             return reply != null;
         });
-        try (node;
-                QuorumLogClient client = QuorumLogClient.builder()
-                        .servers(node.address())
-                        .timeout(Duration.ofSeconds(60))
-                        .build()) {
+    }
+
+    private static String retry(final String address) {
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(address)
+                .timeout(Duration.ofSeconds(60))
+                .build()) {
             final JobSelection selection =
                     new JobSelection(new QueueReader(client, STREAM, "g".getBytes(UTF_8)), JobAction.RETRY);
             selection.add(JobState.RETRYING, STREAM, new MessageId(1, 0), 2);
+            return selection.apply(unused -> true).text();
+        }
+    }
+
+    private static List<String> requests(final FakeNode node) {
+        return node.received().stream()
+                .filter(request -> request.matches("X(GROUP|NACK|INFO PENDING).*"))
+                .toList();
+    }
+
+    private static List<String> requestsOfRetry(final int level) {
+        try (FakeNode node = node(level, () -> {})) {
+            assertEquals("retried 0 of 1 job; stopped by an error: ERR refused", retry(node.address()));
+            return requests(node);
+        }
+    }
+
+    /** A process that runs an action as the console does. */
+    public static void main(final String[] arguments) {
+        retry(arguments[0]);
+    }
+
+    /** Gives it the time to exit, which it must not use. */
+    private static void terminate(final Process process) {
+        process.destroy();
+        process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void terminatedProcessResumesTheGroup() throws IOException, InterruptedException {
+        final CompletableFuture<Process> process = new CompletableFuture<>();
+        try (FakeNode node = node(Level.VERSION_0_7, () -> terminate(process.join()))) {
+            final String java = System.getProperty("java.home") + "/bin/java";
+            final String classPath = System.getProperty("java.class.path");
+            final String main = JobChangesTest.class.getName();
+            process.complete(new ProcessBuilder(java, "-cp", classPath, main, node.address()).start());
+            process.join().waitFor();
             assertEquals(
-                    "retried 0 of 1 job; stopped by an error: ERR refused",
-                    selection.apply(unused -> true).text());
-            return node.received().stream()
-                    .filter(request -> request.matches("X(GROUP|NACK|INFO PENDING).*"))
-                    .toList();
+                    List.of(LOCK, LOCK, "XGROUP PAUSE q g", CHECK, RETRY, "XGROUP RESUME q g", UNLOCK), requests(node));
         }
     }
 
