@@ -10,9 +10,11 @@ const {millis, refuseExtra, required} = require('./fields.js');
 
 const INSERT = `
 INSERT INTO quorumlog_outbox (queue, fields, run_at, job_key, cancel)
-VALUES ($1, $2::jsonb, coalesce($3::timestamptz, clock_timestamp() + $4::bigint * interval '1 millisecond'), $5, $6)`;
+SELECT $1, $2::jsonb, coalesce($3::timestamptz, clock_timestamp() + $4::bigint * interval '1 millisecond'), $5, $6
+WHERE $7`;
 const MAX_BYTES = 999_999;
 const MAX_KEY_BYTES = 1024;
+const NO_TRANSACTION = 'the outbox needs a transaction, but the connection commits automatically; await BEGIN first';
 const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, and schedule for a key';
 
 /** @implements {api.Outbox} */
@@ -67,10 +69,21 @@ class Outbox {
     }
 
     /** @param {string | null} json @param {Timing} timing */
-    #insert(json, {time, delayMs, key}) {
+    async #insert(json, {time, delayMs, key}) {
         checkClient(this.#client);
         const isCancellation = json === null;
-        return this.#client.query(INSERT, [this.#queue, json, time, delayMs, key, isCancellation]);
+        // A ROLLBACK may be ahead in the client's queue. The client converts a parameter when its query's turn comes.
+        let isInTransaction = true;
+        const condition = {
+            toPostgres: () => {
+                isInTransaction = this.#client.getTransactionStatus?.() !== 'I';
+                return isInTransaction;
+            },
+        };
+        await this.#client.query(INSERT, [this.#queue, json, time, delayMs, key, isCancellation, condition]);
+        if (!isInTransaction) {
+            throw new Error(NO_TRANSACTION);
+        }
     }
 }
 
@@ -81,7 +94,7 @@ function checkClient(client) {
         throw new TypeError('the outbox needs a PostgreSQL client of node-postgres, and no pool; use pool.connect()');
     }
     if (client.getTransactionStatus?.() === 'I') {
-        throw new Error('the outbox needs a transaction, but the connection commits automatically; await BEGIN first');
+        throw new Error(NO_TRANSACTION);
     }
 }
 

@@ -10,8 +10,10 @@ from ._middleware import Chain
 
 _INSERT = """
 INSERT INTO quorumlog_outbox (queue, fields, run_at, job_key, cancel)
-VALUES (%s, %s::jsonb, coalesce(%s::timestamptz, clock_timestamp() + %s::bigint * interval '1 millisecond'), %s, %s)
+SELECT %s, %s::jsonb, coalesce(%s::timestamptz, clock_timestamp() + %s::bigint * interval '1 millisecond'), %s, %s
 """
+_MARK_TRANSACTION = "SELECT set_config('quorumlog.outbox', 'on', true)"
+_INSERT_IF_MARKED = _INSERT + "WHERE current_setting('quorumlog.outbox', true) = 'on'"
 _MAX_BYTES = 999_999
 _MAX_KEY_BYTES = 1024
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
@@ -86,7 +88,11 @@ class Outbox:
     async def _ainsert(self, text: str | None, timing: _Timing) -> None:
         _check_connection(self._connection, is_async=True)
         async with self._connection.cursor() as cursor:
-            await cursor.execute(_INSERT, self._parameters(text, timing))
+            # Another task's rollback may be waiting for the connection. The mark ends with its transaction.
+            await cursor.execute(_MARK_TRANSACTION)
+            await cursor.execute(_INSERT_IF_MARKED, self._parameters(text, timing))
+            if cursor.rowcount == 0:
+                raise _no_transaction("connection.transaction()")
 
     def _parameters(self, text: str | None, timing: _Timing) -> list[object]:
         is_cancellation = text is None

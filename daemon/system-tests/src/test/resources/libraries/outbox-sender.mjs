@@ -33,7 +33,10 @@ await rejects(outbox.send({}), /commits automatically/);
 
 await client.query('BEGIN');
 await outbox.send({a: 'x'.repeat(999_975)});
-await client.query('ROLLBACK');
+// When one branch of Promise.all fails, the others still send while the rollback is under way.
+const rollback = client.query('ROLLBACK');
+await rejects(outbox.send({to: 'nobody'}), /commits automatically/);
+await rollback;
 
 await client.query('BEGIN');
 await rejects(outbox.send({a: Buffer.of(255)}), /UTF-8/);

@@ -85,6 +85,11 @@ async def use_async_psycopg(mail):
         outbox = mail.outbox(connection)
         with refuses(RuntimeError, "commits automatically"):
             await outbox.asend({})
+        # When one branch of gather fails, the others still send while the rollback is under way.
+        await connection.execute("BEGIN")
+        slow_statement = connection.execute("SELECT pg_sleep(0.1)")
+        with refuses(RuntimeError, "commits automatically"):
+            await asyncio.gather(slow_statement, connection.rollback(), outbox.asend({"to": "nobody"}))
         async with connection.transaction():
             refuses(TypeError, "asend", outbox.send, {})
             await outbox.asend(FIELDS)
