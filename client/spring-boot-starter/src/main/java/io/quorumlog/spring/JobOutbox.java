@@ -87,7 +87,8 @@ public final class JobOutbox {
     /** Spring also keeps connections that it will never commit: after a commit, and during another database's transaction. */
     private boolean isInTransaction() {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !(TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder)) {
+                || !(TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder)
+                || EndedTransactions.contains(holder)) {
             return false;
         }
         final boolean belongsToJpa = !holder.isSynchronizedWithTransaction();

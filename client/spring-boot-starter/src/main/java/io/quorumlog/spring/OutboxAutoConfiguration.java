@@ -30,6 +30,11 @@ public final class OutboxAutoConfiguration {
     @ConditionalOnClass(JdbcTemplate.class)
     static final class SenderConfiguration {
         @Bean
+        static EndedTransactions quorumlogEndedTransactions() {
+            return new EndedTransactions();
+        }
+
+        @Bean
         @ConditionalOnSingleCandidate(DataSource.class)
         @ConditionalOnMissingBean
         JobOutbox quorumlogOutbox(final Jobs jobs, final DataSource source) {

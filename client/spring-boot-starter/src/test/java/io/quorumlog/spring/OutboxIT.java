@@ -33,6 +33,8 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -130,6 +132,45 @@ final class OutboxIT extends Applications {
                 .executeWithoutResult(status -> TransactionSynchronizationManager.registerSynchronization(listener));
         assertEvents("refused");
         assertEquals("", postgres.sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
+    }
+
+    @Test
+    void callbacksAfterATransactionNeedANewOne() throws InterruptedException {
+        context = start(Shop.class);
+        context.getBean(HikariDataSource.class).setMaximumPoolSize(2);
+        try (EntityManagerFactory entities = hibernate()) {
+            checkCallbacks(new DataSourceTransactionManager(context.getBean(DataSource.class)));
+            checkCallbacks(new JpaTransactionManager(entities));
+        }
+        assertEquals("new|6", postgres.sql("SELECT fields ->> 'to', count(*) FROM quorumlog_outbox GROUP BY 1"));
+        assertEquals(Map.of(), TransactionSynchronizationManager.getResourceMap());
+    }
+
+    private void checkCallbacks(final PlatformTransactionManager manager) throws InterruptedException {
+        context.getBeanFactory().initializeBean(manager, "transactionManager");
+        final TransactionTemplate required = new TransactionTemplate(manager);
+        final TransactionTemplate requiresNew = new TransactionTemplate(manager);
+        requiresNew.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        final TransactionSynchronization callback = new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                afterCompletion(STATUS_COMMITTED);
+            }
+
+            @Override
+            public void afterCompletion(final int outcome) {
+                requiresNew.executeWithoutResult(status -> send("new"));
+                assertRefused();
+                required.executeWithoutResult(status -> assertRefused());
+                events.add("refused");
+            }
+        };
+        required.executeWithoutResult(status -> {
+            TransactionSynchronizationManager.registerSynchronization(callback);
+            status.setRollbackOnly();
+        });
+        required.executeWithoutResult(status -> TransactionSynchronizationManager.registerSynchronization(callback));
+        assertEvents("refused", "refused", "refused");
     }
 
     private void assertRefused() {
