@@ -58,6 +58,7 @@ final class UnknownVariablesTest {
             environment.put(setting.environmentVariable(), "x");
         }
         environment.putAll(Map.of("QUORUMLOG_USER", "app", "QUORUMLOG_PASSWORD", "x", "QUORUMLOG_TLS", "yes"));
+        environment.put("QUORUMLOG_OUTBOX_URL", "postgresql://localhost/shop");
 
         assertEquals(List.of(), UnknownVariables.in(environment));
     }

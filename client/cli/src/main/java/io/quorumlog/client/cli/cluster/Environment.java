@@ -24,6 +24,7 @@ record Environment(Map<String, String> variables) {
             "QUORUMLOG_DATA_DIR",
             "QUORUMLOG_USER",
             "QUORUMLOG_TLS",
+            "QUORUMLOG_OUTBOX_URL",
             "QUORUMLOG_SERVERS");
 
     static Environment ofThisProcess() {

@@ -22,6 +22,11 @@ record OutboxArguments(CommandLine.ParseResult parsed) {
         final CommandLine parser = new CommandLine(spec).setExpandAtFiles(false);
         try {
             return new OutboxArguments(parser.parseArgs(words.stream().skip(2).toArray(String[]::new)));
+        } catch (CommandLine.UnmatchedArgumentException e) {
+            // The parser's message quotes the arguments, which may be a URL with a password.
+            final String name = e.getUnmatched().get(0).replaceFirst("(?s)[:=].*", "...");
+            throw new IllegalArgumentException("unknown argument '" + name
+                    + "'; the database's URL belongs in QUORUMLOG_OUTBOX_URL; see: help outbox " + words.get(1));
         } catch (CommandLine.ParameterException e) {
             throw new IllegalArgumentException(e.getMessage() + "; see: help outbox " + words.get(1), e);
         }

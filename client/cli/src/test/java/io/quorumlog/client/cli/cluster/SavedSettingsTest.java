@@ -69,6 +69,7 @@ final class SavedSettingsTest {
                         "QUORUMLOG_USERS",
                         "QUORUMLOG_PASSWORD",
                         "QUORUMLOG_PASSWD",
+                        "QUORUMLOG_OUTBOX_URL",
                         "QUORUMLOG_NODE_ID",
                         "JAVA_OPTS",
                         "PATH")

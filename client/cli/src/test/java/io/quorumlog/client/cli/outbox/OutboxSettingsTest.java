@@ -51,6 +51,15 @@ final class OutboxSettingsTest {
         assertFalse(message.contains("secret"), message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"postgresql://ada:secret@db/shop", "--url=jdbc:postgresql://db/shop?password=secret", "--pass=secret"})
+    void unknownArgumentIsNotQuoted(final String argument) {
+        final List<String> words = List.of("outbox", "retry", argument);
+        final Exception error = assertThrows(IllegalArgumentException.class, () -> OutboxArguments.requireNone(words));
+        assertFalse(error.toString().contains("secret"), error::toString);
+        assertTrue(error.toString().contains("QUORUMLOG_OUTBOX_URL"), error::toString);
+    }
+
     @Test
     void limitsNeedAUnit() {
         assertEquals(Optional.of(2L << 30), limit("2GiB").size("--limit"));
