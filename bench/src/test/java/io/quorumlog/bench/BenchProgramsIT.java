@@ -52,7 +52,8 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
-                outcome.output().matches("(?s).*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"), outcome.output());
+                outcome.output().matches("(?s).*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"),
+                outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 

@@ -1,7 +1,5 @@
 package io.quorumlog.client;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Semaphore;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
@@ -11,10 +9,12 @@ import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections on which {@code quorumlog-jobs} is built. Applications use that library or {@link QuorumLogClient} instead.

@@ -701,7 +701,8 @@ final class ConsolePageIT {
     private static void run(final String command) {
         // After a slow reply, the client would repeat a read, and so take further messages.
         final Reply reply = command.startsWith("XREADGROUP")
-                ? client.commandsOnce(List.<byte[][]>of(StreamReplies.words((Object[]) command.split(" ")))).get(0)
+                ? client.commandsOnce(List.<byte[][]>of(StreamReplies.words((Object[]) command.split(" "))))
+                        .get(0)
                 : client.command(command.split(" "));
         assertTrue(!(reply instanceof Reply.Failure), reply::toString);
     }
