@@ -24,7 +24,7 @@ const payload = n => ({n, text: 'x'.repeat(230)});
 async function openQuorumLog(name) {
     /** @type {typeof import('../api.js')} */
     const {asJson, Jobs} = await import(pathToFileURL(`${clone}/client/javascript/src/index.js`).href);
-    const jobs = new Jobs({servers});
+    const jobs = new Jobs({servers, logger: new console.Console(process.stderr)});
     const queue = await jobs.declare(name);
     return {
         send: n => queue.send(asJson(payload(n))),
