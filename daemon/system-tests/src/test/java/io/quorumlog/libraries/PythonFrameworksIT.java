@@ -11,6 +11,7 @@ import io.quorumlog.process.Version;
 import io.quorumlog.processes.FreePorts;
 import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -115,7 +116,7 @@ final class PythonFrameworksIT extends Scenarios {
     }
 
     private static HttpServer startMailApi(final List<String> mails) throws IOException {
-        final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/messages", exchange -> {
             mails.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             exchange.sendResponseHeaders(204, -1);
