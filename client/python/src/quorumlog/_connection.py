@@ -35,6 +35,25 @@ def translate(reply: Any) -> Any:
     return JobsError(_CODES.get(type(reply), "") + str(reply)) if isinstance(reply, exceptions.RedisError) else reply
 
 
+def pack(commands: Sequence[Command]) -> bytes:
+    """redis-py's general encoder would take a large part of a send's time."""
+    parts = []
+    for command in commands:
+        parts.append(b"*%d\r\n" % len(command))
+        for word in command:
+            data = word.encode() if isinstance(word, str) else _as_bytes(word)
+            parts.append(b"$%d\r\n%b\r\n" % (len(data), data))
+    return b"".join(parts)
+
+
+def _as_bytes(word: object) -> bytes:
+    if isinstance(word, (bytes, bytearray, memoryview)):
+        return bytes(word)
+    if isinstance(word, (int, float)) and not isinstance(word, bool):
+        return repr(word).encode()
+    raise TypeError(f"a name or an option must be text or a number, not {word!r}")
+
+
 class _WatchedSocket:
     """Waits in short ticks, so that a wait can end early. It counts them, so a held GIL is not taken for silence."""
 
@@ -79,7 +98,7 @@ class _WatchedSocket:
 
 
 class _Protocol(redis.Connection):
-    """Uses redis-py's encoder and parser on a socket that is open already."""
+    """Uses redis-py's parser on a socket that is open already."""
 
     def __init__(self, node: Address, opened: _WatchedSocket) -> None:
         self._opened = opened
@@ -130,7 +149,7 @@ class Connection:
         self.used_at = time.monotonic()
         self._socket.patience = patience
         self._socket.on_tick = on_tick
-        self._protocol.send_packed_command(self._protocol.pack_commands(commands))
+        self._socket.sendall(pack(commands))
         for _ in commands:
             try:
                 reply = self._protocol.read_response(disconnect_on_error=False)
