@@ -371,6 +371,18 @@
   </dependencyManagement>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -442,6 +454,20 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>${javadoc-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>javadoc-jar</id>
+              <phase>${javadoc.phase}</phase>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+              <configuration>
+                <doclint>all,-missing</doclint>
+                <failOnWarnings>true</failOnWarnings>
+                <notimestamp>true</notimestamp>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -617,6 +643,13 @@
                       <exclude>module-info.class</exclude>
                       <exclude>META-INF/versions/*/module-info.class</exclude>
                       <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
+                    </excludes>
+                  </filter>
+                  <!-- A transformer below adds our license once. -->
+                  <filter>
+                    <artifact>io.quorumlog:*</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
                     </excludes>
                   </filter>
                 </filters>
