@@ -1,6 +1,7 @@
 import asyncio
 import sys
 import threading
+import time
 import unittest
 from unittest.mock import patch
 
@@ -111,6 +112,22 @@ class ApplicationLoopTest(ScriptedTest, unittest.IsolatedAsyncioTestCase):
             answers.release()
         await closing
         self.assertEqual(["1-0"] * 100, await sends)
+
+    async def test_closing_waits_for_sends_whose_tasks_have_not_started(self) -> None:
+        self.link.always("XADD", lambda: "too late" if self.link._is_closed else "1-0")
+        # This callback holds up the tasks, so that a close in another thread would overtake them.
+        asyncio.get_running_loop().call_soon(time.sleep, 0.05)
+        sends = asyncio.gather(self.mail.asend(FIELDS), self.mail.asend_in(1, FIELDS))
+        await self.jobs.aclose()
+        self.assertEqual(["1-0", "1-0"], await sends)
+
+    async def test_canceled_closing_still_closes(self) -> None:
+        closing = asyncio.create_task(self.jobs.aclose())
+        await asyncio.sleep(0)
+        closing.cancel()
+        await asyncio.wait([closing])
+        until(lambda: self.link._is_closed)
+        self.assertTrue(closing.cancelled())
 
     @patch("quorumlog._calls._THREADS", 1)
     async def test_waiting_for_a_thread_counts_toward_the_timeout(self) -> None:

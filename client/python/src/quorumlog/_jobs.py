@@ -1,5 +1,6 @@
 """The library's entry point."""
 
+import asyncio
 import contextvars
 import threading
 import time
@@ -162,7 +163,10 @@ class Jobs:
 
     async def aclose(self) -> None:
         """Like `close`, but the event loop keeps running, so that async handlers can finish."""
-        await in_own_thread(self.close)
+        try:
+            await asyncio.sleep(0)  # A send whose task was just created is not in flight until that task has started.
+        finally:
+            await in_own_thread(self.close)
 
     async def __aenter__(self: _Self) -> _Self:
         return self
