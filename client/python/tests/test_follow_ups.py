@@ -1,3 +1,5 @@
+import multiprocessing
+
 from scripted_link import FIELDS, RELEASED, ScriptedTest, delivery, until
 
 from quorumlog import Job, JobsError
@@ -40,6 +42,18 @@ class FollowUpsTest(ScriptedTest):
         self.link.always("MULTI", JobsError("too many"))
         self.link.once("MULTI", FULL)
         self.assertRegex(self.reports_of(self.follow_up)[2], "XNACK mail workers FAIL REASON .*too many")
+
+    def test_forked_child_can_not_add_a_follow_up(self) -> None:
+        def expect_refusal(job: Job) -> None:
+            self.assertRaisesRegex(RuntimeError, "child process", self.follow_up, job)
+
+        def handler(job: Job) -> None:
+            child = multiprocessing.get_context("fork").Process(target=expect_refusal, args=[job])
+            child.start()
+            child.join()
+            self.assertEqual(0, child.exitcode)
+
+        self.assertEqual(["XACK mail workers 1-0"], self.reports_of(handler))
 
     def test_thousand_waiting_jobs_stop_only_their_queue(self) -> None:
         self.assert_blocked_after(1000, "ada")

@@ -58,6 +58,7 @@ class HandlerCaller:
 
     def call(self, job: Job) -> object:
         """Returns the handler's result once it has ended, which includes its cleanup after a cancellation."""
+        job._handler_pid = os.getpid()
         returned = self._handler(job)
         if returned is None or not inspect.isawaitable(returned):
             return returned

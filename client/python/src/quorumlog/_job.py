@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import os
 import re
 import threading
 from collections.abc import Callable
@@ -55,6 +56,7 @@ class Job:
         self._attempt = attempt
         self._follow_ups = FollowUps()
         self._has_ended = False
+        self._handler_pid: int | None = None
         self._is_unhandled = False  # Whether its type has no handler, or its payload could not be decoded.
         self._chain = _NO_MIDDLEWARE
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
@@ -102,6 +104,8 @@ class Job:
         """
         if self._has_ended:
             raise RuntimeError(f"the handler of {self} has ended, so it can't add a follow-up job")
+        if self._handler_pid not in (None, os.getpid()):
+            raise RuntimeError(f"a child process can't add a follow-up to {self}; add it in the handler's process")
         if not isinstance(queue, str):
             raise TypeError("a follow-up job needs the name of its queue")
         time = None if delay is None else time_text(delay)
