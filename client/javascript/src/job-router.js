@@ -6,6 +6,13 @@
 const {unhandledJobs} = require('./job.js');
 const {JobType} = require('./job-type.js');
 
+/** @param {unknown} handler */
+function refuseGenerator(handler) {
+    if (Object.prototype.toString.call(handler).endsWith('GeneratorFunction]')) {
+        throw new TypeError('a handler must not be a generator, because calling one runs nothing; remove its *');
+    }
+}
+
 /** @implements {api.JobRouter} */
 class JobRouter {
     /** @type {Map<string | undefined, api.Handler>} */
@@ -18,6 +25,7 @@ class JobRouter {
         if (!(type instanceof JobType) || typeof handler !== 'function') {
             throw new TypeError('on needs a JobType and a function');
         }
+        refuseGenerator(handler);
         if (this.#byType.has(type.name)) {
             throw new TypeError(`the job type '${type.name}' already has a handler`);
         }
@@ -30,6 +38,7 @@ class JobRouter {
         if (typeof handler !== 'function' || this.#fallback) {
             throw new TypeError('otherwise needs a function, and can be called only once');
         }
+        refuseGenerator(handler);
         this.#fallback = handler;
         return this;
     }
@@ -54,6 +63,7 @@ function asFunction(handler) {
     if (typeof handler !== 'function') {
         throw new TypeError('a worker needs a function as its handler, or a JobRouter');
     }
+    refuseGenerator(handler);
     return handler;
 }
 

@@ -3,7 +3,7 @@
 /** @import * as api from '../api.js' */
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
-const {Job, JobRouter, JobType} = require('quorumlog');
+const {Job, JobRouter, JobType, TestJobs} = require('quorumlog');
 const {scripted} = require('../test-support/scripted-link.js');
 
 /** @type {api.JobType<{account: string}>} */
@@ -55,4 +55,20 @@ test('a router chooses by type, and gives only the other jobs to otherwise', asy
 test('a job without a handler fails only its attempt', async t => {
     const reports = await scripted(t).reportsOf(new JobRouter());
     assert.match(String(reports), /^XNACK mail workers FAIL .*this worker has no handler/);
+});
+
+test('a generator is no handler, because calling it runs nothing', async () => {
+    function* plain() {
+        yield;
+    }
+    async function* asynchronous() {
+        yield;
+    }
+    const jobs = new TestJobs();
+    for (const handler of [plain, asynchronous, plain.bind(null)]) {
+        assert.throws(() => new JobRouter().on(WELCOME, handler), /generator/);
+        assert.throws(() => new JobRouter().otherwise(handler), /generator/);
+        await assert.rejects(jobs.drain('mail', handler), /generator/);
+        await assert.rejects(jobs.worker(jobs.queue('mail')).start(handler), /generator/);
+    }
 });
