@@ -3,22 +3,22 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {ClusterBackend} = require('./cluster-backend.js');
+const {ClusterBackend} = require('./queues/cluster-backend.js');
 const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
 const {asJson} = require('./fields.js');
 const {Job} = require('./job.js');
 const {JobRouter} = require('./job-router.js');
-const {isInHandler} = require('./job-run.js');
+const {isInHandler} = require('./worker/job-run.js');
 const {JobType} = require('./job-type.js');
-const {Link} = require('./link.js');
+const {Link} = require('./connection/link.js');
 const {MiddlewareChain} = require('./middleware.js');
-const {Producer} = require('./producer.js');
-const {Queue} = require('./queue.js');
-const {checkNames, checkQueueOptions} = require('./queue-options.js');
-const {readSettings} = require('./settings.js');
-const {Setup} = require('./setup.js');
+const {Producer} = require('./producer/producer.js');
+const {Queue} = require('./queues/queue.js');
+const {checkNames, checkQueueOptions} = require('./queues/queue-options.js');
+const {readSettings} = require('./connection/settings.js');
+const {Setup} = require('./queues/setup.js');
 const {TestJobs} = require('./testing.js');
-const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker.js');
+const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker/worker.js');
 
 /** @implements {api.Jobs} */
 class Jobs {

@@ -4,7 +4,7 @@
 
 /** @import * as api from '../api.js' */
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
-const {FollowUps} = require('./follow-ups.js');
+const {FollowUps} = require('./worker/follow-ups.js');
 
 /** The jobs whose type has no handler, or whose payload could not be decoded. @type {WeakSet<api.Job>} */
 const unhandledJobs = new WeakSet();

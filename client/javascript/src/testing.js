@@ -7,10 +7,10 @@ const {checkOptions, refuseExtra, required} = require('./fields.js');
 const {HandlerContext, Job} = require('./job.js');
 const {asFunction} = require('./job-router.js');
 const {MiddlewareChain} = require('./middleware.js');
-const {Queue} = require('./queue.js');
-const {checkQueueOptions} = require('./queue-options.js');
-const {RecordingBackend} = require('./recording-backend.js');
-const {checkedQueues, withDefaults} = require('./worker.js');
+const {Queue} = require('./queues/queue.js');
+const {checkQueueOptions} = require('./queues/queue-options.js');
+const {RecordingBackend} = require('./queues/recording-backend.js');
+const {checkedQueues, withDefaults} = require('./worker/worker.js');
 
 const KINDS = ['unavailable', 'full', 'unauthenticated', 'forbidden', 'missing', 'closed', 'other'];
 /** A test's timeout could not end an endless chain of jobs, because no timer fires between them. */
@@ -121,7 +121,7 @@ class TestJobs {
         );
     }
 
-    /** @param {import('./recording-backend.js').Entry} entry @param {api.Handler} handler */
+    /** @param {import('./queues/recording-backend.js').Entry} entry @param {api.Handler} handler */
     async #run({queue, id, stored, readyAt}, handler) {
         this.#backend.runningAt = readyAt;
         const context = new HandlerContext(this.#middleware);

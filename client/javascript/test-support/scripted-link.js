@@ -7,7 +7,7 @@
 const assert = require('node:assert/strict');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {Jobs, JobsError} = require('../src/index.js');
-const {Link, requireBefore} = require('../src/link.js');
+const {Link, requireBefore} = require('../src/connection/link.js');
 
 const FIELDS = {to: 'ada'};
 const REPORTS = 'XACK|XNACK|MULTI';

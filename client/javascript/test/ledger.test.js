@@ -4,8 +4,8 @@
 
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
-const {HeldJob} = require('../src/held-job.js');
-const {Ledger} = require('../src/ledger.js');
+const {HeldJob} = require('../src/worker/held-job.js');
+const {Ledger} = require('../src/worker/ledger.js');
 const {sharedLines} = require('../test-support/shared-cases.js');
 
 class Scenario {

@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {Reject, Retry} = require('../src/index.js');
-const {failure} = require('../src/outcome.js');
+const {failure} = require('../src/worker/outcome.js');
 
 /** @param {unknown} error */
 const reasonOf = error => String(failure(error).report?.reason);

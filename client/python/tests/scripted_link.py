@@ -10,9 +10,9 @@ from typing import Any
 from unittest.mock import patch
 
 from quorumlog import Job, Jobs, JobsError, Middleware, Worker
+from quorumlog._connection.link import Link, checked, require_before
+from quorumlog._connection.settings import Settings
 from quorumlog._fields import Command
-from quorumlog._link import Link, checked, require_before
-from quorumlog._settings import Settings
 
 FIELDS = {"to": "ada"}
 REPORTS = "XACK|XNACK|MULTI"

@@ -129,7 +129,7 @@ class ApplicationLoopTest(ScriptedTest, unittest.IsolatedAsyncioTestCase):
         until(lambda: self.link._is_closed)
         self.assertTrue(closing.cancelled())
 
-    @patch("quorumlog._calls._THREADS", 1)
+    @patch("quorumlog._producer.calls._THREADS", 1)
     async def test_waiting_for_a_thread_counts_toward_the_timeout(self) -> None:
         self.link._timeout = 1.1
         self.link.always("XADD", JobsError("NOLEADER"))

@@ -3,7 +3,7 @@ from typing import Any
 
 import redis
 
-from quorumlog._connection import pack
+from quorumlog._connection.connection import pack
 from quorumlog._fields import Command
 
 

@@ -6,10 +6,10 @@ from typing import Any
 import shared_cases
 
 from quorumlog import Job
-from quorumlog._held_job import IN_HANDLER, HeldJob, Renewal
-from quorumlog._ledger import Ledger
-from quorumlog._permit import Permit
-from quorumlog._report import Report
+from quorumlog._worker.held_job import IN_HANDLER, HeldJob, Renewal
+from quorumlog._worker.ledger import Ledger
+from quorumlog._worker.permit import Permit
+from quorumlog._worker.report import Report
 
 
 class Scenario:

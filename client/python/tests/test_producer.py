@@ -3,7 +3,7 @@ from redis._parsers import BaseParser
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest
 
 from quorumlog import Jobs, JobsError, SendError
-from quorumlog._connection import translate
+from quorumlog._connection.connection import translate
 
 NAME = 4
 ID = 5

@@ -1,8 +1,8 @@
 import unittest
 
 from quorumlog import Reject
-from quorumlog._report import Report
-from quorumlog._run import _failure
+from quorumlog._worker.report import Report
+from quorumlog._worker.run import _failure
 
 
 class Unprintable(Reject):

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from unittest.mock import patch
 
-from quorumlog._tls import Tls
+from quorumlog._connection.tls import Tls
 
 COMMANDS = """
 new='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'

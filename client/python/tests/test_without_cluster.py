@@ -5,7 +5,7 @@ from typing import Any
 from unittest.mock import patch
 
 from quorumlog import Canceled, Job, Jobs, as_json
-from quorumlog._settings import Settings
+from quorumlog._connection.settings import Settings
 
 
 class JobTest(unittest.TestCase):

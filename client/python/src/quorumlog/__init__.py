@@ -16,10 +16,10 @@ from ._job import Job, JobResult, ScheduledJob
 from ._job_type import JobType
 from ._jobs import Jobs
 from ._middleware import Middleware, OutgoingJob
-from ._outbox import Outbox
-from ._queue import Queue
+from ._producer.outbox import Outbox
+from ._queues.queue import Queue
 from ._router import JobRouter
-from ._worker import Worker
+from ._worker.worker import Worker
 
 __all__ = [
     "Canceled",

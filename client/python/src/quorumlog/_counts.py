@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
+from ._connection.link import Link
 from ._fields import as_map, scheduled_stream
-from ._link import Link
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ from typing import Any, Literal
 from ._awaitables import in_own_thread
 from ._errors import Canceled
 from ._fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
-from ._follow_ups import FollowUps
 from ._middleware import Chain
+from ._worker.follow_ups import FollowUps
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
 Handler = Callable[["Job"], object]

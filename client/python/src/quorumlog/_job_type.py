@@ -4,9 +4,9 @@ import json
 from collections.abc import Callable
 from typing import Any, Generic
 
+from ._connection.link import T
 from ._fields import TYPE, Fields, Value, as_json
 from ._job import Job
-from ._link import T
 from ._payloads import from_json, require_same, to_json
 
 

@@ -9,15 +9,15 @@ from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from ._awaitables import awaitable, in_own_thread
+from ._connection.link import Link
+from ._connection.settings import Settings
 from ._fields import Duration, millis, seconds
 from ._job import JobResult
-from ._link import Link
 from ._middleware import Chain, Middleware
-from ._producer import Producer
-from ._queue import Queue
-from ._settings import Settings
-from ._setup import Options, Setup
-from ._worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
+from ._producer.producer import Producer
+from ._queues.queue import Queue
+from ._queues.setup import Options, Setup
+from ._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
 
 _Self = TypeVar("_Self", bound="Jobs")
 

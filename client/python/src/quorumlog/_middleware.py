@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Generic
 
+from ._connection.link import T
 from ._errors import Postpone, Reject, Retry
 from ._fields import Fields, Value, encode
-from ._link import T
 
 if TYPE_CHECKING:
     from ._job import Handler, Job

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from typing import Any, Protocol, TypeVar, overload
 
+from ._connection.link import T
 from ._job import Handler, Job, check_handler
 from ._job_type import JobType
-from ._link import T
 
 _Payload = TypeVar("_Payload", covariant=True)
 

@@ -16,19 +16,19 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, get_args
 
 from ._awaitables import in_own_thread
+from ._connection.link import Link
 from ._counts import JobCounts
 from ._errors import ErrorKind, JobsError
-from ._event_loop import HandlerCaller
 from ._fields import Command, Duration, NewJob, time_text
 from ._job import Handler, Job, ScheduledJob, check_handler
 from ._jobs import Jobs
-from ._link import Link
 from ._middleware import Middleware
-from ._producer import send_error
-from ._queue import Queue
-from ._recording import RecordedJob, Recording, is_scheduled, parse_time
-from ._setup import Options, Overlap, check_options
-from ._worker import Worker
+from ._producer.producer import send_error
+from ._queues.queue import Queue
+from ._queues.recording import RecordedJob, Recording, is_scheduled, parse_time
+from ._queues.setup import Options, Overlap, check_options
+from ._worker.event_loop import HandlerCaller
+from ._worker.worker import Worker
 
 __all__ = ["FakeJobs", "RecordedJob"]
 

@@ -52,8 +52,8 @@ class SettingsTest(CeleryTest):
     def assert_delay_takes_the_timeout(self) -> None:
         pauses: list[int] = []
         with (
-            patch("quorumlog._link.back_off", pauses.append),
-            patch("quorumlog._link.time", monotonic=lambda: len(pauses)),
+            patch("quorumlog._connection.link.back_off", pauses.append),
+            patch("quorumlog._connection.link.time", monotonic=lambda: len(pauses)),
         ):
             self.link.always("LEVEL|XADD", NO_LEADER)
             self.assertRaisesRegex(OperationalError, "NOLEADER", self.note.delay, "a")

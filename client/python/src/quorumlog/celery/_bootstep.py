@@ -9,8 +9,8 @@ from celery.backends.rpc import RPCBackend
 from celery.worker.consumer import Consumer, Mingle
 from celery.worker.request import Request
 
+from .._connection.link import log
 from .._errors import JobsError
-from .._link import log
 from ._calls import caller, shutdown
 from ._channel import UNSUPPORTED
 from ._pool import Pool

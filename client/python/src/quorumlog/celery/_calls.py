@@ -13,8 +13,8 @@ from celery.exceptions import Reject
 from celery.worker import state
 from kombu.exceptions import OperationalError
 
+from .._connection.link import T, back_off, log
 from .._errors import JobsError, is_retriable
-from .._link import T, back_off, log
 
 Caller = Literal["application", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")

@@ -8,7 +8,7 @@ from kombu.transport import virtual
 from kombu.utils import json
 
 from .._errors import JobsError
-from .._report import COMPLETE, Report
+from .._worker.report import COMPLETE, Report
 from ._calls import celery_errors
 from ._deliveries import Deliveries
 from ._options import Options, is_command

@@ -13,12 +13,12 @@ from typing import Any
 from kombu.exceptions import OperationalError
 from kombu.utils import json
 
-from .._held_job import HeldJob
+from .._connection.link import log
 from .._job import Job
-from .._ledger import Ledger
-from .._link import log
-from .._receiver import Receiver, spawn
-from .._report import COMPLETE, RELEASE, Report
+from .._worker.held_job import HeldJob
+from .._worker.ledger import Ledger
+from .._worker.receiver import Receiver, spawn
+from .._worker.report import COMPLETE, RELEASE, Report
 from ._calls import shutdown
 from ._pool import Pool
 

@@ -6,10 +6,10 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
+from .._connection.link import Link, back_off
 from .._errors import JobsError
-from .._link import Link, back_off
-from .._outages import Outages
-from .._receiver import spawn
+from .._worker.outages import Outages
+from .._worker.receiver import spawn
 from ._broadcaster import REFUSAL_PAUSE
 from ._options import Options
 

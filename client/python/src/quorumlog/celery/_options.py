@@ -5,8 +5,8 @@ from typing import Any
 
 from celery import _state
 
+from .._connection.link import log
 from .._jobs import Jobs
-from .._link import log
 
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
 

@@ -6,11 +6,11 @@ from typing import Any
 
 from kombu.utils import json
 
+from .._connection.link import log
 from .._errors import JobsError, SendError
 from .._fields import as_map, scheduled_stream
 from .._jobs import Jobs
-from .._link import log
-from .._queue import Queue
+from .._queues.queue import Queue
 from ._calls import outlasts
 from ._options import Options
 

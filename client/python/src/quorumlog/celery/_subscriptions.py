@@ -7,8 +7,8 @@ from typing import Any
 
 from kombu.utils import json
 
+from .._connection.link import Link, log
 from .._errors import JobsError
-from .._link import Link, log
 from ._listener import Listener
 from ._options import Options, is_command
 

@@ -11,8 +11,8 @@ from billiard.einfo import ExceptionInfo
 from celery.exceptions import Reject
 from celery.worker import state
 
-from .._link import log
-from .._report import Report
+from .._connection.link import log
+from .._worker.report import Report
 from ._calls import TaskNotSentError, caller, give_up_at
 from ._deliveries import Deliveries
 from ._pool import Pool

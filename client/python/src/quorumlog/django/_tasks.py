@@ -16,12 +16,12 @@ from django.tasks import Task, TaskContext, TaskResult, TaskResultStatus, signal
 from django.tasks.base import DEFAULT_TASK_PRIORITY, TaskError
 from django.utils import timezone
 
-from .._event_loop import HandlerCaller
 from .._fields import TYPE, Fields, as_json
 from .._job import Job, check_handler
 from .._job_type import JobType
 from .._payloads import to_json
 from .._router import JobRouter
+from .._worker.event_loop import HandlerCaller
 
 
 @dataclass

@@ -20,7 +20,7 @@ from django.utils.module_loading import import_string
 
 from .._errors import JobsError
 from .._jobs import Jobs
-from .._queue import Queue
+from .._queues.queue import Queue
 from ._connections import DatabaseConnections
 from ._tasks import job_fields, new_result
 

@@ -12,7 +12,7 @@ from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 from django.utils.module_loading import autodiscover_modules
 
 from quorumlog import JobsError, Worker
-from quorumlog._worker import DEFAULT_GRACE_PERIOD
+from quorumlog._worker.worker import DEFAULT_GRACE_PERIOD
 from quorumlog.django._tasks import imported_tasks, task_router
 from quorumlog.django.backend import Backend
 

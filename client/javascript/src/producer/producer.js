@@ -1,0 +1,175 @@
+// Adds each job once, under one of a few IDMP producer names.
+
+'use strict';
+
+/** @import {Command, NewJob} from '../fields.js' */
+/** @import {Link} from '../connection/link.js' */
+/** @import {Setup} from '../queues/setup.js' */
+const {Calls} = require('./calls.js');
+const {checked} = require('../connection/connection.js');
+const {hasCode, SendError} = require('../errors.js');
+const {addCommand, streamOf} = require('../fields.js');
+const {newName, ProducerNames} = require('./producer-names.js');
+const {missing} = require('../queues/setup.js');
+const {Warnings} = require('./warnings.js');
+
+const BATCH_BYTES = 256 * 1024;
+const LONGEST_REQUEST_MS = 5000;
+const MAX_POOLS = 10_000;
+
+/**
+ * An upper bound on the bytes of its command.
+ * @param {NewJob} job
+ */
+const sizeOf = job => job.fields.reduce((sum, [name, value]) => sum + 32 + 3 * name.length + value.length, 512);
+
+/** As many jobs from a position as fit into one request. */
+class Batch {
+    /** The number of jobs that an attempt without a reply may have added. */
+    uncertain = 0;
+    #name;
+    #jobs;
+    #start;
+    /** @type {Command[]} */
+    #commands = [];
+    #rememberedMs = 0;
+    #safeUntil = Infinity;
+
+    /** @param {import('./producer-names.js').ProducerName} name @param {NewJob[]} jobs @param {number} start */
+    constructor(name, jobs, start) {
+        this.#name = name;
+        this.#jobs = jobs;
+        this.#start = start;
+    }
+
+    /** @param {Link} link @param {Setup} setup */
+    async attempt(link, setup) {
+        const first = this.#jobs[0];
+        if (this.#commands.length === 0) {
+            const config = await setup.checked(first.queue, first.time !== undefined);
+            this.#choose(config);
+        }
+        const sentAt = performance.now();
+        try {
+            const replies = await this.#send(link);
+            if (replies[0] === null) {
+                throw missing(streamOf(first), first.queue);
+            }
+            return replies.map(reply => String(checked(reply)));
+        } catch (error) {
+            if (hasCode(error, 'UNCERTAIN') && this.uncertain === 0) {
+                this.uncertain = this.#commands.length;
+                this.#safeUntil = sentAt + this.#rememberedMs - LONGEST_REQUEST_MS;
+            }
+            throw error;
+        }
+    }
+
+    /** @param {Record<string, any>} config */
+    #choose(config) {
+        this.#rememberedMs = 1000 * config['idmp-duration'];
+        let size = 0;
+        for (const job of this.#jobs.slice(this.#start, this.#start + config['idmp-maxsize'])) {
+            size += sizeOf(job);
+            if (this.#commands.length > 0 && size > BATCH_BYTES) {
+                return;
+            }
+            this.#name.lastId++;
+            this.#commands.push(addCommand(job, 'IDMP', this.#name.text, this.#name.lastId));
+        }
+    }
+
+    /** @param {Link} link */
+    #send(link) {
+        if (this.#commands.length === 1) {
+            return link.pipeline(this.#commands, this.#safeUntil);
+        }
+        return link.transaction(this.#commands, this.#safeUntil);
+    }
+}
+
+class Producer {
+    calls = new Calls();
+    #link;
+    #setup;
+    /** @type {Map<string, ProducerNames>} */
+    #pools = new Map();
+    /** The error of the last failed search for the leader, until a call succeeds. @type {Error | undefined} */
+    #outage;
+
+    /** @param {Link} link @param {Setup} setup */
+    constructor(link, setup) {
+        this.#link = link;
+        this.#setup = setup;
+        this.warnings = new Warnings(link, setup);
+    }
+
+    /**
+     * The jobs all go to one stream. Only a single job can have a deduplication ID.
+     * @param {NewJob[]} jobs
+     * @param {string} [deduplicationId]
+     */
+    async send(jobs, deduplicationId) {
+        /** @type {string[]} */
+        const ids = [];
+        while (ids.length < jobs.length) {
+            const calledAt = performance.now();
+            const names = this.#pool(streamOf(jobs[0]), deduplicationId !== undefined);
+            const pooledName = await names.take();
+            // The wait for a name counts only while no other call succeeds.
+            const deadline = Math.max(calledAt, names.lastSuccess) + this.#link.settings.timeout;
+            // As a producer of its own, a deduplication ID is not displaced by other jobs.
+            const name = deduplicationId ? newName(`once:${deduplicationId}`) : pooledName;
+            const batch = new Batch(name, jobs, ids.length);
+            try {
+                const added = await this.#link.retry(() => this.#attempt(batch, deadline), {deadline});
+                ids.push(...added);
+                names.lastSuccess = performance.now();
+            } catch (error) {
+                throw new SendError(error, ids, batch.uncertain);
+            } finally {
+                // A silent node may run the old request later, and the stream must then still know its IDs.
+                names.put(batch.uncertain > 0 ? newName() : pooledName);
+            }
+        }
+        await this.warnings.onAdded(jobs);
+        return ids;
+    }
+
+    /**
+     * The cluster can refuse one stream, or only its deduplication IDs. Those calls must not hold up others.
+     * @param {string} stream
+     * @param {boolean} isOnce
+     */
+    #pool(stream, isOnce) {
+        const key = `${isOnce} ${stream}`;
+        let names = this.#pools.get(key);
+        if (!names) {
+            if (this.#pools.size >= MAX_POOLS) {
+                this.#pools.clear();
+            }
+            names = new ProducerNames();
+            this.#pools.set(key, names);
+        }
+        return names;
+    }
+
+    /** @param {Batch} batch @param {number} deadline */
+    async #attempt(batch, deadline) {
+        if (this.#outage && performance.now() > deadline) {
+            throw this.#outage;
+        }
+        try {
+            const ids = await batch.attempt(this.#link, this.#setup);
+            this.#outage = undefined;
+            return ids;
+        } catch (error) {
+            if (hasCode(error, 'NOLEADER')) {
+                this.#outage = error;
+            }
+            throw error;
+        }
+    }
+}
+
+exports.Producer = Producer;

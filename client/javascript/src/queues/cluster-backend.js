@@ -1,0 +1,121 @@
+// Carries out a queue's calls on the cluster.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+/** @import {Backend} from './queue.js' */
+const {hasCode, SendError} = require('../errors.js');
+const {asMap, required, scheduledStream, TIME} = require('../fields.js');
+const {Job} = require('../job.js');
+const {LEVEL_0_8} = require('./setup.js');
+
+/** @param {Buffer | undefined} time */
+function ruleOf(time) {
+    const text = String(time);
+    return /^\s*(cron|every)/i.test(text) ? text.replace(/ skip-if-\w+$/, '') : undefined;
+}
+
+/** @implements {Backend} */
+class ClusterBackend {
+    #link;
+    #setup;
+    #producer;
+
+    /**
+     * @param {import('../connection/link.js').Link} link
+     * @param {import('./setup.js').Setup} setup
+     * @param {import('../producer/producer.js').Producer} producer
+     */
+    constructor(link, setup, producer) {
+        this.#link = link;
+        this.#setup = setup;
+        this.#producer = producer;
+    }
+
+    /** @template T @param {Promise<T>} call */
+    track(call) {
+        return this.#producer.calls.track(call);
+    }
+
+    /** @param {import('../fields.js').NewJob[]} jobs @param {string} [deduplicationId] */
+    add(jobs, deduplicationId) {
+        return this.#producer.send(jobs, deduplicationId);
+    }
+
+    /** @param {import('../fields.js').NewJob} job @param {api.Overlap} [chosen] */
+    async addRecurring(job, chosen) {
+        let overlap;
+        try {
+            overlap = await this.#link.retry(() => this.#setup.overlap(chosen));
+        } catch (error) {
+            throw new SendError(error, [], 0);
+        }
+        const time = overlap === 'allow' ? job.time : `${job.time} ${overlap}`;
+        await this.#producer.send([{...job, time}]);
+    }
+
+    /** @param {string} queue @param {string} key */
+    async cancel(queue, key) {
+        let isUncertain = false;
+        await this.#link.retry(() => this.#setup.checked(queue, true));
+        /** @param {Error} error */
+        const onFailure = error => {
+            isUncertain ||= hasCode(error, 'UNCERTAIN');
+        };
+        const attempt = () => this.#link.call('XCANCEL', scheduledStream(queue), required(key));
+        const count = await this.#link.retry(attempt, {onFailure});
+        if (count > 0) {
+            return true;
+        }
+        this.#producer.warnings.onNothingCanceled(queue, key);
+        return isUncertain ? null : false;
+    }
+
+    /** @param {string} queue @param {number} most */
+    async scheduled(queue, most) {
+        await this.#link.retry(() => this.#setup.checked(queue, true));
+        const stream = scheduledStream(queue);
+        const found = new Map();
+        let cursor = '0';
+        const options = this.#setup.knownLevel >= LEVEL_0_8 ? ['FULL'] : [];
+        do {
+            const count = Math.min(100, most - found.size);
+            const command = ['XINFO', 'SCHEDULED', stream, count, 'CURSOR', cursor, ...options];
+            const [next, page] = await this.#link.ask(...command);
+            const reads = page.map((/** @type {Buffer[]} */ [id]) => this.#link.ask('XRANGE', stream, id, id));
+            const messages = await Promise.all(reads);
+            for (const [id, time, skippedRuns = 0] of page) {
+                for (const [, words] of messages.shift()) {
+                    const stored = asMap(words);
+                    found.set(String(id), {
+                        job: new Job(queue, String(id), stored, async () => 0),
+                        nextRun: time === null ? undefined : new Date(time),
+                        rule: ruleOf(stored[TIME]),
+                        skippedRuns,
+                    });
+                }
+            }
+            cursor = String(next);
+        } while (cursor !== '0' && found.size < most);
+        return [...found.values()];
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] */
+    counts(queue, namedGroup) {
+        return this.#link.retry(async () => {
+            const group = await this.#setup.group(queue, namedGroup);
+            const waiting = asMap(await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL'));
+            const {deadletter} = asMap(await this.#link.call('XINFO', 'CONFIG', queue, group));
+            const deadLetters = deadletter?.length ? await this.#link.call('XLEN', deadletter) : 0;
+            return {
+                scheduled: await this.#link.call('XLEN', scheduledStream(queue)),
+                ready: waiting.ready,
+                running: waiting['in-flight'],
+                retrying: waiting.retrying,
+                dead: deadLetters + waiting.exhausted,
+            };
+        });
+    }
+}
+
+exports.ClusterBackend = ClusterBackend;

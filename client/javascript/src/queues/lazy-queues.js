@@ -1,0 +1,62 @@
+// Remembers the queues that are declared at their first use.
+
+'use strict';
+
+/** @import {QueueOptions} from '../../api.js' */
+
+class LazyQueues {
+    /** The options of each group that has yet to be declared. @type {Map<string, QueueOptions[]>} */
+    #waiting = new Map();
+    /** Concurrent uses share one attempt. @type {Map<string, Promise<void>>} */
+    #attempts = new Map();
+    #declare;
+
+    /** @param {(queue: string, options: QueueOptions) => Promise<void>} declare */
+    constructor(declare) {
+        this.#declare = declare;
+    }
+
+    /**
+     * As with an immediate declaration, a group gets the first options.
+     * @param {string} queue
+     * @param {QueueOptions} options
+     */
+    add(queue, options) {
+        const groups = this.#waiting.get(queue) ?? [];
+        if (!groups.some(each => each.group === options.group)) {
+            groups.push({...options});
+        }
+        this.#waiting.set(queue, groups);
+    }
+
+    /** @param {string} queue */
+    has(queue) {
+        return this.#waiting.has(queue);
+    }
+
+    /**
+     * Makes one attempt, if the queue still needs one.
+     * @param {string} queue
+     */
+    async declare(queue) {
+        const groups = this.#waiting.get(queue);
+        if (groups && !this.#attempts.has(queue)) {
+            this.#attempts.set(queue, this.#attempt(queue, groups));
+        }
+        await this.#attempts.get(queue);
+    }
+
+    /** @param {string} queue @param {QueueOptions[]} groups */
+    async #attempt(queue, groups) {
+        try {
+            for (const options of groups) {
+                await this.#declare(queue, options);
+            }
+            this.#waiting.delete(queue);
+        } finally {
+            this.#attempts.delete(queue);
+        }
+    }
+}
+
+exports.LazyQueues = LazyQueues;

@@ -1,0 +1,136 @@
+// Sends the jobs of one queue.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+/** @import {NewJob} from '../fields.js' */
+const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../fields.js');
+const {Outbox} = require('../producer/outbox.js');
+
+/**
+ * The cluster, or the test client's memory.
+ * @typedef {object} Backend
+ * @property {<T>(call: Promise<T>) => Promise<T>} track makes closing wait for a call
+ * @property {(jobs: NewJob[], deduplicationId?: string) => Promise<string[]>} add
+ * @property {(job: NewJob, overlap?: api.Overlap) => Promise<void>} addRecurring
+ * @property {(queue: string, key: string) => Promise<boolean | null>} cancel
+ * @property {(queue: string, most: number) => Promise<api.ScheduledJob[]>} scheduled
+ * @property {(queue: string, group?: string) => Promise<api.JobCounts>} counts
+ */
+
+const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, sendOnce for an ID, and declare for attempts';
+const OVERLAPS = ['allow', 'skip-if-waiting', 'skip-if-unfinished'];
+
+/** @implements {api.Queue} */
+class Queue {
+    #backend;
+    #middleware;
+
+    /**
+     * @param {string} name
+     * @param {string | undefined} group
+     * @param {Backend} backend
+     * @param {import('../middleware.js').MiddlewareChain} middleware
+     */
+    constructor(name, group, backend, middleware) {
+        if (typeof group === 'object') {
+            refuseExtra([group], 'pass the options to declare');
+        }
+        this.name = required(name);
+        this.group = group;
+        this.#backend = backend;
+        this.#middleware = middleware;
+    }
+
+    /** @param {api.PostgresClient} client */
+    outbox(client) {
+        return new Outbox(this.name, this.#middleware, client);
+    }
+
+    /** @param {api.Fields} fields @param {unknown[]} extra */
+    async send(fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        return this.#add(fields);
+    }
+
+    /** @param {Iterable<api.Fields>} jobs @param {unknown[]} extra */
+    async sendAll(jobs, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        return this.#backend.track(this.#addAll([...jobs]));
+    }
+
+    /**
+     * The jobs share their requests, so each one's middleware ends before any is sent.
+     * @param {api.Fields[]} jobs
+     */
+    async #addAll(jobs) {
+        const queue = this.name;
+        const encoded = this.#middleware.wrapsSends ? await this.#middleware.applyToAll(queue, jobs) : jobs.map(encode);
+        return this.#backend.add(encoded.map(fields => ({queue, fields})));
+    }
+
+    /** @param {string} deduplicationId @param {api.Fields} fields @param {unknown[]} extra */
+    async sendOnce(deduplicationId, fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        return this.#add(fields, {deduplicationId: required(deduplicationId)});
+    }
+
+    /** @param {number} delay @param {api.Fields} fields @param {unknown[]} extra */
+    async sendIn(delay, fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        return this.#add(fields, {time: timeText(delay)});
+    }
+
+    /** @param {Date} time @param {api.Fields} fields @param {unknown[]} extra */
+    async sendAt(time, fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        if (!(time instanceof Date)) {
+            throw new TypeError('sendAt needs a Date; for a delay, use sendIn');
+        }
+        return this.#add(fields, {time: timeText(time)});
+    }
+
+    /** @param {string} key @param {Date | number} when @param {api.Fields} fields @param {unknown[]} extra */
+    async schedule(key, when, fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        await this.#add(fields, {time: timeText(when), key: required(key)});
+    }
+
+    /** @param {string} key @param {api.Rule} rule @param {api.Fields} fields @param {unknown[]} extra */
+    async repeat(key, rule, fields, ...extra) {
+        refuseExtra(extra, NO_OPTIONS);
+        checkOptions(rule, 'every' in rule ? 'every overlap' : 'cron zone overlap');
+        if (rule.overlap !== undefined && !OVERLAPS.includes(rule.overlap)) {
+            throw new TypeError(`the overlap must be one of ${OVERLAPS.join(', ')}, not ${rule.overlap}`);
+        }
+        const time = 'every' in rule ? `every ${withUnits(rule.every)}` : `cron ${rule.cron} ${rule.zone ?? ''}`;
+        // This skips the middleware, because all runs would share what it adds, such as one trace.
+        const job = {queue: this.name, fields: encode(fields), time, key: required(key)};
+        await this.#backend.track(this.#backend.addRecurring(job, rule.overlap));
+    }
+
+    /** @param {api.Fields} fields @param {{time?: string, key?: string, deduplicationId?: string}} options */
+    async #add(fields, {time, key, deduplicationId} = {}) {
+        const queue = this.name;
+        /** @param {NewJob['fields']} encoded */
+        const add = encoded => this.#backend.add([{queue, fields: encoded, time, key}], deduplicationId);
+        const [id] = await this.#backend.track(this.#middleware.send(queue, fields, add));
+        return id;
+    }
+
+    /** @param {string} key */
+    cancel(key) {
+        return this.#backend.track(this.#backend.cancel(this.name, key));
+    }
+
+    /** @param {number} most */
+    scheduled(most) {
+        return this.#backend.scheduled(this.name, most);
+    }
+
+    counts() {
+        return this.#backend.counts(this.name, this.group);
+    }
+}
+
+exports.Queue = Queue;

@@ -1,0 +1,298 @@
+// Creates queues, and checks their settings. Each method makes one attempt.
+
+'use strict';
+
+/** @import {Command} from '../fields.js' */
+/** @import {QueueOptions} from '../../api.js' */
+const {hasCode, JobsError} = require('../errors.js');
+const {asMap, KEY, scheduledStream, TIME} = require('../fields.js');
+const {LazyQueues} = require('./lazy-queues.js');
+const {checkKeepEnded, checkOrder} = require('./queue-options.js');
+
+/**
+ * What a worker must know of a group.
+ * @typedef {object} Policy
+ * @property {string} queue
+ * @property {string} group
+ * @property {number} timeout
+ * @property {number} backoff
+ * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
+ */
+
+const REFRESH_MS = 60_000;
+/** The feature level with isolated jobs, skipped runs and limits without strict order. */
+const LEVEL_0_8 = 10;
+const LEVEL = 9;
+const MAX_REMEMBERED = 10_000;
+
+/** @param {string} stream @param {string} queue */
+function missing(stream, queue) {
+    const remedy = `declare the queue, or run: queue create ${queue} --scheduled`;
+    return new JobsError(`the stream '${stream}' does not exist; ${remedy}`, {kind: 'missing'});
+}
+
+/** @template T @param {import('../../api.js').ErrorKind} kind @param {Promise<T>} request */
+async function unless(kind, request) {
+    try {
+        return await request;
+    } catch (error) {
+        if (error.kind === kind) {
+            return undefined;
+        }
+        throw error;
+    }
+}
+
+/** @param {string} queue @param {Record<string, any>} config */
+function checkPurpose(queue, {'schedule-field': field = TIME, 'schedule-target': target = queue, replaceby}) {
+    // An operator may have turned SCHEDULE off for a while.
+    if (String(field) !== TIME || String(target) !== queue || String(replaceby) !== KEY) {
+        const remedy = 'delete it, or give the queue another name';
+        throw new JobsError(`the stream '${scheduledStream(queue)}' serves another purpose; ${remedy}`);
+    }
+}
+
+/** @param {string} queue @param {string} group @param {QueueOptions} options @returns {Command[]} */
+function newGroup(queue, group, options) {
+    const {timeout = 30_000, attempts = 5, maxInFlight, orderBy, rate} = options;
+    const backoff = options.backoff ?? Math.max(600_000, timeout);
+    const policy = ['XGROUP', 'POLICY', queue, group, 'REDELIVER', timeout, 'BACKOFF', backoff];
+    policy.push('MAXDELIVER', attempts, 'DEADLETTER', `${queue}:dead`);
+    if (maxInFlight !== undefined) {
+        policy.push('MAXPENDING', maxInFlight);
+    }
+    if (options.strictOrder === false) {
+        checkOrder(options);
+        policy.push('UNORDERED');
+    }
+    if (orderBy !== undefined) {
+        policy.push('ORDERBY', orderBy);
+    }
+    const commands = [['XGROUP', 'CREATE', queue, group, 0, 'MKSTREAM'], policy];
+    if (rate) {
+        commands.push(['XGROUP', 'RATE', queue, group, rate.jobs, rate.per]);
+    }
+    return commands;
+}
+
+class Setup {
+    /** The cluster's feature level as of the last check. */
+    knownLevel = 0;
+    lazyQueues = new LazyQueues((queue, options) => this.declare(queue, options));
+    #link;
+    /**
+     * Concurrent sends share one request, and so keep their order.
+     * @type {Map<string, {readAt: number, config: Promise<Record<string, any>>}>}
+     */
+    #known = new Map();
+
+    /** @param {import('../connection/link.js').Link} link */
+    constructor(link) {
+        this.#link = link;
+    }
+
+    /**
+     * Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable.
+     * @param {string} queue
+     * @param {boolean} isScheduled
+     */
+    checked(queue, isScheduled) {
+        const stream = isScheduled ? scheduledStream(queue) : queue;
+        const old = this.#known.get(stream);
+        if (old && performance.now() - old.readAt < REFRESH_MS) {
+            return old.config;
+        }
+        const config = this.#check(stream, queue);
+        config.catch(() => this.#known.delete(stream));
+        if (this.#known.size >= MAX_REMEMBERED) {
+            this.#known.clear();
+        }
+        this.#known.set(stream, {readAt: performance.now(), config});
+        return config;
+    }
+
+    /** @param {string} stream @param {string} queue */
+    async #check(stream, queue) {
+        await this.lazyQueues.declare(queue);
+        await this.#checkLevel();
+        const config = await this.#config(stream);
+        if (!config) {
+            throw missing(stream, queue);
+        }
+        if (stream !== queue) {
+            checkPurpose(queue, config);
+        }
+        return config;
+    }
+
+    /**
+     * Checks a queue, and returns the named group, or else its only one.
+     * @param {string} queue
+     * @param {string} [namedGroup]
+     */
+    async group(queue, namedGroup) {
+        await this.checked(queue, false);
+        const groups = namedGroup ? [namedGroup] : await this.groups(queue);
+        if (groups.length === 0) {
+            throw new JobsError(`the queue '${queue}' has 0 consumer groups; declare it`, {kind: 'missing'});
+        }
+        if (groups.length > 1) {
+            throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
+        }
+        return groups[0];
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] @returns {Promise<Policy>} */
+    async policy(queue, namedGroup) {
+        const group = await this.group(queue, namedGroup);
+        const words = await this.#link.call('XINFO', 'CONFIG', queue, group);
+        const {redeliver, backoff = 0, maxdeliver, maxpending} = asMap(words);
+        if (!redeliver || !maxdeliver) {
+            const remedy = `queue create ${queue} --group ${group} --timeout 30s --attempts 5`;
+            throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: ${remedy}`);
+        }
+        return {queue, group, timeout: Number(redeliver), backoff, isLimited: maxpending > 0};
+    }
+
+    /** @param {string} queue @param {QueueOptions} options */
+    declareLater(queue, options) {
+        this.lazyQueues.add(queue, options);
+        this.#known.delete(queue);
+        this.#known.delete(scheduledStream(queue));
+    }
+
+    /**
+     * Creates what is missing, as far as the user may see that.
+     * @param {string} queue
+     * @param {QueueOptions} options
+     */
+    async declare(queue, options) {
+        checkKeepEnded(options);
+        await this.#checkLevel();
+        /** @type {Command[]} */
+        const commands = [];
+        const settings = await this.#config(queue);
+        const groups = settings ? await unless('forbidden', this.groups(queue)) : [];
+        const group = options.group ?? groups?.[0] ?? 'workers';
+        if (groups && !groups.includes(group)) {
+            if (options.strictOrder === false) {
+                this.#requireNewLevel('a limit without strict order');
+            }
+            commands.push(...newGroup(queue, group, options));
+        } else if (groups && (options.group || groups.length === 1)) {
+            await this.#logDifferences(queue, group, options);
+        }
+        const config = await unless('forbidden', this.#config(scheduledStream(queue)));
+        // After DEL, a scheduled job creates the stream again, but without its settings.
+        const wasDeleted = config && groups?.length === 0 && settings?.trimacked === undefined;
+        if (!settings || wasDeleted) {
+            commands.push(['XCFGSET', queue, 'TRIMACKED', options.keepEnded ?? 0]);
+        } else {
+            this.#compare(queue, {trimacked: options.keepEnded}, settings);
+        }
+        if (config) {
+            checkPurpose(queue, config);
+        } else if (config === null) {
+            commands.push(['XCFGSET', scheduledStream(queue), 'SCHEDULE', TIME, queue, 'REPLACEBY', KEY]);
+        }
+        if (commands.length === 0) {
+            return;
+        }
+        try {
+            // With XREQUIRE, nothing runs if another process has created the group first.
+            await this.#link.transaction([...commands, ['XREQUIRE', queue]]);
+        } catch (error) {
+            if (!hasCode(error, 'BUSYGROUP')) {
+                throw error;
+            }
+            await this.declare(queue, options);
+        }
+    }
+
+    /**
+     * Chooses the overlap of a rule that may name none.
+     * @param {import('../../api.js').Overlap} [chosen]
+     */
+    async overlap(chosen) {
+        await this.#checkLevel();
+        if (chosen === undefined) {
+            return this.knownLevel >= LEVEL_0_8 ? 'skip-if-waiting' : 'allow';
+        }
+        if (chosen !== 'allow') {
+            this.#requireNewLevel('skipping runs');
+        }
+        return chosen;
+    }
+
+    /** @param {string} feature */
+    #requireNewLevel(feature) {
+        if (this.knownLevel < LEVEL_0_8) {
+            const remedy = `upgrade all members to 0.8 or later, and run: level ${LEVEL_0_8}`;
+            throw new JobsError(`${feature} needs feature level ${LEVEL_0_8}; ${remedy}`);
+        }
+    }
+
+    async #checkLevel() {
+        const [level] = await this.#link.call('LEVEL');
+        this.knownLevel = level;
+        if (level === 1) {
+            const remedy = `start all members of a new cluster, or else run: level ${LEVEL}`;
+            const message = `jobs need feature level ${LEVEL}, and the cluster has level 1; ${remedy}`;
+            throw new JobsError(message, {kind: 'unavailable'});
+        }
+        if (level < LEVEL) {
+            const remedy = `upgrade all members to 0.7 or later, and run: level ${LEVEL}`;
+            throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; ${remedy}`);
+        }
+    }
+
+    /**
+     * Null if the stream does not exist.
+     * @param {string} stream
+     */
+    async #config(stream) {
+        const words = await unless('missing', this.#link.call('XINFO', 'CONFIG', stream));
+        return words ? asMap(words) : null;
+    }
+
+    /** @param {string} queue @returns {Promise<string[]>} */
+    async groups(queue) {
+        /** @type {any[][]} */
+        const groups = await this.#link.call('XINFO', 'GROUPS', queue);
+        return groups.map(group => String(asMap(group).name));
+    }
+
+    /** @param {string} queue @param {string} group @param {QueueOptions} options */
+    async #logDifferences(queue, group, {timeout, backoff, attempts, maxInFlight, strictOrder, orderBy, rate}) {
+        const policy = await this.#link.call('XINFO', 'CONFIG', queue, group);
+        const limits = rate ? await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL') : [];
+        const actual = asMap([...policy, ...limits]);
+        const given = {
+            redeliver: timeout,
+            backoff,
+            maxdeliver: attempts,
+            maxpending: maxInFlight,
+            unordered: strictOrder === false ? 1 : undefined,
+            orderby: orderBy,
+            rate: rate?.jobs,
+            'rate-ms': rate?.per,
+        };
+        this.#compare(queue, given, actual);
+    }
+
+    /** @param {string} queue @param {Record<string, unknown>} given @param {Record<string, any>} actual */
+    #compare(queue, given, actual) {
+        for (const [name, wanted] of Object.entries(given)) {
+            if (wanted !== undefined && String(actual[name]) !== String(wanted)) {
+                const difference = `${name}=${actual[name] ?? 'off'}, although it is declared with ${wanted}`;
+                this.#link.settings.log.warn(`the queue '${queue}' keeps ${difference}; change it with queue create`);
+            }
+        }
+    }
+}
+
+exports.LEVEL_0_8 = LEVEL_0_8;
+exports.missing = missing;
+exports.REFRESH_MS = REFRESH_MS;
+exports.Setup = Setup;
+exports.unless = unless;

@@ -1,0 +1,161 @@
+// Fills a worker's free slots, and recovers the deliveries that were lost with a connection.
+
+'use strict';
+
+/** @import {Ledger} from './ledger.js' */
+/** @import {Link} from '../connection/link.js' */
+/** @import {Policies} from './policies.js' */
+const {checked} = require('../connection/connection.js');
+const {hasCode} = require('../errors.js');
+const {asMap} = require('../fields.js');
+const {HeldJob} = require('./held-job.js');
+const {RELEASE, reportCommand} = require('./report.js');
+
+const BLOCK_MS = 1000;
+/** A little less than that, so that an idle worker asks for an isolated job after each read. */
+const ISOLATED_PAUSE_MS = 950;
+/** While an isolated job runs, reads block only this long, so that the next one can follow soon. */
+const SHORT_BLOCK_MS = 100;
+/** After this, no read under a retired name is still waiting on a node. */
+const LATE_READ_MS = 3000;
+const PAGE = 1000;
+
+class Fetcher {
+    #link;
+    #ledger;
+    #policies;
+    #rotates;
+    #order;
+    #nextRecovery = 0;
+    #nextIsolated = 0;
+
+    /** @param {Link} link @param {Ledger} ledger @param {Policies} policies @param {boolean} rotates */
+    constructor(link, ledger, policies, rotates) {
+        this.#link = link;
+        this.#ledger = ledger;
+        this.#policies = policies;
+        this.#rotates = rotates;
+        this.#order = [...policies.queues];
+    }
+
+    async step() {
+        const ledger = this.#ledger;
+        await this.#policies.refresh();
+        await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, BLOCK_MS);
+        if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
+            await this.recover();
+            this.#nextRecovery = performance.now() + BLOCK_MS;
+        }
+        const free = ledger.freeSlots();
+        const queues = this.#readableQueues();
+        if (free === 0 || queues.length === 0) {
+            return;
+        }
+        const consumer = ledger.beginRead();
+        try {
+            if (this.#policies.isolatesJobs && performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
+                await this.#readIsolated(consumer, queues);
+            } else {
+                await this.#readBatch(consumer, queues, free);
+            }
+        } finally {
+            ledger.endRead();
+        }
+    }
+
+    #canRead() {
+        return this.#ledger.freeSlots() > 0 && this.#readableQueues().length > 0;
+    }
+
+    #readableQueues() {
+        const blocked = this.#ledger.blockedQueues();
+        return this.#order.filter(queue => !blocked.includes(queue));
+    }
+
+    /** @param {string} consumer @param {string[]} queues */
+    async #readIsolated(consumer, queues) {
+        /** @type {HeldJob[]} */
+        let jobs = [];
+        try {
+            jobs = await this.#read(consumer, ['ISOLATED'], queues);
+        } finally {
+            this.#ledger.onIsolatedRead(jobs);
+            // A crash isolates several jobs, so after one of them, the next is asked for without this pause.
+            if (jobs.length === 0) {
+                this.#nextIsolated = performance.now() + ISOLATED_PAUSE_MS;
+            }
+        }
+    }
+
+    /** @param {string} consumer @param {string[]} queues @param {number} most */
+    async #readBatch(consumer, queues, most) {
+        const blockMs = this.#ledger.hasIsolatedJob ? SHORT_BLOCK_MS : BLOCK_MS;
+        const options = ['MAXCOUNT', most, 'BLOCK', blockMs];
+        if (this.#policies.isolatesJobs) {
+            options.push('SKIPISOLATED');
+        }
+        const jobs = await this.#read(consumer, options, queues);
+        this.#ledger.onDelivered(jobs);
+    }
+
+    /** @param {string} consumer @param {import('../fields.js').Command} options @param {string[]} queues */
+    async #read(consumer, options, queues) {
+        const streams = [...queues, ...queues.map(() => '>')];
+        const command = ['XREADGROUP', 'GROUP', this.#policies.group, consumer, ...options, 'STREAMS', ...streams];
+        const [reply] = await this.#link.pipeline([command]);
+        if (hasCode(reply, 'UNCERTAIN')) {
+            this.#ledger.retire(consumer);
+            this.#nextRecovery = 0;
+        }
+        const jobs = [];
+        for (const [name, messages] of checked(reply) ?? []) {
+            const queue = String(name);
+            for (const [id, words] of messages) {
+                jobs.push(new HeldJob(queue, id.toString(), asMap(words), consumer));
+            }
+            if (this.#rotates) {
+                const served = this.#order.splice(0, this.#order.indexOf(queue) + 1);
+                this.#order.push(...served);
+            }
+        }
+        return jobs;
+    }
+
+    /** Releases the unknown jobs of retired names, and deletes the consumers that have no jobs left. */
+    async recover() {
+        for (const [name, retiredAt] of [...this.#ledger.retired]) {
+            const held = this.#ledger.select(job => job.consumer === name);
+            const hasNoRead = this.#ledger.isClosing || performance.now() - retiredAt > LATE_READ_MS;
+            const isDone = hasNoRead && held.length === 0;
+            const {queues, group} = this.#policies;
+            await Promise.all(queues.map(queue => this.#releaseUnknown(queue, name, held)));
+            if (isDone) {
+                await Promise.all(queues.map(queue => this.#link.call('XGROUP', 'DELCONSUMER', queue, group, name)));
+                this.#ledger.retired.delete(name);
+            }
+        }
+    }
+
+    /**
+     * Reading the consumer's history instead would use up attempts.
+     * @param {string} queue
+     * @param {string} name
+     * @param {HeldJob[]} held
+     */
+    async #releaseUnknown(queue, name, held) {
+        const known = new Set(held.filter(job => job.queue === queue && job.ownership !== 'lost').map(job => job.id));
+        const policy = this.#policies.of(queue);
+        let ids = ['0'];
+        do {
+            /** @type {any[][]} */
+            const rows = await this.#link.call('XPENDING', queue, policy.group, `(${ids.at(-1)}`, '+', PAGE, name);
+            ids = rows.map(row => String(row[0]));
+            const unknown = ids.filter(id => !known.has(id));
+            if (unknown.length > 0) {
+                await this.#link.call(...reportCommand(RELEASE, policy, name, unknown));
+            }
+        } while (ids.length === PAGE);
+    }
+}
+
+exports.Fetcher = Fetcher;

@@ -1,0 +1,196 @@
+// Calls the handler for one job, and decides what the worker reports.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+/** @import {Ending} from './outcome.js' */
+const {AsyncLocalStorage} = require('node:async_hooks');
+const {hasCode, isRetriable} = require('../errors.js');
+const {addCommand, streamOf} = require('../fields.js');
+const {HandlerContext, Job} = require('../job.js');
+const {backOff} = require('../connection/link.js');
+const {failure} = require('./outcome.js');
+const {COMPLETE, FAIL} = require('./report.js');
+
+/** @type {AsyncLocalStorage<HandlerContext>} */
+const currentHandler = new AsyncLocalStorage();
+
+const isInHandler = () => currentHandler.getStore()?.hasEnded === false;
+
+const FATES = {
+    done: 'counts as done',
+    failed: 'has used an attempt',
+    postponed: 'is given back without using an attempt',
+    rejected: 'becomes a dead letter',
+    lost: "is no longer this worker's",
+};
+
+class JobRun {
+    /** Names the streams that the follow-ups of a deferred run go to. */
+    targets = '';
+    #held;
+    #receiver;
+    #listener;
+    #client;
+    #duration = 0;
+    /** Whether a transaction with its follow-ups got no reply. */
+    #mayBeStored = false;
+
+    /**
+     * @param {import('./held-job.js').HeldJob} held
+     * @param {import('./receiver.js').Receiver} receiver
+     * @param {api.WorkerOptions['onResult']} listener
+     * @param {import('./worker.js').ClientParts} client
+     */
+    constructor(held, receiver, listener, client) {
+        this.#held = held;
+        this.#receiver = receiver;
+        this.#listener = listener;
+        this.#client = client;
+        this.context = new HandlerContext(client.middleware);
+        this.job = new Job(held.queue, held.id, held.fields, () => this.#attempt(), this.context);
+    }
+
+    async #attempt() {
+        const {link, policies} = this.#receiver;
+        const {queue, id} = this.#held;
+        const [row] = await link.ask('XPENDING', queue, policies.group, id, id, 1);
+        return row ? row[3] : 0;
+    }
+
+    /**
+     * Nothing that a handler throws gets past this method.
+     * @param {api.Handler} handler
+     */
+    async run(handler) {
+        /** @type {Ending} */
+        let ending = {outcome: 'done', report: COMPLETE};
+        try {
+            await currentHandler.run(this.context, handler, this.job);
+            if (this.context.followUps.usesMiddleware) {
+                this.context.hasEnded = true;
+                await this.context.followUps.awaitMiddleware();
+            }
+        } catch (error) {
+            ending = this.#failure(error);
+        }
+        this.context.hasEnded = true;
+        this.#duration = performance.now() - this.#held.startedAt;
+        this.#receiver.ledger.leaveHandler(this.#held);
+        if (ending.outcome === 'done' && this.context.followUps.jobs.length > 0) {
+            await this.#finishWithFollowUps();
+            this.#receiver.outages.onSuccess(this);
+        } else {
+            this.end(ending);
+        }
+    }
+
+    /**
+     * Even reading a thrown value can throw.
+     * @param {unknown} error
+     * @returns {Ending}
+     */
+    #failure(error) {
+        try {
+            return failure(error, this.#held.cancellation);
+        } catch {
+            return {outcome: 'failed', report: FAIL, error};
+        }
+    }
+
+    /** Retries through an outage. If the cluster works, but the follow-ups must wait, it defers the run. */
+    async #finishWithFollowUps() {
+        for (let failures = 0; ; failures++) {
+            try {
+                const ending = await this.storeFollowUps();
+                this.end(ending);
+                return;
+            } catch (error) {
+                if (error.kind === 'full' || hasCode(error, 'TRYAGAIN')) {
+                    this.#defer(error);
+                    return;
+                }
+                this.#receiver.outages.onFailure(this, error);
+            }
+            await backOff(failures);
+        }
+    }
+
+    /** @param {Error} refusal */
+    #defer(refusal) {
+        const {followUps} = this.context;
+        const streams = new Set(followUps.jobs.map(streamOf));
+        this.targets = JSON.stringify([...streams].sort());
+        const ownBytes = Object.values(this.#held.fields).reduce((sum, value) => sum + value.length, 0);
+        this.#receiver.ledger.defer(this.#held, ownBytes + followUps.bytes);
+        this.#receiver.deferredRuns.onRefused(this, refusal);
+    }
+
+    /**
+     * Sends the transaction once, and rejects only if it should be repeated. With IFOWNER, it does everything or
+     * nothing, and a repeat after its commit gets CONFLICT.
+     * @returns {Promise<Ending>}
+     */
+    async storeFollowUps() {
+        const held = this.#held;
+        const receiver = this.#receiver;
+        const {jobs} = this.context.followUps;
+        const acknowledgment = ['XACK', held.queue, receiver.policies.group, 'IFOWNER', held.consumer, held.id];
+        const additions = jobs.map(job => addCommand(job));
+        const {lazyQueues} = this.#client.setup;
+        let isSent = false;
+        try {
+            for (const {queue} of jobs) {
+                if (lazyQueues.has(queue)) {
+                    await lazyQueues.declare(queue);
+                }
+            }
+            isSent = true;
+            await receiver.transactions.transaction([acknowledgment, ...additions]);
+        } catch (error) {
+            if (receiver.hasEnded) {
+                return {outcome: 'lost'};
+            }
+            if (hasCode(error, 'CONFLICT')) {
+                return {outcome: this.#mayBeStored ? 'done' : 'lost'};
+            }
+            if (!isRetriable(error)) {
+                return failure(error);
+            }
+            this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
+            throw error;
+        }
+        await this.#client.warnings.onAdded(jobs);
+        return {outcome: 'done'};
+    }
+
+    /**
+     * Calls the listener, and passes the report to the ledger.
+     * @param {Ending} ending
+     */
+    end(ending) {
+        void this.#announce(ending);
+        this.#receiver.ledger.endRun(this.#held, ending.report);
+    }
+
+    /** @param {Ending} ending */
+    async #announce({outcome, error}) {
+        const {log} = this.#receiver;
+        try {
+            if (outcome === 'failed' || outcome === 'rejected') {
+                log.warn(`${this.#held} has failed`, error);
+            }
+            if (this.#held.cancellation) {
+                log.warn(`the canceled handler of ${this.#held} has ended, and the job ${FATES[outcome]}`);
+            }
+            if (this.#listener) {
+                await this.#listener({job: this.job, outcome, duration: this.#duration, error});
+            }
+        } catch (thrown) {
+            log.warn(`could not process the result of ${this.#held}`, thrown);
+        }
+    }
+}
+
+exports.isInHandler = isInHandler;
+exports.JobRun = JobRun;

@@ -1,0 +1,75 @@
+// The policies of a worker's queues.
+
+'use strict';
+
+/** @import {Policy, Setup} from '../queues/setup.js' */
+const {JobsError} = require('../errors.js');
+const {LEVEL_0_8, REFRESH_MS} = require('../queues/setup.js');
+
+const RENEWAL_MS = 1000;
+const RENEWALS_PER_TIMEOUT = 3;
+
+class Policies {
+    group = '';
+    haveLimits = false;
+    renewalInterval = RENEWAL_MS;
+    /** @type {Map<string, Policy>} */
+    #byQueue = new Map();
+    #readAt = -Infinity;
+    #setup;
+    #queues;
+
+    /** @param {Setup} setup @param {import('../../api.js').Queue[]} queues */
+    constructor(setup, queues) {
+        this.#setup = setup;
+        this.#queues = queues;
+        this.queues = [...new Set(queues.map(queue => queue.name))];
+    }
+
+    get areKnown() {
+        return this.#byQueue.size > 0;
+    }
+
+    /** @param {string} queue */
+    of(queue) {
+        return /** @type {Policy} */ (this.#byQueue.get(queue));
+    }
+
+    get isolatesJobs() {
+        return this.#setup.knownLevel >= LEVEL_0_8;
+    }
+
+    /**
+     * Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout.
+     * @param {import('./held-job.js').HeldJob} job
+     */
+    expiry(job) {
+        const {isLimited, timeout, backoff} = this.of(job.queue);
+        if (!isLimited) {
+            return Infinity;
+        }
+        const doubled = timeout * 2 ** (job.attempt - 1);
+        return Math.max(timeout, Math.min(doubled, backoff));
+    }
+
+    async refresh() {
+        if (performance.now() - this.#readAt < REFRESH_MS) {
+            return;
+        }
+        // The worker keeps its group if the stream gets another one.
+        const requests = this.#queues.map(queue => this.#setup.policy(queue.name, this.group || queue.group));
+        const policies = await Promise.all(requests);
+        if (policies.some(policy => policy.group !== policies[0].group)) {
+            const names = this.queues.join(', ');
+            throw new JobsError(`the groups of ${names} have different names; start a worker for each name`);
+        }
+        const shortestTimeout = Math.min(...policies.map(policy => policy.timeout));
+        this.renewalInterval = Math.min(RENEWAL_MS, shortestTimeout / RENEWALS_PER_TIMEOUT);
+        this.group = policies[0].group;
+        this.#byQueue = new Map(policies.map(policy => [policy.queue, policy]));
+        this.haveLimits = policies.some(policy => policy.isLimited);
+        this.#readAt = performance.now();
+    }
+}
+
+exports.Policies = Policies;

@@ -1,0 +1,1 @@
+"""Finds the leader, and sends commands to it. Start reading at `link`."""

@@ -1,0 +1,167 @@
+"""One connection to a node, which neither reconnects nor repeats a command."""
+
+import contextlib
+import socket
+import ssl
+import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+import redis
+from redis import exceptions
+
+from .._errors import JobsError, checked
+from .._fields import Command
+from .settings import Address, Settings
+from .status import Status
+
+# What a broken connection raises.
+BROKEN = (exceptions.RedisError, OSError)
+
+_TICK = 0.025
+
+# redis-py removes these codes from the errors.
+_CODES = {
+    exceptions.OutOfMemoryError: "OOM ",
+    exceptions.ReadOnlyError: "READONLY ",
+    exceptions.TryAgainError: "TRYAGAIN ",
+    exceptions.ExecAbortError: "EXECABORT ",
+    exceptions.NoPermissionError: "NOPERM ",
+    exceptions.AuthenticationError: "NOAUTH ",
+}
+
+
+def translate(reply: Any) -> Any:
+    return JobsError(_CODES.get(type(reply), "") + str(reply)) if isinstance(reply, exceptions.RedisError) else reply
+
+
+def pack(commands: Sequence[Command]) -> bytes:
+    """redis-py's general encoder would take a large part of a send's time."""
+    parts = []
+    for command in commands:
+        parts.append(b"*%d\r\n" % len(command))
+        for word in command:
+            data = word.encode() if isinstance(word, str) else _as_bytes(word)
+            parts.append(b"$%d\r\n%b\r\n" % (len(data), data))
+    return b"".join(parts)
+
+
+def _as_bytes(word: object) -> bytes:
+    if isinstance(word, (bytes, bytearray, memoryview)):
+        return bytes(word)
+    if isinstance(word, (int, float)) and not isinstance(word, bool):
+        return repr(word).encode()
+    raise TypeError(f"a name or an option must be text or a number, not {word!r}")
+
+
+class _WatchedSocket:
+    """Waits in short ticks, so that a wait can end early. It counts them, so a held GIL is not taken for silence."""
+
+    def __init__(self, raw: socket.socket, patience: float) -> None:
+        self.patience = patience
+        self.on_tick: Callable[[], None] | None = None
+        self._raw = raw
+        raw.settimeout(_TICK)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._raw, name)
+
+    def recv(self, size: int) -> Any:
+        return self._wait(self._raw.recv, size)
+
+    def recv_into(self, buffer: bytearray) -> Any:
+        return self._wait(self._raw.recv_into, buffer)
+
+    def sendall(self, data: bytes) -> None:
+        unsent = memoryview(data)
+        while unsent:
+            unsent = unsent[self._wait(self._raw.send, unsent) :]
+
+    def _wait(self, operation: Callable[[Any], Any], argument: object) -> Any:
+        for _ in range(int(self.patience / _TICK) + 1):
+            try:
+                return operation(argument)
+            except TimeoutError:
+                if self.on_tick:
+                    self.on_tick()
+        raise exceptions.TimeoutError("does not answer")
+
+    def is_quiet(self) -> bool:
+        self._raw.settimeout(0)
+        try:
+            self._raw.recv(1)
+        except OSError as error:
+            return isinstance(error, BlockingIOError | ssl.SSLWantReadError)
+        finally:
+            self._raw.settimeout(_TICK)
+        return False
+
+
+class _Protocol(redis.Connection):
+    """Uses redis-py's parser on a socket that is open already."""
+
+    def __init__(self, node: Address, opened: _WatchedSocket) -> None:
+        self._opened = opened
+        # After redis-py's own greeting, a node that wakes up from a stall would forward our old requests.
+        redis.Connection.__init__(
+            self, node.host, node.port, protocol=2, redis_connect_func=lambda own: own._parser.on_connect(own)
+        )
+
+    def _connect(self) -> _WatchedSocket:
+        return self._opened
+
+
+class Connection:
+    """It connects, logs in and asks for the node's status. One thread uses it at a time."""
+
+    def __init__(self, node: Address, settings: Settings, patience: float) -> None:
+        self.address = node
+        with contextlib.ExitStack() as cleanup:
+            raw = cleanup.enter_context(socket.create_connection(node, patience))
+            raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if settings.tls:
+                raw = cleanup.enter_context(settings.tls.context().wrap_socket(raw, server_hostname=node.host))
+            self._socket = _WatchedSocket(raw, patience)
+            self._protocol: redis.Connection = _Protocol(node, self._socket)
+            redis.Connection.connect(self._protocol)
+            self._greet(settings, patience)
+            cleanup.pop_all()
+
+    def _greet(self, settings: Settings, patience: float) -> None:
+        commands = [["STATUS"]]
+        if settings.password:
+            commands.insert(0, ["AUTH", settings.user or "default", settings.password])
+        *login, status = self.exchange(commands, patience)
+        # As in the CLI, a password without a user may be meant for another program.
+        if login and (settings.user or isinstance(status, JobsError)):
+            checked(login[0])
+        self.on_status(status)
+
+    def on_status(self, reply: Any) -> None:
+        if not isinstance(checked(reply), bytes):
+            raise exceptions.InvalidResponse("is not a quorumlog node")
+        self.status = Status(reply.decode(errors="replace"))
+
+    def exchange(
+        self, commands: Sequence[Command], patience: float, on_tick: Callable[[], None] | None = None
+    ) -> Iterator[Any]:
+        """Yields a reply for each command, which may be a JobsError. `on_tick` can end a wait by raising."""
+        self.used_at = time.monotonic()
+        self._socket.patience = patience
+        self._socket.on_tick = on_tick
+        self._socket.sendall(pack(commands))
+        for _ in commands:
+            try:
+                reply = self._protocol.read_response(disconnect_on_error=False)
+            except (exceptions.ResponseError, exceptions.AuthenticationError) as error:
+                reply = translate(error)
+            yield reply
+        self._socket.on_tick = None
+
+    def is_quiet(self) -> bool:
+        """Returns whether nothing has come unasked, not even the end of the connection."""
+        return self._socket.is_quiet()
+
+    def close(self) -> None:
+        # In a child process, redis-py closes a socket without shutting it down for the parent.
+        self._protocol.disconnect()

@@ -1,0 +1,119 @@
+"""Opens connections to the leader. It is thread-safe."""
+
+import ssl
+import threading
+import time
+
+from redis import exceptions
+
+from .._errors import JobsError, is_retriable
+from .cluster import Cluster
+from .connection import BROKEN, Connection
+from .patience import USUAL
+from .settings import Address, Settings
+
+_GREETING = 1.0  # A greeting has less time than a request, because other nodes may answer.
+_SHORTEST_GREETING = 0.25
+
+
+def _search_error(troubles: dict[Address, Exception], advertised: Address | None, is_served: bool) -> JobsError:
+    """A refusal counts only if no other node may still become the leader."""
+    for node, error in troubles.items():
+        if isinstance(error, JobsError) and not is_retriable(error) and (not is_served or node == advertised):
+            return error
+    message = "NOLEADER " + ", ".join(f"{node} {error}" for node, error in troubles.items())
+    if advertised:
+        message += (
+            f"; the leader advertises {advertised}. If this client cannot reach it there,"
+            " list every member in its servers, or use a load balancer's route to the leader"
+        )
+    return JobsError(message)
+
+
+class LeaderFinder:
+    def __init__(self, settings: Settings, cluster: Cluster) -> None:
+        self.failure: JobsError | None = None  # That of the last search.
+        self._settings = settings
+        self._cluster = cluster
+        self._greeting = _GREETING
+        self._lock = threading.RLock()
+
+    def connect(self, node: Address, patience: float) -> Connection:
+        """Connects to a node of the cluster. It raises a JobsError if the node refuses this client."""
+        try:
+            connection = Connection(node, self._settings, patience)
+        except (JobsError, *BROKEN) as error:
+            self._cluster.on_no_answer(node)
+            self._cluster.on_failure(node)
+            raise self._explain(node, error) from None
+        objection = self._cluster.learn(node, connection.status)
+        if objection:
+            connection.close()
+            self._cluster.on_failure(node)
+            raise ConnectionError(objection)
+        return connection
+
+    def _explain(self, node: Address, error: Exception) -> Exception:
+        """A refusal ends a worker, so it must come from the right cluster, and not from half-written files."""
+        if not self._cluster.is_verified(node):
+            return ConnectionError(str(error))
+        tls = self._settings.tls
+        # redis-py wraps the alert with which a node rejects this client's certificate.
+        cause = error.__context__ if isinstance(error, exceptions.ConnectionError) else error
+        if tls and isinstance(cause, ssl.SSLError) and not tls.is_renewing:
+            if "WRONG_VERSION_NUMBER" in str(cause):
+                return JobsError(f"{node} does not use TLS on this port", kind="unauthenticated")
+            if "CERTIFICATE" in str(cause) or "UNKNOWN_CA" in str(cause):
+                return JobsError(f"{node}: {cause}; this client uses {tls}", kind="unauthenticated")
+        return error
+
+    def find(self, deadline: float) -> Connection:
+        """During an outage, concurrent calls share one search."""
+        earlier = self.failure
+        if earlier:
+            if not self._lock.acquire(timeout=max(0, deadline - time.monotonic())):
+                raise JobsError(str(earlier), kind=earlier.kind)
+            try:
+                latest = self.failure
+                if latest is earlier:
+                    return self._search(deadline)
+                if latest:
+                    raise JobsError(str(latest), kind=latest.kind)
+            finally:
+                self._lock.release()
+        return self._search(deadline)
+
+    def _search(self, deadline: float) -> Connection:
+        """Tries each address once."""
+        troubles: dict[Address, Exception] = {}
+        advertised = None
+        is_served = False
+        while True:
+            untried = [node for node in self._cluster.candidates() if node not in troubles]
+            left = deadline - time.monotonic()
+            if not untried or (troubles and left < -_SHORTEST_GREETING):
+                break
+            node = untried[0]
+            try:
+                connection = self.connect(node, max(_SHORTEST_GREETING, min(self._greeting, left)))
+            except (JobsError, *BROKEN) as error:
+                troubles[node] = error
+                continue
+            if connection.status.is_leader:
+                self.failure = None
+                self._greeting = _GREETING
+                return connection
+            connection.close()
+            is_served = True
+            advertised = connection.status.leader_address or advertised
+            troubles[node] = ConnectionError("is not the leader")
+        if not is_served and any(
+            isinstance(each, TimeoutError | exceptions.TimeoutError) for each in troubles.values()
+        ):
+            self._greeting = USUAL  # The link may only be slow.
+        earlier = self.failure
+        if left <= 0 and is_retriable(earlier):
+            raise JobsError(str(earlier))  # That search had enough time, and so explains more.
+        failure = _search_error(troubles, advertised, is_served or bool(untried))
+        self.failure = JobsError(str(failure), kind=failure.kind)  # This copy holds no traceback.
+        raise failure

@@ -1,0 +1,1 @@
+"""Adds jobs, directly or through the outbox. Start reading at `producer`."""

@@ -1,0 +1,51 @@
+"""The sends and cancellations in flight, which closing waits for."""
+
+import contextvars
+import os
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+
+from .._connection.link import T, time_queued
+
+_THREADS = 32
+
+
+class Calls:
+    """It takes no lock, because a signal handler or a forked child may close the client."""
+
+    def __init__(self) -> None:
+        self._callers: dict[object, tuple[int, int | None]] = {}
+        self._executors_by_pid: dict[int, ThreadPoolExecutor] = {}
+
+    def track(self, call: Callable[[], T]) -> T:
+        token = object()
+        self._callers[token] = (os.getpid(), threading.get_ident())
+        try:
+            return call()
+        finally:
+            del self._callers[token]
+
+    def submit(self, call: Callable[[], T]) -> Future[T]:
+        """Runs a call in another thread, with the caller's context variables. It is in flight from now on."""
+        pid = os.getpid()
+        submitted_at = time.monotonic()
+
+        def run() -> T:
+            time_queued.set(time.monotonic() - submitted_at)
+            return call()
+
+        if pid not in self._executors_by_pid:
+            self._executors_by_pid.setdefault(pid, ThreadPoolExecutor(_THREADS, "quorumlog-call"))
+        future = self._executors_by_pid[pid].submit(contextvars.copy_context().run, run)
+        self._callers[future] = (pid, None)
+        future.add_done_callback(self._callers.pop)
+        return future
+
+    def wait(self, deadline: float) -> None:
+        """Waits only for the calls that have begun, because a busy sender would never let it return."""
+        for token, (pid, thread) in self._callers.copy().items():
+            can_end = pid == os.getpid() and thread != threading.get_ident()
+            while can_end and token in self._callers and time.monotonic() < deadline:
+                time.sleep(0.005)

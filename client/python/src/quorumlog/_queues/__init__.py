@@ -1,0 +1,1 @@
+"""Creates queues, and implements their calls. Start reading at `queue`."""

@@ -1,0 +1,184 @@
+"""Sends the jobs of one queue."""
+
+import re
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from functools import partial
+from typing import get_args
+
+from .._awaitables import awaitable
+from .._connection.link import Link, checked
+from .._counts import JobCounts, read_counts
+from .._errors import JobsError, has_code
+from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
+from .._job import Job, ScheduledJob, utc
+from .._middleware import Chain
+from .._producer.outbox import Outbox
+from .._producer.producer import Producer, send_error
+from .setup import LEVEL_0_8, Overlap, Setup
+
+
+class Queue:
+    """A queue, from `Jobs.declare` or `Jobs.queue`. It is thread-safe, and its calls block.
+
+    A job is a mapping of fields. Text is stored as UTF-8, bytes as they are, and a number or a boolean as in JSON;
+    other values are refused. A method that sends returns once a majority of the nodes has the job. It retries through a
+    failover without adding the job twice, and raises a SendError after the timeout.
+
+    Each method has a twin for async code, such as `asend`. If that is canceled, its job may still be added.
+    """
+
+    def __init__(
+        self, name: str, group: str | None, link: Link, setup: Setup, producer: Producer, chain: Chain
+    ) -> None:
+        self.name = name
+        self._group = group
+        self._link = link
+        self._setup = setup
+        self._producer = producer
+        self._chain = chain
+
+    def outbox(self, connection: object) -> Outbox:
+        """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits."""
+        return Outbox(self.name, self._chain, connection)
+
+    def send(self, fields: Fields) -> str:
+        """Adds a job, and returns its ID."""
+        return self._add(fields)
+
+    def send_all(self, jobs: Iterable[Fields]) -> list[str]:
+        """Adds jobs in their order, which is much faster than one by one. A SendError tells which were added."""
+        new_job = partial(NewJob, self.name)
+        return self._store([self._chain.send(self.name, fields, new_job) for fields in jobs])
+
+    def send_once(self, deduplication_id: str, fields: Fields) -> str:
+        """Adds a job, unless any process has recently sent one with this ID.
+
+        The queue remembers it for its IDMP-DURATION, by default 100 seconds, at a cost of 137 bytes of table-bytes.
+        """
+        return self._add(fields, deduplication_id=_required(deduplication_id))
+
+    def send_in(self, delay: Duration, fields: Fields) -> str:
+        """Adds a job after a delay, by the cluster's clock. It gets another ID then."""
+        return self._add(fields, time_text(delay))
+
+    def send_at(self, time: datetime, fields: Fields) -> str:
+        """Adds a job at a time, which needs a zone. It gets another ID then."""
+        if not isinstance(time, datetime):
+            raise TypeError("send_at needs a datetime; for a delay, use send_in")
+        return self._add(fields, time_text(time))
+
+    def schedule(self, key: str, when: datetime | Duration, fields: Fields) -> None:
+        """Adds a job at a time or after a delay, and replaces the job with this key if that still waits."""
+        self._add(fields, time_text(when), _required(key))
+
+    def repeat(
+        self,
+        key: str,
+        fields: Fields,
+        *,
+        cron: str | None = None,
+        zone: str | None = None,
+        every: Duration | None = None,
+        overlap: Overlap | None = None,
+    ) -> None:
+        """Makes a job recur until it is canceled. Calling this at every start neither adds nor postpones a run.
+
+        By default, a run is skipped while no worker has received the previous one, which is the overlap
+        "skip-if-waiting". "skip-if-unfinished" also skips it while that one runs or waits for a retry, and "allow" adds
+        every run. Below feature level 10, "allow" is the default and the only choice.
+
+        Middleware does not see this call, because a field that differs at every start would replace the job.
+        """
+        if (cron is None) != (zone is None) or (cron is None) == (every is None):
+            raise ValueError("a recurring job needs either cron and zone, or every")
+        if overlap is not None and overlap not in get_args(Overlap):
+            raise ValueError(f"the overlap must be one of {get_args(Overlap)}, not {overlap!r}")
+        _required(key)
+        rule = f"cron {cron} {zone}" if every is None else f"every {with_units(every)}"
+        encoded = encode(fields)
+
+        def store() -> None:
+            self._store([NewJob(self.name, encoded, self._with_overlap(rule, overlap), key)])
+
+        self._producer.calls.track(store)
+
+    def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
+        try:
+            overlap = self._link.retry(lambda: self._setup.overlap(chosen))
+        except JobsError as error:
+            raise send_error(error, [], 0) from error
+        return rule if overlap == "allow" else f"{rule} {overlap}"
+
+    def cancel(self, key: str) -> bool | None:
+        """Cancels the scheduled or recurring job with this key, and returns whether there was one.
+
+        None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
+        """
+        return self._producer.calls.track(lambda: self._cancel(key))
+
+    def _cancel(self, key: str) -> bool | None:
+        failures: list[JobsError] = []
+        self._link.retry(lambda: self._setup.checked(self.name, True))
+        if self._link.retry(lambda: self._link.call("XCANCEL", scheduled_stream(self.name), key), failures.append):
+            return True
+        self._producer.warnings.on_nothing_canceled(self.name, key)
+        return None if any(has_code(error, "UNCERTAIN") for error in failures) else False
+
+    def scheduled(self, most: int) -> list[ScheduledJob]:
+        """Lists at most this many scheduled jobs, in the order of their times."""
+        self._link.retry(lambda: self._setup.checked(self.name, True))
+        stream, cursor = scheduled_stream(self.name), b"0"
+        found: dict[bytes, ScheduledJob] = {}
+        options = ["FULL"] if self._setup.known_level >= LEVEL_0_8 else []
+        while len(found) < most:
+            count = min(100, most - len(found))
+            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, *options)
+            reads = [["XRANGE", stream, job_id, job_id] for job_id, *_ in page]
+            messages = self._link.retry(partial(self._link.call_all, reads))
+            for (job_id, *details), message in zip(page, messages, strict=True):
+                for _, words in checked(message):
+                    job = Job(self.name, job_id.decode(), as_map(words), lambda: 0)
+                    found[job_id] = _describe(job, *details)
+            if cursor == b"0":
+                break
+        return list(found.values())
+
+    def counts(self) -> JobCounts:
+        """Counts its jobs by state. That needs the right to read the queue, its scheduled jobs and its dead letters."""
+        return self._link.retry(lambda: read_counts(self._link, self.name, self._setup.group(self.name, self._group)))
+
+    asend = awaitable(send)
+    asend_all = awaitable(send_all)
+    asend_once = awaitable(send_once)
+    asend_in = awaitable(send_in)
+    asend_at = awaitable(send_at)
+    aschedule = awaitable(schedule)
+    arepeat = awaitable(repeat)
+    acancel = awaitable(cancel)
+    ascheduled = awaitable(scheduled)
+    acounts = awaitable(counts)
+
+    def _add(
+        self, fields: Fields, time: str | None = None, key: str | None = None, deduplication_id: str | None = None
+    ) -> str:
+        def store(encoded: dict[str, bytes]) -> str:
+            return self._store([NewJob(self.name, encoded, time, key)], deduplication_id)[0]
+
+        return self._chain.send(self.name, fields, store)
+
+    def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
+        return self._producer.send(jobs, deduplication_id)
+
+
+def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob:
+    rule = None
+    if job._time.strip().lower().startswith(("cron", "every")):
+        rule = re.sub(r" skip-if-\w+$", "", job._time)
+    return ScheduledJob(job, None if time is None else utc(time), rule, skipped_runs)
+
+
+def _required(key: object) -> str:
+    if not isinstance(key, str) or not key:
+        raise ValueError(f"a key or an ID must be text that is not empty, not {key!r}")
+    return key

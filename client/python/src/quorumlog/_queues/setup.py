@@ -1,0 +1,255 @@
+"""Creates queues, and checks their settings. Each method makes one attempt."""
+
+import math
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Literal
+
+from .._connection.link import Link, T, log
+from .._errors import ErrorKind, JobsError, has_code
+from .._fields import KEY, TIME, Command, as_map, scheduled_stream
+from .read_ahead import ReadAhead
+
+REFRESH = 60
+LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
+_LEVEL = 9
+_MAX_REMEMBERED = 10_000
+_OUTSIDE_POLICY = ("rate", "rate-ms", "trimacked")
+
+Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
+
+# The values that were given, under the names that the cluster reports them with.
+Options = Mapping[str, str | int]
+
+
+@dataclass(frozen=True)
+class Policy:
+    queue: str
+    group: str
+    timeout: float
+    backoff: float
+    is_limited: bool  # It has ORDERBY or MAXPENDING.
+
+    def expiry(self, attempt: int) -> float:
+        """Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout."""
+        if not self.is_limited:
+            return math.inf
+        doubled = math.ldexp(self.timeout, min(attempt, 64) - 1)
+        return max(self.timeout, min(doubled, self.backoff))
+
+
+def missing(stream: str, queue: str) -> JobsError:
+    return JobsError(
+        f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled",
+        kind="missing",
+    )
+
+
+def unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
+    try:
+        return request()
+    except JobsError as error:
+        if error.kind == kind:
+            return None
+        raise
+
+
+def _text(value: bytes | int) -> str:
+    return value.decode(errors="replace") if isinstance(value, bytes) else str(value)
+
+
+def _check_purpose(queue: str, config: dict[str, Any]) -> None:
+    found = [_text(config.get(name, b"")) for name in ("schedule-field", "schedule-target", "replaceby")]
+    if found not in ([TIME, queue, KEY], ["", "", KEY]):  # An operator may have turned SCHEDULE off for a while.
+        stream = scheduled_stream(queue)
+        raise JobsError(f"the stream {stream!r} serves another purpose; delete it, or give the queue another name")
+
+
+def check_options(options: Options) -> None:
+    kept = options.get("trimacked", 0)
+    if not str(kept).isdecimal():
+        raise JobsError(f"keep_ended needs a number of jobs, such as 10_000, not {kept!r}")
+    for name, argument in (("maxdeliver", "attempts"), ("maxpending", "max_in_flight"), ("rate", "rate")):
+        if isinstance(options.get(name), float) or str(options.get(name)).startswith("-"):
+            raise JobsError(f"{argument} needs a whole number that is not negative, not {options[name]!r}")
+    if "unordered" in options and ("maxpending" not in options or "orderby" in options):
+        raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
+
+
+def _new_group(queue: str, group: str, options: Options) -> list[Command]:
+    check_options(options)
+    timeout = int(options.get("redeliver", 30_000))
+    policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
+    words = [word for option in policy.items() if option[0] not in _OUTSIDE_POLICY for word in option]
+    commands: list[Command] = [
+        ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
+        ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + ":dead"],
+    ]
+    if "rate" in options:
+        commands.append(["XGROUP", "RATE", queue, group, options["rate"], options["rate-ms"]])
+    return commands
+
+
+def _log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
+    value = _text(actual.get(name, b"off"))
+    if value != str(wanted):
+        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
+        log.warning(message, queue, name, value, wanted)
+
+
+class Setup:
+    def __init__(self, link: Link) -> None:
+        self.known_level = 0  # The cluster's feature level as of the last check.
+        self._link = link
+        self._reads = ReadAhead(link)
+        self._known: dict[str, tuple[float, dict[str, Any]]] = {}
+        self._lazy: dict[str, dict[str | None, Options]] = {}  # The pending declarations, by queue and group.
+
+    def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
+        """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
+        self.declare_if_lazy(queue)
+        stream = scheduled_stream(queue) if is_scheduled else queue
+        read_at, config = self._known.get(stream, (0, {}))
+        if config and time.monotonic() - read_at < REFRESH:
+            return config
+        self._check_level()
+        config = self._config(stream)
+        if not config:
+            raise missing(stream, queue)
+        if is_scheduled:
+            _check_purpose(queue, config)
+        if len(self._known) >= _MAX_REMEMBERED:
+            self._known.clear()
+        self._known[stream] = time.monotonic(), config
+        return config
+
+    def group(self, queue: str, group: str | None) -> str:
+        """Checks the queue, and returns the named group, or else its only one."""
+        self.checked(queue, False)
+        groups = self.groups(queue) if group is None else [group]
+        if not groups:
+            raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
+        if len(groups) > 1:
+            raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
+        return groups[0]
+
+    def policies(self, groups_by_queue: Mapping[str, str | None]) -> list[Policy]:
+        try:
+            self._read_ahead(list(groups_by_queue))
+            return [self.policy(queue, group) for queue, group in groups_by_queue.items()]
+        finally:
+            self._reads.clear()
+
+    def _read_ahead(self, queues: list[str]) -> None:
+        of_streams: list[Command] = [["LEVEL"]]
+        for queue in queues:
+            of_streams += [["XINFO", "CONFIG", queue], ["XINFO", "GROUPS", queue]]
+            if self._lazy.get(queue):
+                of_streams.append(["XINFO", "CONFIG", scheduled_stream(queue)])
+        self._reads.fetch(of_streams)
+        self._check_level()
+        of_groups: list[Command] = []
+        for queue in queues:
+            for group in unless("missing", partial(self.groups, queue)) or ():
+                of_groups.append(["XINFO", "CONFIG", queue, group])
+                if any("rate" in options for options in self._lazy.get(queue, {}).copy().values()):
+                    of_groups.append(["XINFO", "WAITING", queue, group, "FULL"])
+        self._reads.fetch(of_groups)
+
+    def policy(self, queue: str, named_group: str | None) -> Policy:
+        group = self.group(queue, named_group)
+        policy = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
+        if not policy["redeliver"] or not policy["maxdeliver"]:
+            remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
+            raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
+        return Policy(queue, group, policy["redeliver"] / 1000, policy.get("backoff", 0) / 1000, "maxpending" in policy)
+
+    def declare_later(self, queue: str, group: str | None, options: Options) -> None:
+        check_options(options)
+        self._lazy.setdefault(queue, {}).setdefault(group, options)
+
+    def declare_if_lazy(self, queue: str) -> None:
+        """Several threads may declare a queue at once, as several processes may."""
+        pending = self._lazy.get(queue)
+        if pending:
+            for group, options in pending.copy().items():
+                self.declare(queue, group, options)
+                pending.pop(group, None)
+
+    def declare(self, queue: str, named_group: str | None, options: Options) -> None:
+        """Creates what is missing, as far as the user may see that."""
+        self._check_level()
+        commands: list[Command] = []
+        settings = self._config(queue)
+        groups = unless("forbidden", lambda: self.groups(queue)) if settings else []
+        if groups is not None:
+            group = named_group or (groups[0] if groups else "workers")
+            if group not in groups:
+                if "unordered" in options:
+                    self._require_new_level("a limit without strict order")
+                commands += _new_group(queue, group, options)
+            elif named_group or len(groups) == 1:
+                self._log_differences(queue, group, options)
+        config = unless("forbidden", lambda: self._config(scheduled_stream(queue)))
+        # After DEL, a scheduled job creates the stream again, but without its settings.
+        was_deleted = config and groups == [] and "trimacked" not in settings
+        if not settings or was_deleted:
+            commands.append(["XCFGSET", queue, "TRIMACKED", options.get("trimacked", 0)])
+        elif "trimacked" in options:
+            _log_difference(queue, "trimacked", options["trimacked"], settings)
+        if config:
+            _check_purpose(queue, config)
+        elif config is not None:
+            commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
+        if not commands:
+            return
+        self._reads.forget(queue)
+        try:
+            # With XREQUIRE, nothing runs if another process has created the group first.
+            self._link.transaction([*commands, ["XREQUIRE", queue]])
+        except JobsError as error:
+            if not has_code(error, "BUSYGROUP"):
+                raise
+            self.declare(queue, named_group, options)
+
+    def overlap(self, chosen: Overlap | None) -> Overlap:
+        """Chooses the overlap of a rule that may name none."""
+        self._check_level()
+        if chosen is None:
+            return "skip-if-waiting" if self.known_level >= LEVEL_0_8 else "allow"
+        if chosen != "allow":
+            self._require_new_level("skipping runs")
+        return chosen
+
+    def _require_new_level(self, feature: str) -> None:
+        if self.known_level < LEVEL_0_8:
+            remedy = f"upgrade all members to 0.8 or later, and run: level {LEVEL_0_8}"
+            raise JobsError(f"{feature} needs feature level {LEVEL_0_8}; {remedy}")
+
+    def _check_level(self) -> None:
+        level = self._reads.call("LEVEL")[0]
+        self.known_level = level
+        if level == 1:
+            remedy = f"start all members of a new cluster, or else run: level {_LEVEL}"
+            raise JobsError(
+                f"jobs need feature level {_LEVEL}, and the cluster has level 1; {remedy}", kind="unavailable"
+            )
+        if level < _LEVEL:
+            remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
+            raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
+
+    def _config(self, stream: str) -> dict[str, Any]:
+        return as_map(unless("missing", lambda: self._reads.call("XINFO", "CONFIG", stream)))
+
+    def groups(self, queue: str) -> list[str]:
+        return [_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
+
+    def _log_differences(self, queue: str, group: str, options: Options) -> None:
+        actual = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
+        if "rate" in options:
+            actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
+        for name, wanted in options.items():
+            if name != "trimacked":
+                _log_difference(queue, name, wanted, actual)

@@ -1,0 +1,1 @@
+"""Receives, runs and reports jobs. Start reading at `ledger`."""

@@ -1,0 +1,43 @@
+"""Turns what a handler has raised into the reason that an operator sees."""
+
+from contextlib import suppress
+
+from .._errors import Reject, Retry
+
+MAX_BYTES = 1024  # The server keeps no more.
+_WRAPPER_CHARS = 200
+_MAX_CAUSES = 20  # The causes can form a cycle.
+_CAUSED_BY = "; caused by "
+
+
+def describe(error: BaseException) -> str:
+    chosen = _message(error) if isinstance(error, (Reject, Retry)) else ""
+    if chosen:
+        return chosen
+    text, cause = _summary(error), _summary(_root_cause(error))
+    is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > MAX_BYTES
+    wrapper = text[:_WRAPPER_CHARS] + "..." if is_too_long else text
+    return text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause
+
+
+def _root_cause(error: BaseException) -> BaseException:
+    with suppress(Exception):
+        for _ in range(_MAX_CAUSES):
+            # An ExceptionGroup's first member counts as its cause.
+            cause = next(iter(getattr(error, "exceptions", ())), None) if error.__cause__ is None else error.__cause__
+            if not isinstance(cause, BaseException):
+                break
+            error = cause
+    return error
+
+
+def _summary(error: BaseException) -> str:
+    message = _message(error)
+    return f"{type(error).__name__}: {message}" if message else type(error).__name__
+
+
+def _message(error: BaseException) -> str:
+    try:
+        return str(error)[:MAX_BYTES]
+    except Exception:
+        return ""

@@ -1,0 +1,170 @@
+"""Calls the handler for one job, and decides what the worker reports."""
+
+import time
+from collections.abc import Callable
+from functools import partial
+
+from .._connection.link import back_off, log
+from .._errors import JobsError, Postpone, Reject, Retry, has_code, is_retriable
+from .._fields import millis
+from .._job import Job, JobResult, Outcome
+from .held_job import Cancellation, HeldJob
+from .reasons import describe
+from .receiver import Receiver
+from .report import COMPLETE, FAIL, RELEASE, Report
+
+_LONGEST_DELAY = 366 * 86_400
+_FATES: dict[Outcome, str] = {
+    "done": "counts as done",
+    "failed": "has used an attempt",
+    "postponed": "is given back without using an attempt",
+    "rejected": "becomes a dead letter",
+    "lost": "is no longer this worker's",
+}
+
+
+class JobRun:
+    def __init__(self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object]) -> None:
+        # The job does not refer to this object, because a cycle would keep its fields in memory for longer.
+        self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id))
+        self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
+        self._held = held
+        self._receiver = receiver
+        self._listener = listener
+        self._outcome: Outcome = "failed"
+        self._error: BaseException | None = None
+        self._report: Report | None = FAIL  # This stays if the process runs out of memory.
+        self._cancellation: Cancellation | None = None
+        self._duration = 0.0
+        self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
+
+    def run(self, handler: Callable[[Job], object]) -> JobsError | None:
+        """Returns the refusal if the run is deferred. Nothing that a handler raises gets past, not even SystemExit."""
+        refusal = None
+        try:
+            self._call_handler(handler)
+            if self._error is not None:
+                self._fail(self._error, self._cancellation)
+            elif self.job._follow_ups.jobs:
+                refusal = self._finish_with_follow_ups()
+            else:
+                self._outcome = "done"
+                self._report = COMPLETE
+        except BaseException:
+            log.warning("could not process the result of %s", self.job, exc_info=True)
+        finally:
+            if refusal is None:
+                self.end()
+        return refusal
+
+    def _call_handler(self, handler: Callable[[Job], object]) -> None:
+        started = time.monotonic()
+        try:
+            handler(self.job)
+        except BaseException as error:
+            self._error = error
+        self._duration = time.monotonic() - started
+        self._cancellation = self._receiver.ledger.leave_handler(self._held)
+
+    def release(self) -> None:
+        self._outcome = "postponed"
+        self._report = RELEASE
+
+    def end(self) -> None:
+        """Calls the listener, and passes the report to the ledger."""
+        try:
+            if self._cancellation:
+                log.warning("the canceled handler of %s has ended, and the job %s", self.job, _FATES[self._outcome])
+            self._listener(JobResult(self.job, self._outcome, self._duration, self._error))
+        except BaseException:
+            log.warning("could not process the result of %s", self.job, exc_info=True)
+        finally:
+            self._receiver.ledger.end_run(self._held, self._report)
+
+    def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
+        self._error = error
+        self._outcome, self._report = _failure(error, cancellation)
+        if self._outcome in ("failed", "rejected"):
+            log.warning("%s has failed", self.job, exc_info=error)
+
+    def _finish_with_follow_ups(self) -> JobsError | None:
+        """Retries through an outage. If the cluster works, but the follow-ups must wait, it returns the refusal."""
+        outages = self._receiver.outages
+        failures = 0
+        try:
+            while not self._receiver.ended.is_set():
+                try:
+                    self.store_follow_ups()
+                    return None
+                except JobsError as error:
+                    if error.kind == "full" or has_code(error, "TRYAGAIN"):
+                        self._defer()
+                        return error
+                    outages.on_failure(error)
+                back_off(failures)
+                failures += 1
+        finally:
+            outages.on_success()
+        self._end_without_report("lost")
+        return None
+
+    def _defer(self) -> None:
+        follow_ups = self.job._follow_ups
+        self.targets = frozenset(job.stream for job in follow_ups.jobs)
+        own_size = sum(len(value) for value in self._held.fields.values())
+        self._receiver.ledger.defer(self._held, own_size + follow_ups.size)
+
+    def store_follow_ups(self) -> None:
+        """Sends the transaction once, and raises only if it should be repeated.
+
+        With IFOWNER, it does everything or nothing, and a repeat after its commit gets CONFLICT.
+        """
+        held = self._held
+        follow_ups = self.job._follow_ups.jobs
+        acknowledgment = ["XACK", held.queue, self._receiver.policies.group, "IFOWNER", held.consumer, held.id]
+        additions = [job.command() for job in follow_ups]
+        is_sent = False
+        try:
+            for job in follow_ups:
+                self._receiver.setup.declare_if_lazy(job.queue)
+            is_sent = True
+            self._receiver.link.transaction([acknowledgment, *additions])
+        except JobsError as error:
+            if is_retriable(error):
+                self._may_be_stored |= is_sent and has_code(error, "UNCERTAIN")
+                raise
+            if has_code(error, "CONFLICT"):
+                self._end_without_report("done" if self._may_be_stored else "lost")
+            else:
+                self._fail(error, None)
+        else:
+            self._end_without_report("done")
+            self._receiver.warnings.on_added(follow_ups)
+
+    def _end_without_report(self, outcome: Outcome) -> None:
+        self._outcome = outcome
+        self._report = None
+
+
+def _attempt(receiver: Receiver, queue: str, job_id: str) -> int:
+    found = receiver.link.ask("XPENDING", queue, receiver.policies.group, job_id, job_id, 1)
+    return int(found[0][3]) if found else 0
+
+
+def _failure(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
+    if cancellation == "lost":
+        return "lost", None
+    if isinstance(error, Postpone):
+        return "postponed", Report("release", _delay_ms(error))
+    if isinstance(error, Retry):
+        return "failed", Report("fail", _delay_ms(error), describe(error))
+    if isinstance(error, Reject):
+        return "rejected", Report("reject", reason=describe(error))
+    if cancellation in ("closing", "expired"):
+        return "postponed", RELEASE
+    prefix = "the time limit is over: " if cancellation else ""
+    return "failed", Report("fail", reason=prefix + describe(error))
+
+
+def _delay_ms(error: Postpone | Retry) -> int:
+    return millis(min(error.delay, _LONGEST_DELAY))

@@ -1,0 +1,49 @@
+"""Cancels the handlers whose time is over. It does no I/O, so a silent node does not delay it."""
+
+import time
+
+from .._errors import JobsError
+from .ledger import Ledger
+from .policies import Policies
+from .renewer import TICK
+
+
+class Watchdog:
+    def __init__(
+        self, ledger: Ledger, policies: Policies, time_limit: float | None, longest_hang: float | None
+    ) -> None:
+        """The worker fails if hung handlers hold all its slots for `longest_hang`."""
+        self.has_given_up = False
+        self._ledger = ledger
+        self._policies = policies
+        self._time_limit = time_limit
+        self._longest_hang = longest_hang
+        self._ticked_at = time.monotonic()
+        self._resumed_at = self._ticked_at
+        self._usable_at = self._ticked_at
+
+    def step(self) -> None:
+        time.sleep(TICK)
+        if self._time_limit is not None:
+            self._ledger.enforce(self._time_limit)
+        if self._policies.have_limits:
+            self._expire()
+        if self._longest_hang is not None:
+            self._check_slots(self._longest_hang)
+
+    def _expire(self) -> None:
+        """After a pause of the whole process, the jobs may still be owned, so a renewal gets its chance first."""
+        now = time.monotonic()
+        interval = self._policies.renewal_interval
+        if now - self._ticked_at > interval:
+            self._resumed_at = now
+        self._ticked_at = now
+        if now - self._resumed_at >= interval:
+            self._ledger.expire(lambda job: self._policies.by_queue[job.queue].expiry(job.attempt))
+
+    def _check_slots(self, longest_hang: float) -> None:
+        if len(self._ledger.in_state("hung")) < self._ledger.slots or self._ledger.is_closing:
+            self._usable_at = time.monotonic()
+        elif time.monotonic() - self._usable_at >= longest_hang:
+            self.has_given_up = True
+            raise JobsError("handlers that ignore their time limit hold every slot; restart the process")

@@ -1,0 +1,224 @@
+"""Runs handlers in threads, and closes in order."""
+
+import asyncio
+import os
+import signal
+import threading
+import time
+from collections.abc import Callable, Sequence
+from contextvars import ContextVar
+from functools import partial
+from queue import SimpleQueue
+from typing import Literal
+
+from .._awaitables import in_own_thread
+from .._errors import JobsError
+from .._job import Handler, Job, JobResult, check_handler
+from .._queues.queue import Queue
+from .deferred_runs import DeferredRuns
+from .event_loop import HandlerCaller, running_loop
+from .held_job import ACTIVE, HeldJob
+from .ledger import Ledger
+from .receiver import Receiver, spawn
+from .run import JobRun
+
+DEFAULT_GRACE_PERIOD = 20
+CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
+
+_runs_handlers = ContextVar("runs_handlers", default=False)
+
+
+def is_in_handler() -> bool:
+    return _runs_handlers.get()
+
+
+class Worker:
+    """Runs the jobs of some queues, and renews them meanwhile. It comes from `Jobs.worker`, and is thread-safe.
+
+    It outlasts any outage, and no job ends it. A wrong password, a missing right or a deleted queue does. A handler
+    finishes its job by returning, and fails it by raising anything; see Retry, Postpone and Reject.
+
+    A handler may be async, or return an awaitable. That runs as a task, which is canceled when the job is. Its event
+    loop is that of the caller of `astart`, or else one that all workers share, and that lasts as long as the process.
+    """
+
+    def __init__(
+        self,
+        queues: Sequence[Queue],
+        concurrency: int,
+        rotates: bool,
+        time_limit: float | None,
+        grace_period: float,
+        listener: Callable[[JobResult], object],
+        fails_when_hung: bool = False,
+    ) -> None:
+        self._ledger = Ledger(concurrency, self._start_run)
+        self._receiver = Receiver(queues, self._ledger, rotates, time_limit, grace_period if fails_when_hung else None)
+        self._deferred_runs = DeferredRuns(self._ledger)
+        self._grace_period = grace_period
+        self._listener = listener
+        self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
+        self._pid: int | None = None  # A forked child does not have its threads.
+        self._is_stopping = False
+        self._chain = queues[0]._chain
+        self._loop: asyncio.AbstractEventLoop | None = None
+
+    def start(self, handler: Callable[[Job], object]) -> "Worker":
+        """Starts it in daemon threads. Close it before the program ends, or its running jobs time out."""
+        self._start(handler, None)
+        return self
+
+    async def astart(self, handler: Handler) -> "Worker":
+        """Like `start`, but async handlers run on the caller's event loop. Await `aclose` before that loop ends."""
+        loop = asyncio.get_running_loop()
+        try:
+            await in_own_thread(lambda: self._start(handler, loop))
+        except asyncio.CancelledError:
+            self.stop()
+            raise
+        return self
+
+    def _start(self, handler: Handler, loop: asyncio.AbstractEventLoop | None) -> None:
+        check_handler(handler)
+        if self._pid is not None:
+            raise RuntimeError("a worker can be started only once")
+        self._loop = loop
+        caller = HandlerCaller(handler, loop, self._on_loop_closed)
+        self._launch(partial(self._chain.run, handler=caller.call))
+
+    def _launch(self, handler: Handler) -> None:
+        self._receiver.start()
+        self._pid = os.getpid()
+        for _ in range(self._ledger.slots):
+            spawn("job", lambda: self._serve(handler))
+        spawn("follow-ups", self._serve_deferred_runs)
+        reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
+        spawn("closer", lambda: self._drain(reader))
+
+    def _on_loop_closed(self) -> None:
+        """The worker must not go on to fail every job in the queue."""
+        self._receiver._on_error(JobsError("the event loop of its handlers has ended; await aclose before that"))
+
+    def run(self, handler: Callable[[Job], object]) -> None:
+        """Runs it until it is closed, and raises a JobsError if it fails.
+
+        In the main thread, SIGTERM and SIGINT close it.
+        """
+        numbers = (signal.SIGTERM, signal.SIGINT) if threading.current_thread() is threading.main_thread() else ()
+        pid = os.getpid()
+
+        def on_signal(number: int, frame: object) -> None:
+            if os.getpid() == pid:
+                self.stop()
+            else:  # A handler has forked this process, and may want to terminate it.
+                signal.signal(number, signal.SIG_DFL)
+                signal.raise_signal(number)
+
+        previous = {number: signal.signal(number, on_signal) for number in numbers}
+        try:
+            self.start(handler)
+            while not self._receiver.ended.wait(0.2):
+                pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
+        finally:
+            self.close()
+            for number, action in previous.items():
+                signal.signal(number, action or signal.SIG_DFL)
+        failure = self._receiver.failure
+        if failure is not None:
+            kind = failure.kind if isinstance(failure, JobsError) else "other"
+            raise JobsError(f"{self._receiver} has failed: {failure}", kind=kind) from failure
+
+    @property
+    def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
+        """The state, for a health check.
+
+        It waits during an outage or while follow-ups must wait, and is unhealthy if a handler ignores its time limit.
+        """
+        if self._receiver.failure is not None:
+            return "failed"
+        if self._is_closing() or self._pid != os.getpid():
+            return "stopped"
+        if self._ledger.in_state("hung"):
+            return "unhealthy"
+        return "waiting" if self.problem else "running"
+
+    @property
+    def problem(self) -> str | None:
+        """Why it has failed or waits."""
+        failure = self._receiver.failure
+        if failure is not None:
+            return str(failure)
+        return self._receiver.outages.cause() or self._deferred_runs.problem
+
+    def stop(self) -> None:
+        """Begins to close it, and returns at once. A signal handler may call this."""
+        if not self._is_stopping:
+            self._is_stopping = True
+            if self._pid == os.getpid():
+                self._ledger.close()
+
+    def close(self) -> None:
+        """Takes no further jobs, and waits for the running ones.
+
+        After the grace period, it cancels them, and gives back those that stop. It returns at most five seconds later,
+        even in an outage. In a handler, it does not wait.
+        """
+        self.stop()
+        if self._pid != os.getpid() or is_in_handler() or self._receiver.ended.is_set():
+            return
+        if self._loop is not None and self._loop is running_loop():
+            raise RuntimeError("close would block the event loop that the handlers need to finish; await aclose")
+        self._receiver.ended.wait()
+
+    async def aclose(self) -> None:
+        """Like `close`, but the event loop keeps running, so that async handlers can finish."""
+        await in_own_thread(self.close)
+
+    async def __aenter__(self) -> "Worker":
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.aclose()
+
+    def __enter__(self) -> "Worker":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def _is_closing(self) -> bool:
+        return self._is_stopping or self._ledger.is_closing
+
+    def _start_run(self, held: HeldJob) -> Job:
+        run = JobRun(held, self._receiver, self._listener)
+        self._runs.put(run)
+        return run.job
+
+    def _serve(self, handler: Callable[[Job], object]) -> None:
+        _runs_handlers.set(True)
+        for run in iter(self._runs.get, None):
+            refusal = run.run(handler)
+            if refusal is not None:
+                self._deferred_runs.on_refused(run, refusal)
+        self._runs.put(None)
+
+    def _serve_deferred_runs(self) -> None:
+        _runs_handlers.set(True)  # This thread calls the listener, which may close the worker.
+        self._receiver.repeat(self._deferred_runs.step, self._receiver.ended.is_set)
+
+    def _holds_up_closing(self, job: HeldJob) -> bool:
+        if job.state == "hung" and self._receiver.watchdog.has_given_up:
+            return False
+        return job.state in ACTIVE or job.state == "deferred"
+
+    def _drain(self, reader: threading.Thread) -> None:
+        ledger = self._ledger
+        while not self._is_closing():
+            time.sleep(0.05)  # Waiting on the ledger would wake this thread for every job.
+        grace_end = time.monotonic() + self._grace_period
+        ledger.wait(lambda: not ledger.select(self._holds_up_closing), self._grace_period)
+        ledger.cancel_all()
+        ledger.wait(lambda: not ledger.select(self._holds_up_closing), 2)
+        reader.join(max(0, grace_end + 4 - time.monotonic()))
+        self._runs.put(None)
+        self._receiver.finish(grace_end + CLOSING_END)
