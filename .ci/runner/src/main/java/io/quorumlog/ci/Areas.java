@@ -28,16 +28,31 @@ final class Areas {
                 List.of(sides[0].trim().split("\\s+")), List.of(sides[1].trim().split("\\s+")));
     }
 
-    /** Whether the job tests one of these files. */
-    boolean covers(final Job job, final Collection<String> files) {
-        return rows.stream().anyMatch(row -> anyMatch(row.jobs(), List.of(job.name())) && anyMatch(row.paths(), files));
+    /** Selects the jobs that the table names for these files, and the unit tests of their packages. */
+    Predicate<Job> testsOf(final Collection<String> files) {
+        final List<String> patterns = rows.stream()
+                .filter(row -> anyMatch(row.paths(), files))
+                .flatMap(row -> row.jobs().stream())
+                .toList();
+        final Predicate<String> isNamed = anyOf(patterns);
+        return job ->
+                isNamed.test(job.name()) || (job.isUnitTest() && files.stream().anyMatch(job::sharesPackageWith));
     }
 
-    /** The patterns that match nothing. After a rename, they would silently stop selecting tests. */
-    List<String> stalePatterns(final Collection<String> files, final Collection<String> jobNames) {
-        return rows.stream()
-                .flatMap(row -> Stream.concat(unmatched(row.paths(), files), unmatched(row.jobs(), jobNames)))
+    /** Fails if a pattern matches nothing, or a job has no area. Either would silently keep tests from running. */
+    void check(final Collection<String> files, final List<Job> jobs) {
+        final List<String> names = jobs.stream().map(Job::name).toList();
+        final List<String> stale = rows.stream()
+                .flatMap(row -> Stream.concat(unmatched(row.paths(), files), unmatched(row.jobs(), names)))
                 .toList();
+        if (!stale.isEmpty()) {
+            throw new IllegalStateException("these patterns of .ci/areas match no file or job: " + stale);
+        }
+        final List<String> unnamed =
+                jobs.stream().filter(testsOf(files).negate()).map(Job::name).toList();
+        if (!unnamed.isEmpty()) {
+            throw new IllegalStateException("no change selects these jobs, so add them to .ci/areas: " + unnamed);
+        }
     }
 
     private static Stream<String> unmatched(final List<String> patterns, final Collection<String> names) {
@@ -45,8 +60,12 @@ final class Areas {
     }
 
     private static boolean anyMatch(final List<String> patterns, final Collection<String> names) {
-        final Predicate<String> matches =
-                Pattern.compile(String.join("|", patterns)).asPredicate();
-        return names.stream().anyMatch(matches);
+        return names.stream().anyMatch(anyOf(patterns));
+    }
+
+    private static Predicate<String> anyOf(final List<String> patterns) {
+        return patterns.isEmpty()
+                ? name -> false
+                : Pattern.compile(String.join("|", patterns)).asPredicate();
     }
 }

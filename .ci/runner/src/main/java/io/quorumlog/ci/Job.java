@@ -29,6 +29,19 @@ record Job(
         BACKGROUND
     }
 
+    /** The classes with seeded bugs are named like unit tests, but are optional. */
+    boolean isUnitTest() {
+        return isRequired && source.endsWith("Test.java");
+    }
+
+    boolean sharesPackageWith(final String file) {
+        return directoryOf(file).endsWith("/" + directoryOf(source));
+    }
+
+    private static String directoryOf(final String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
     boolean isBackground() {
         return load == Load.BACKGROUND;
     }

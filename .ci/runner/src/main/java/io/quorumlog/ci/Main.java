@@ -6,37 +6,37 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * {@code .ci/run} starts this in the root of the checkout, with its state directory and one selection: {@code all},
- * {@code seconds N}, or {@code stop-before JOB,JOB}.
+ * {@code .ci/run} starts this in the root of the checkout, with its state directory, the commit after which changes
+ * count, and one selection: {@code all}, {@code changed}, {@code elapsed SECONDS}, or {@code stop-before JOB,JOB}.
  */
 final class Main {
-    private static final int RECENT_COMMITS = 30;
-
     private Main() {}
 
     public static void main(final String[] arguments) throws IOException, InterruptedException {
         final long began = System.nanoTime();
-        final Path root = Path.of("").toAbsolutePath();
+        final Git git = new Git(Path.of("").toAbsolutePath());
         final Path state = Path.of(arguments[0]);
-        final String commit = git(root, "rev-parse", "HEAD").get(0);
-        final List<Job> jobs = plan(root, commit);
-        final Predicate<Job> isTooLate = switch (arguments[1]) {
-            case "all" -> job -> false;
-            case "seconds" -> {
-                final long budget = TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[2]));
-                yield job -> System.nanoTime() - began > budget;
+        final String base = arguments[1];
+        final String selection = arguments[2];
+        final String commit = git.head();
+        final Plan plan = plan(git, base, commit);
+        final boolean isOnlyChanged = selection.equals("changed");
+        final List<Job> jobs = isOnlyChanged ? plan.changedJobs() : plan.jobs();
+        final Predicate<Job> isTooLate = switch (selection) {
+            case "all", "changed" -> job -> false;
+            case "elapsed" -> {
+                final Duration earlierSteps = Duration.ofSeconds(Long.parseLong(arguments[3]));
+                yield job -> plan.isTooLate(job, earlierSteps.plusNanos(System.nanoTime() - began));
             }
-            case "stop-before" -> stopBefore(List.of(arguments[2].split(",")), jobs);
-            default -> throw new IllegalArgumentException("unknown selection " + arguments[1]);
+            case "stop-before" -> stopBefore(List.of(arguments[3].split(",")), jobs);
+            default -> throw new IllegalArgumentException("unknown selection " + selection);
         };
 
         final Results results = new Results(state.resolve("results"));
@@ -46,26 +46,28 @@ final class Main {
                 jobs.stream().filter(job -> !results.has(job.name())).toList();
         System.out.println(remaining.size() + " of " + jobs.size() + " jobs are left to run.");
         final List<Job> leftOut = new Dispatcher(runner::run, isTooLate).run(remaining);
-        report(leftOut, results.failures(), commit, System.out);
-        System.exit(results.failures().isEmpty() ? 0 : 1);
+        if (!isOnlyChanged) {
+            reportSelection(leftOut, commit, System.out);
+            reportChanged(leftOut, plan, base, System.out);
+        }
+        final List<String> failures = results.failures();
+        if (!failures.isEmpty()) {
+            System.out.println("Failed (" + failures.size() + "): " + String.join(" ", failures));
+        }
+        System.exit(failures.isEmpty() ? 0 : 1);
     }
 
-    private static List<Job> plan(final Path root, final String commit) throws IOException, InterruptedException {
-        final List<String> files = git(root, "ls-files", "--cached", "--others", "--exclude-standard");
-        final List<Job> jobs = Catalog.find(root, files);
+    private static Plan plan(final Git git, final String base, final String commit)
+            throws IOException, InterruptedException {
+        final List<String> files = git.files();
+        final List<Job> jobs = Catalog.find(git.root(), files);
         final List<String> names = jobs.stream().map(Job::name).toList();
         if (Set.copyOf(names).size() < names.size()) {
             throw new IllegalStateException("two modules have a slow test class of the same name: " + names);
         }
-        final Areas areas = new Areas(Files.readAllLines(root.resolve(".ci/areas")));
-        final List<String> stale = areas.stalePatterns(files, names);
-        if (!stale.isEmpty()) {
-            throw new IllegalStateException("these patterns of .ci/areas match no file or job: " + stale);
-        }
-        final Set<String> changed = new HashSet<>(git(root, "log", "-" + RECENT_COMMITS, "--name-only", "--format="));
-        changed.addAll(git(root, "diff", "--name-only", "HEAD"));
-        changed.addAll(git(root, "ls-files", "--others", "--exclude-standard"));
-        return Plan.order(jobs, areas, changed, commit);
+        final Areas areas = new Areas(Files.readAllLines(git.root().resolve(".ci/areas")));
+        areas.check(files, jobs);
+        return new Plan(jobs, areas, git.changesSince(base), commit);
     }
 
     static Predicate<Job> stopBefore(final List<String> names, final List<Job> jobs) {
@@ -77,10 +79,8 @@ final class Main {
         return job -> names.contains(job.name());
     }
 
-    static void report(
-            final List<Job> leftOut, final List<String> failures, final String commit, final PrintStream out) {
-        out.println("Left out (" + leftOut.size() + "): "
-                + leftOut.stream().map(Job::name).sorted().collect(joining(" ")));
+    static void reportSelection(final List<Job> leftOut, final String commit, final PrintStream out) {
+        out.println("Left out " + countAndNames(leftOut));
         final String firstOfEachQueue = Stream.of(false, true)
                 .flatMap(isBackground -> leftOut.stream()
                         .filter(job -> job.isBackground() == isBackground)
@@ -92,15 +92,18 @@ final class Main {
         if (!leftOut.isEmpty()) {
             out.println("To run what was left out: .ci/run --all --continue");
         }
-        if (!failures.isEmpty()) {
-            out.println("Failed (" + failures.size() + "): " + String.join(" ", failures));
+    }
+
+    static void reportChanged(final List<Job> leftOut, final Plan plan, final String base, final PrintStream out) {
+        final List<Job> changed =
+                plan.changedJobs().stream().filter(leftOut::contains).toList();
+        out.println("Jobs of changed areas that were left out " + countAndNames(changed));
+        if (!changed.isEmpty()) {
+            out.println("To run only those: .ci/run --changed " + base + " --continue");
         }
     }
 
-    private static List<String> git(final Path root, final String... arguments)
-            throws IOException, InterruptedException {
-        final List<String> command = new ArrayList<>(List.of("git"));
-        command.addAll(List.of(arguments));
-        return Programs.lines(root, command);
+    private static String countAndNames(final List<Job> jobs) {
+        return "(" + jobs.size() + "): " + jobs.stream().map(Job::name).sorted().collect(joining(" "));
     }
 }

@@ -92,7 +92,7 @@ class DispatcherTest {
                 optional("y", BACKGROUND));
         final List<Job> leftOut = new Dispatcher(this::end, job -> "bcy".contains(job.name())).run(jobs);
         final ByteArrayOutputStream report = new ByteArrayOutputStream();
-        Main.report(leftOut, List.of(), "abc", new PrintStream(report, true, StandardCharsets.UTF_8));
+        Main.reportSelection(leftOut, "abc", new PrintStream(report, true, StandardCharsets.UTF_8));
 
         final String text = report.toString(StandardCharsets.UTF_8);
         assertTrue(text.contains("Left out (3): b c y\n") && text.contains(".ci/run --stop-before c,y\n"), text);
