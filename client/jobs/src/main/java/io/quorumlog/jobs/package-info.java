@@ -3,6 +3,25 @@
  *
  * <p>A job is added once, and runs at least once, so a handler must be safe to repeat. The library logs to the {@link
  * java.lang.System.Logger} with the name of this package.
+ *
+ * <p>The package has these parts. To read one, start at its first class.
+ *
+ * <ul>
+ *   <li>The API: {@code Jobs}, {@code JobQueue}, {@code Job}, {@code JobType}, {@code JobRouter}, {@code Middleware},
+ *       {@code TestJobs} and the other public types.
+ *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
+ *       {@code Replies}.
+ *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
+ *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
+ *   <li>Producer, which adds each job once: {@code Producer}, {@code NewJob}, {@code Fields}, {@code Calls},
+ *       {@code Warnings}.
+ *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code Worker}, {@code HeldJob},
+ *       {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer}, {@code Watchdog}, {@code JobRun},
+ *       {@code FollowUps}, {@code DeferredRuns}, {@code Attempts}, {@code ConsumerNames}, {@code Policies},
+ *       {@code Outages}, {@code Reasons}.
+ *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
+ *       start with {@code Outbox}.
+ * </ul>
  */
 @NullMarked
 package io.quorumlog.jobs;
