@@ -13,4 +13,14 @@ function sharedLines(file) {
     return lines;
 }
 
+/**
+ * Each case has its heading, and then its steps.
+ * @param {string} file
+ */
+function sharedCases(file) {
+    const text = sharedLines(file).join('\n');
+    return text.split(/\n(?=case )/).map(lines => lines.split('\n'));
+}
+
+exports.sharedCases = sharedCases;
 exports.sharedLines = sharedLines;

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {HeldJob} = require('../src/worker/held-job.js');
 const {Ledger} = require('../src/worker/ledger.js');
-const {sharedLines} = require('../test-support/shared-cases.js');
+const {sharedCases} = require('../test-support/shared-cases.js');
 
 class Scenario {
     /** @type {{id: string, signal: AbortSignal}[]} */
@@ -123,9 +123,7 @@ function describe(job) {
 /** @param {unknown[]} words */
 const joined = words => words.join(' ') || 'none';
 
-const text = sharedLines('ledger.txt').join('\n');
-for (const lines of text.split(/\n(?=case )/)) {
-    const [name, ...steps] = lines.split('\n');
+for (const [name, ...steps] of sharedCases('ledger.txt')) {
     test(name, () => {
         const scenario = new Scenario();
         scenario.beginRead();

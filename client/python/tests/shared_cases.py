@@ -8,3 +8,13 @@ def lines(file: str) -> list[str]:
     found = [line for line in path.read_text().splitlines() if line and not line.startswith("#")]
     assert found, f"{path} is empty"
     return found
+
+
+def cases(file: str) -> list[list[str]]:
+    """Each case has its heading, and then its steps."""
+    found: list[list[str]] = []
+    for line in lines(file):
+        if line.startswith("case "):
+            found.append([])
+        found[-1].append(line)
+    return found

@@ -111,12 +111,7 @@ def joined(words: list[str]) -> str:
 
 class LedgerTest(unittest.TestCase):
     def test_transitions(self) -> None:
-        cases: list[list[str]] = []
-        for line in shared_cases.lines("ledger.txt"):
-            if line.startswith("case "):
-                cases.append([])
-            cases[-1].append(line)
-        for name, *steps in cases:
+        for name, *steps in shared_cases.cases("ledger.txt"):
             with self.subTest(name):
                 self.follow(steps)
 

@@ -39,7 +39,7 @@ class LeaderFinder {
     constructor(settings) {
         this.#settings = settings;
         this.cluster = new Cluster(settings.servers, settings.log);
-        this.watch = new LeaderWatch(settings, this.cluster, connection => this.#open(connection));
+        this.watch = new LeaderWatch(settings, this.cluster, connection => this.open(connection));
     }
 
     /**
@@ -60,7 +60,7 @@ class LeaderFinder {
             }
             const connection = new Connection(node, this.#settings, this.#greetingMs);
             try {
-                await this.#open(connection);
+                await this.open(connection);
                 if (connection.status.isLeader && !isClosed()) {
                     this.#greetingMs = GREETING_MS;
                     connection.onOverdue = () => this.watch.onOverdue(connection);
@@ -86,7 +86,7 @@ class LeaderFinder {
      * Throws unless a node of the cluster answers.
      * @param {Connection} connection
      */
-    async #open(connection) {
+    async open(connection) {
         const node = connection.address;
         try {
             await connection.open();

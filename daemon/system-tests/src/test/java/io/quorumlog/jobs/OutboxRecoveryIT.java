@@ -14,10 +14,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a restore or an operator's mistake, a relay continues safely, or stops and says why. */
 @Tag("slow")
+@Tag("core")
 final class OutboxRecoveryIT extends OutboxFixture {
     private String backup = "";
 
@@ -65,6 +67,29 @@ final class OutboxRecoveryIT extends OutboxFixture {
         assertJobs("mail", "repeated", "repeated", "new");
         assertJobs("sms", "held");
         assertEquals(List.of(), problems());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "1, 2", "2, 1", "2, 0"})
+    void gapAmongIntactReceiptsStopsTheRelay(final int before, final int after) {
+        insert("sms", "revived");
+        backUpDatabase();
+        writeReceipts(before);
+        jobs.declare("sms");
+        advanceSeconds(5);
+        drain();
+        final String missing = sql("SELECT position FROM quorumlog_outbox_position");
+        writeReceipts(after);
+        jobs.link.call("XDEL", receipts(), missing);
+        assertEquals(before + after, length(receipts()));
+
+        restoreDatabase();
+        relayOneByOne("new");
+        advanceSeconds(5);
+        drain();
+        assertJobs("sms", "revived");
+        assertContains("outbox resume", problems());
+        assertEquals(2, admin.status().waiting());
     }
 
     @ParameterizedTest

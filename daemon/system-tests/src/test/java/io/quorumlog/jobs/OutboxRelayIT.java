@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each committed row becomes one job, and a refused row holds up no other queue. */
 @Tag("slow")
+@Tag("core")
 final class OutboxRelayIT extends OutboxFixture {
     @Test
     void relayThatFreezesAfterAnyStatementDoublesNoJob() throws SQLException {
@@ -85,6 +86,21 @@ final class OutboxRelayIT extends OutboxFixture {
         drain();
         assertJobs("mail", "b", "c", "e");
         assertEquals(List.of(), problems());
+    }
+
+    @Test
+    void rowsOfAHeldStreamOutlastTheBatchThatTheyWereReadWith() {
+        insert("mail", "a");
+        insert("sms", "b", "c");
+        insert("mail", "d");
+        drain();
+        assertJobs("mail", "a", "d");
+        assertEquals(2, admin.status().waiting());
+
+        jobs.declare("sms");
+        advanceSeconds(5);
+        drain();
+        assertJobs("sms", "b", "c");
     }
 
     @Test

@@ -46,6 +46,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Each language sends one job directly, and then makes the same calls through the outbox. No refusal may end its transaction. */
 @Tag("slow")
+@Tag("core")
 final class OutboxSendersIT {
     private static final ProcessCluster CLUSTER = new ProcessCluster(1);
     private static final PGSimpleDataSource SOURCE = new PGSimpleDataSource();
