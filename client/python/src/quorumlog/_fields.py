@@ -16,6 +16,7 @@ Command = Sequence[Word]
 TIME = "job-at"
 KEY = "job-key"
 TYPE = "job-type"
+UNSET = "job-unset"
 
 
 def as_json(payload: object) -> dict[str, str]:

@@ -5,9 +5,10 @@ from collections.abc import Callable
 from typing import Any, Generic
 
 from ._connection.link import T
-from ._fields import TYPE, Fields, Value, as_json
+from ._fields import TYPE, UNSET, Fields, Value, as_json
 from ._job import Job
 from ._payloads import from_json, require_same, to_json
+from ._unset_fields import find_unset, restore_unset
 
 
 class JobType(Generic[T]):
@@ -16,6 +17,8 @@ class JobType(Generic[T]):
     A payload is a dataclass, a TypedDict, a pydantic 2 model or a JSON value. It may contain those, collections, enums,
     dates, times, UUIDs and decimals. For anything else, `encode` and `decode` convert it to a JSON value and back.
     `fields` computes further fields, such as the one for a queue's `order_by`.
+
+    Without `encode`, a pydantic model's unset fields stay unset. The field `job-unset` lists them.
     """
 
     def __init__(
@@ -33,6 +36,7 @@ class JobType(Generic[T]):
             raise ValueError(f"the job type {name!r} needs both encode and decode, or neither")
         self.name = name
         self._fields = fields
+        self._keeps_unset = encode is None
         self._encode = encode or self._encode_checked
         self._decode: Callable[[Any], T] = decode or (lambda value: from_json(payload_type, value))
 
@@ -42,6 +46,9 @@ class JobType(Generic[T]):
             own: dict[str, Value] = {TYPE: self.name, **as_json(self._encode(payload))}
         except (TypeError, ValueError) as error:
             raise ValueError(f"could not encode the payload of {self}: {error}") from error
+        unset = find_unset(payload) if self._keeps_unset else ()
+        if unset:
+            own[UNSET] = json.dumps(unset, separators=(",", ":"))
         extra = self._fields(payload)
         for name in own:
             if name in extra:
@@ -62,7 +69,10 @@ class JobType(Generic[T]):
         if "data" not in job.fields:
             raise ValueError(f"could not decode the payload of {self}: the field 'data' is missing")
         try:
-            return self._decode(job.json())
+            payload = self._decode(job.json())
+            if self._keeps_unset and UNSET in job.fields:
+                restore_unset(payload, json.loads(job.fields[UNSET]))
+            return payload
         except Exception as error:
             raise ValueError(f"could not decode the payload of {self}: {error}") from error
 

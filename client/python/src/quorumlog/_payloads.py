@@ -14,19 +14,19 @@ from typing import Any, Literal, TypeVar, Union, get_args, get_origin
 from uuid import UUID
 
 _COLLECTIONS = (list, tuple, set, frozenset)
-_PRIMITIVES = (str, int, float, bool, NoneType)
+PRIMITIVES = (str, int, float, bool, NoneType)
 _QUALIFIERS = ("Annotated", "Final", "NotRequired", "ReadOnly", "Required")
 
 
 def to_json(value: Any) -> Any:
     if isinstance(value, Enum):
         return to_json(value.value)
-    if isinstance(value, _PRIMITIVES):
+    if isinstance(value, PRIMITIVES):
         return value
-    if _is_pydantic(type(value)):
+    if is_pydantic(type(value)):
         return value.model_dump(mode="json", by_alias=True, round_trip=True)
     if dataclasses.is_dataclass(value):
-        return to_json(_members(value))
+        return to_json(dataclass_members(value))
     if isinstance(value, Mapping):
         return {to_json(key): to_json(item) for key, item in value.items()}
     if isinstance(value, set | frozenset):
@@ -51,7 +51,7 @@ def from_json(hint: Any, value: Any, path: str = "payload") -> Any:
         return _from_union(arguments, value, path)
     if kind is Literal:
         return _from_choices(arguments, value, path)
-    if kind in _PRIMITIVES:
+    if kind in PRIMITIVES:
         return _require(kind, value, path)
     if kind in (*_COLLECTIONS, Sequence):
         return _from_array(kind, arguments, _require(list, value, path), path)
@@ -59,7 +59,7 @@ def from_json(hint: Any, value: Any, path: str = "payload") -> Any:
         return _from_mapping(arguments, _require(dict, value, path), path)
     if kind in (datetime, date, time, UUID, Decimal):
         return _from_text(kind, str(value), path)
-    if _is_pydantic(kind):
+    if is_pydantic(kind):
         return kind.model_validate_json(json.dumps(value))
     if dataclasses.is_dataclass(kind):
         return _from_dataclass(kind, _require(dict, value, path), path)
@@ -74,8 +74,8 @@ def require_same(sent: Any, received: Any, path: str = "payload") -> None:
     """Compares member by member, because a class need not define equality."""
     is_same_class = type(sent) is type(received)
     if is_same_class and dataclasses.is_dataclass(sent):
-        require_same(_members(sent), _members(received), path)
-    elif is_same_class and _is_pydantic(type(sent)):
+        require_same(dataclass_members(sent), dataclass_members(received), path)
+    elif is_same_class and is_pydantic(type(sent)):
         require_same(dict(sent), dict(received), path)
     elif isinstance(sent, Mapping) and isinstance(received, Mapping) and sent.keys() == received.keys():
         for key in sent:
@@ -91,11 +91,11 @@ def require_same(sent: Any, received: Any, path: str = "payload") -> None:
         raise ValueError(f"{change}; correct its type hint, or give the job type encode and decode")
 
 
-def _is_pydantic(kind: object) -> bool:
+def is_pydantic(kind: object) -> bool:
     return hasattr(kind, "model_validate_json")
 
 
-def _members(instance: Any) -> dict[str, Any]:
+def dataclass_members(instance: Any) -> dict[str, Any]:
     return {field.name: getattr(instance, field.name) for field in dataclasses.fields(instance)}
 
 
