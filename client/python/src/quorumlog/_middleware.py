@@ -48,6 +48,9 @@ class Middleware:
         """
         call_next()
 
+    def _prepare_job_thread(self) -> None:
+        """Sets the context variables that all jobs of a worker's thread inherit."""
+
 
 class Chain:
     """A client's middleware, of which the first is outermost."""
@@ -59,6 +62,10 @@ class Chain:
                 raise TypeError(f"middleware must be an instance of a subclass of Middleware, not {each!r}")
             if inspect.iscoroutinefunction(each.send) or inspect.iscoroutinefunction(each.run):
                 raise TypeError(f"{type(each).__name__} has an async method; use def, which also wraps async handlers")
+
+    def prepare_thread(self) -> None:
+        for each in self._middleware:
+            each._prepare_job_thread()
 
     def send(self, queue: str, fields: Fields, action: Callable[[dict[str, bytes]], T]) -> T:
         """Applies the middleware, validates the fields, and passes them to the action."""

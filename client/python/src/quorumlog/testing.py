@@ -12,6 +12,7 @@ import os
 import threading
 from collections import defaultdict, deque
 from collections.abc import Sequence
+from contextvars import copy_context
 from datetime import datetime, timedelta, timezone
 from typing import Any, get_args
 
@@ -155,7 +156,7 @@ class FakeJobs(Jobs):
 
     def _run(self, job: Job, handler: Handler) -> None:
         try:
-            self._chain.run(job, handler)
+            copy_context().run(self._chain.run, job, handler)
             self._record(job._follow_ups.jobs)
         finally:
             job._has_ended = True

@@ -3,6 +3,7 @@ import sys
 import tempfile
 import threading
 import unittest
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import Any
 from unittest.mock import patch
@@ -10,12 +11,14 @@ from unittest.mock import patch
 import django
 from asgiref.sync import sync_to_async
 from django.conf import settings
+from django.core.cache import caches
 from django.core.management import CommandError, call_command
 from django.db import connections, transaction
 from django.tasks import TaskContext, TaskResult, default_task_backend, signals, task
 from django.tasks.exceptions import InvalidTask
 from django.test import override_settings
-from django.utils import timezone
+from django.utils import timezone, translation
+from scripted_link import ScriptedTest, until
 
 from quorumlog import Job, Jobs
 from quorumlog.django import DatabaseConnections
@@ -146,3 +149,31 @@ class ConnectionsTest(unittest.TestCase):
     def test_transaction_of_a_test_case_stays_open(self) -> None:
         with transaction.atomic():
             self.assertEqual(2, self.jobs.drain("mail", self.query))
+
+
+class ContextTest(ScriptedTest):
+    def results_of_two_jobs(self, action: Callable[[], object]) -> list[object]:
+        results: list[object] = []
+        self.connect(DatabaseConnections())
+        self.link.deliver("1-0")
+        self.link.deliver("2-0")
+        with self.worker().start(lambda job: results.append(action())):
+            until(lambda: len(self.outcomes) == 2)
+        return results
+
+    def test_language_and_time_zone_end_with_their_job(self) -> None:
+        def switch() -> object:
+            found = (translation.get_language(), timezone.get_current_timezone_name())
+            translation.activate("de")
+            timezone.activate("Asia/Tokyo")
+            return found
+
+        self.assertEqual([(settings.LANGUAGE_CODE, settings.TIME_ZONE)] * 2, self.results_of_two_jobs(switch))
+
+    def test_jobs_of_a_thread_share_its_database_and_cache_clients(self) -> None:
+        first, second = self.results_of_two_jobs(lambda: (connections["default"], caches["default"]))
+        self.assertEqual(first, second)
+
+    def test_wrong_cache_does_not_stop_other_jobs(self) -> None:
+        with override_settings(CACHES={"default": {"BACKEND": "missing.Cache"}}):
+            self.assertEqual([1, 1], self.results_of_two_jobs(lambda: 1))

@@ -6,7 +6,7 @@ import signal
 import threading
 import time
 from collections.abc import Callable, Sequence
-from contextvars import ContextVar
+from contextvars import ContextVar, copy_context
 from functools import partial
 from queue import SimpleQueue
 from typing import Literal
@@ -196,8 +196,9 @@ class Worker:
 
     def _serve(self, handler: Callable[[Job], object]) -> None:
         _runs_handlers.set(True)
+        self._chain.prepare_thread()
         for run in iter(self._runs.get, None):
-            refusal = run.run(handler)
+            refusal = copy_context().run(run.run, handler)
             if refusal is not None:
                 self._deferred_runs.on_refused(run, refusal)
         self._runs.put(None)

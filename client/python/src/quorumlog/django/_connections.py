@@ -1,9 +1,10 @@
 """Treats a job's database connections as Django treats those of a request."""
 
 from collections.abc import AsyncIterator, Callable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 
 from asgiref.sync import ThreadSensitiveContext, sync_to_async
+from django.core.cache import caches
 from django.db import connections
 
 from .._job import Job
@@ -25,6 +26,11 @@ class DatabaseConnections(Middleware):
         finally:
             for connection in managed:
                 connection.close_if_unusable_or_obsolete()
+
+    def _prepare_job_thread(self) -> None:
+        """Django keeps its cache clients in a context variable, so each job would otherwise connect again."""
+        with suppress(Exception):  # A wrong setting fails only the jobs that use that cache.
+            caches.all()
 
 
 @asynccontextmanager
