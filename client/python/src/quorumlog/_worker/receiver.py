@@ -11,6 +11,7 @@ from .fetcher import Fetcher
 from .ledger import Ledger
 from .outages import Outages
 from .policies import Policies
+from .reasons import describe
 from .renewer import Renewer
 from .reporter import Reporter
 from .watchdog import Watchdog
@@ -81,7 +82,7 @@ class Receiver:
             self.outages.on_failure(error)
         elif self.failure is None and not self.ended.is_set():
             self.failure = error
-            log.error("%s has failed", self, exc_info=error)
+            log.error("%s has failed: %s", self, describe(error), exc_info=error)
             self.ledger.close()
 
     def finish(self, deadline: float) -> None:

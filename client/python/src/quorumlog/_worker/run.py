@@ -50,8 +50,8 @@ class JobRun:
             else:
                 self._outcome = "done"
                 self._report = COMPLETE
-        except BaseException:
-            log.warning("could not process the result of %s", self.job, exc_info=True)
+        except BaseException as error:
+            log.warning("could not process the result of %s: %s", self.job, describe(error), exc_info=True)
         finally:
             if refusal is None:
                 self.end()
@@ -76,8 +76,8 @@ class JobRun:
             if self._cancellation:
                 log.warning("the canceled handler of %s has ended, and the job %s", self.job, _FATES[self._outcome])
             self._listener(JobResult(self.job, self._outcome, self._duration, self._error))
-        except BaseException:
-            log.warning("could not process the result of %s", self.job, exc_info=True)
+        except BaseException as error:
+            log.warning("could not process the result of %s: %s", self.job, describe(error), exc_info=True)
         finally:
             self._receiver.ledger.end_run(self._held, self._report)
 
@@ -85,7 +85,7 @@ class JobRun:
         self._error = error
         self._outcome, self._report = _failure(error, cancellation)
         if self._outcome in ("failed", "rejected"):
-            log.warning("%s has failed", self.job, exc_info=error)
+            log.warning("%s has failed: %s", self.job, describe(error), exc_info=error)
 
     def _finish_with_follow_ups(self) -> JobsError | None:
         """Retries through an outage. If the cluster works, but the follow-ups must wait, it returns the refusal."""
