@@ -1,11 +1,15 @@
-"""Which CAs a client trusts. It needs the program openssl."""
+"""Which CAs a client trusts, and what its errors show. It needs the program openssl."""
 
+import base64
 import contextlib
 import os
 import ssl
 import subprocess
 import tempfile
+import traceback
 import unittest
+from pathlib import Path
+from typing import Any
 from unittest.mock import patch
 
 from quorumlog._connection.tls import Tls
@@ -47,3 +51,26 @@ class TlsTest(unittest.TestCase):
         with patch.dict(os.environ, SSL_CERT_FILE=f"{self.directory}/ca.crt"):
             self.assertEqual("TLSv1.3", self.shake_hands(None))
             self.assertRaises(ssl.SSLCertVerificationError, self.shake_hands, "other.crt")
+
+    def test_no_error_shows_a_key_that_is_given_as_a_path(self) -> None:
+        cert = f"{self.directory}/node.crt"
+        pem = Path(self.directory, "node.key").read_text()
+        body = "".join(pem.splitlines()[1:-1])
+        encoded = base64.b64encode(pem.encode()).decode()
+        keys: list[Any] = [pem.replace("\n", separator) for separator in ("\n", "", " ", "\\n")]
+        keys += [body, body[:64], encoded, pem.encode(), Path(pem), f"certs/{pem}.key"]
+        for key in keys:
+            for files in ((key, None, None), (None, key, None), (None, cert, key), (cert, None, key)):
+                with self.assertRaises((OSError, ValueError)) as caught:
+                    Tls(*files)
+                shown = "".join(traceback.format_exception(caught.exception))
+                self.assertNotIn(body[:16], shown)
+                self.assertNotIn(encoded[:16], shown)
+                self.assertRegex(shown, "tls_(ca|cert|key) ")
+
+    def test_a_missing_file_is_named_and_an_existing_one_may_have_any_name(self) -> None:
+        name = "A" * 64
+        for path in (f"{self.directory}/{name}.crt", "secrets/ca"):
+            self.assertRaisesRegex(FileNotFoundError, path, Tls, path, None, None)
+        Path(self.directory, "ca.crt").rename(Path(self.directory, name))
+        self.assertEqual("TLSv1.3", self.shake_hands(name))

@@ -3,12 +3,35 @@
 'use strict';
 
 const {createPrivateKey, X509Certificate} = require('node:crypto');
-const {readFileSync} = require('node:fs');
+const {existsSync, readFileSync} = require('node:fs');
 const {resolve} = require('node:path');
 const {createSecureContext} = require('node:tls');
 
 /** For this long after a change, the files may be valid and yet incomplete, such as a chain without its end. */
 const RENEWAL_MS = 30_000;
+/** This is the length of 256 bits in Base64. */
+const SHORTEST_KEY = 43;
+
+/**
+ * Other messages name their file, so they must not get a key in any encoding.
+ * @param {string} option
+ * @param {unknown} value
+ */
+function toPath(option, value) {
+    if (!value) {
+        return undefined;
+    }
+    if (typeof value !== 'string') {
+        throw new TypeError(`${option} must be a string with the path of a PEM file`);
+    }
+    const hasExtension = /\.\w{1,8}$/.test(value);
+    const mayBeKey = value.includes('-----') || (value.length >= SHORTEST_KEY && !hasExtension);
+    if (mayBeKey && !existsSync(value)) {
+        const problem = `${option} names no accessible file, and is not shown because it may be a key`;
+        throw Object.assign(new Error(`${problem}; give the path of a PEM file`), {code: 'ENOENT'});
+    }
+    return resolve(value);
+}
 
 /** @param {string | undefined} path */
 function contents(path) {
@@ -63,7 +86,8 @@ class Tls {
 
     /** @param {(string | undefined)[]} paths the CA, the certificate and the key @param {Pick<Console, 'warn'>} log */
     constructor(paths, log) {
-        this.#paths = paths.map(path => path && resolve(path));
+        const [ca, cert, key] = paths;
+        this.#paths = [toPath('tlsCa', ca), toPath('tlsCert', cert), cert && toPath('tlsKey', key)];
         this.#log = log;
         this.#seen = this.#paths.map(contents).join();
         this.#context = this.#load();

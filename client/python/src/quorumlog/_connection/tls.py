@@ -1,14 +1,27 @@
 """Checks the TLS files, and loads them again when they are renewed."""
 
+import errno
 import logging
 import math
 import os
+import re
 import ssl
 import time
 from pathlib import Path
 
 # For so many seconds after a change, the files may be valid and yet incomplete, such as a chain without its end.
 _RENEWAL = 30
+_SHORTEST_KEY = 43  # This is the length of 256 bits in Base64.
+
+
+def _refuse_key(option: str, value: str) -> None:
+    """Other messages name their file, so they must not get a key in any encoding. It also accepts a Path or bytes."""
+    text = os.fsdecode(value)
+    has_extension = re.search(r"\.\w{1,8}$", text)
+    may_be_key = "-----" in text or (len(text) >= _SHORTEST_KEY and not has_extension)
+    if may_be_key and not os.path.exists(text):
+        problem = f"{option} names no accessible file, and is not shown because it may be a key"
+        raise FileNotFoundError(errno.ENOENT, f"{problem}; give the path of a PEM file")
 
 
 def _contents(path: str | None) -> bytes | None:
@@ -30,7 +43,9 @@ class Tls:
 
     def __init__(self, ca: str | None, cert: str | None, key: str | None) -> None:
         if key and not cert:
-            raise ValueError(f"tls_key={key} needs a tls_cert")
+            raise ValueError("tls_key needs a tls_cert")
+        for option, value in (("tls_ca", ca), ("tls_cert", cert), ("tls_key", key)):
+            _refuse_key(option, value or "")
         # A daemon may change its directory.
         self._paths = [os.path.abspath(path) if path else None for path in (ca, cert, key)]
         self._seen = [_contents(path) for path in self._paths]
