@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import {ErrorKind} from '../api.js' */
+const {shareAcrossCopies} = require('./copies.js');
 const {millis} = require('./fields.js');
 
 const ABORTED = 'EXECABORT Transaction discarded because of: ';
@@ -76,6 +77,10 @@ class Postpone extends Error {
 class Reject extends Error {
     name = 'Reject';
 }
+
+shareAcrossCopies(Retry, 'Retry');
+shareAcrossCopies(Postpone, 'Postpone');
+shareAcrossCopies(Reject, 'Reject');
 
 /** @param {string} message */
 const codeOf = message => message.replace(ABORTED, '').split(' ', 1)[0];

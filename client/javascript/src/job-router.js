@@ -3,7 +3,8 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {unhandledJobs} = require('./job.js');
+const {shareAcrossCopies} = require('./copies.js');
+const {markUnhandled} = require('./job.js');
 const {JobType} = require('./job-type.js');
 
 /** @param {unknown} handler */
@@ -47,7 +48,7 @@ class JobRouter {
     handle = async job => {
         const handler = this.#byType.get(job.type) ?? this.#fallback;
         if (!handler) {
-            unhandledJobs.add(job);
+            markUnhandled(job);
             const subject = job.type === undefined ? 'jobs without a type' : `the job type '${job.type}'`;
             throw new Error(`this worker has no handler for ${subject}`);
         }
@@ -66,6 +67,8 @@ function asFunction(handler) {
     refuseGenerator(handler);
     return handler;
 }
+
+shareAcrossCopies(JobRouter, 'JobRouter');
 
 exports.asFunction = asFunction;
 exports.JobRouter = JobRouter;

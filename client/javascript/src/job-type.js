@@ -3,8 +3,9 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
+const {shareAcrossCopies} = require('./copies.js');
 const {checkOptions, required, TYPE} = require('./fields.js');
-const {unhandledJobs} = require('./job.js');
+const {markUnhandled} = require('./job.js');
 
 const JSON_KINDS = ['Object', 'Array', 'String', 'Number', 'Boolean', 'Null', 'Undefined'];
 
@@ -79,16 +80,18 @@ class JobType {
     /** @param {api.Job} job @returns {T} */
     payload(job) {
         if (job.type !== undefined && job.type !== this.name) {
-            unhandledJobs.add(job);
+            markUnhandled(job);
             throw new TypeError(`${job} has the type '${job.type}', and not '${this.name}'`);
         }
         try {
             return this.#parse ? this.#parse(job.json()) : job.json();
         } catch (cause) {
-            unhandledJobs.add(job);
+            markUnhandled(job);
             throw new TypeError(`the payload of ${job} does not fit the job type '${this.name}'`, {cause});
         }
     }
 }
+
+shareAcrossCopies(JobType, 'JobType');
 
 exports.JobType = JobType;

@@ -6,8 +6,14 @@
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {FollowUps} = require('./worker/follow-ups.js');
 
-/** The jobs whose type has no handler, or whose payload could not be decoded. @type {WeakSet<api.Job>} */
-const unhandledJobs = new WeakSet();
+/** Marks a job whose type has no handler, or whose payload could not be decoded, for all copies of the package. */
+const UNHANDLED = Symbol.for('quorumlog.unhandled');
+
+/** @param {api.Job} job */
+const markUnhandled = job => Reflect.defineProperty(job, UNHANDLED, {value: true});
+
+/** @param {api.Job} job */
+const isUnhandled = job => UNHANDLED in job;
 
 /** What a job shares with its worker. */
 class HandlerContext {
@@ -67,7 +73,12 @@ class Job {
     }
 
     json() {
-        return JSON.parse(this.text('data'));
+        try {
+            return JSON.parse(this.text('data'));
+        } catch (error) {
+            markUnhandled(this);
+            throw error;
+        }
     }
 
     /** @param {string} queue @param {api.Fields} fields @param {{delay?: number}} options */
@@ -89,5 +100,6 @@ class Job {
 }
 
 exports.HandlerContext = HandlerContext;
+exports.isUnhandled = isUnhandled;
 exports.Job = Job;
-exports.unhandledJobs = unhandledJobs;
+exports.markUnhandled = markUnhandled;

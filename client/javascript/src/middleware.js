@@ -6,7 +6,7 @@
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
-const {unhandledJobs} = require('./job.js');
+const {isUnhandled} = require('./job.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {
@@ -84,7 +84,7 @@ class MiddlewareChain {
             const invocation = new Invocation(this.#runners, job, async () => handler(job), {mustAwait: true});
             await invocation.run();
             // A job whose handler was canceled or never reached is not done just because the error was caught.
-            if (job.signal.aborted || unhandledJobs.has(job)) {
+            if (job.signal.aborted || isUnhandled(job)) {
                 await invocation.result;
             }
         };

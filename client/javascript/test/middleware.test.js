@@ -122,6 +122,7 @@ const UNFINISHED = [
     ['Reject', () => Promise.reject(new Reject('no')), /^XNACK.* FATAL/],
     ['a missing handler', new JobRouter().handle, /FAIL .*no handler/],
     ['an undecodable payload', job => new JobType('welcome').payload(job), /FAIL .*does not fit/],
+    ['a payload that json() cannot read', job => job.json(), /FAIL .*no field 'data'/],
 ];
 for (const [name, handler, report] of UNFINISHED) {
     test(`${name} keeps its effect inside middleware that catches errors`, async t => {

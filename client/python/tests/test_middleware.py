@@ -151,7 +151,7 @@ class MiddlewareTest(ScriptedTest):
         self.assertEqual(["postponed"], self.outcomes)
 
     def test_job_that_reaches_no_handler_fails_even_if_that_is_swallowed(self) -> None:
-        for handler in (JobRouter(), JobType("number", int).payload):
+        for handler in (JobRouter(), JobType("number", int).payload, Job.json):
             self.connect(Around(swallow))
             self.reports_of(handler)
             self.assertEqual(["failed"], self.outcomes)

@@ -72,7 +72,11 @@ class Job:
 
     def json(self) -> Any:
         """Returns the payload of `as_json`."""
-        return json.loads(self.fields["data"])
+        try:
+            return json.loads(self.fields["data"])
+        except Exception:
+            self._is_unhandled = True
+            raise
 
     @property
     def type(self) -> str | None:

@@ -1,0 +1,21 @@
+// Lets the copies of this package in one process, as in a monorepo, recognize each other's objects.
+
+'use strict';
+
+/**
+ * Makes `instanceof` accept the instances of the same class in another copy. A subclass keeps the usual check.
+ * @param {Function} type
+ * @param {string} name which a minifier does not change
+ */
+function shareAcrossCopies(type, name) {
+    const brand = Symbol.for(`quorumlog.${name}`);
+    Object.defineProperty(type.prototype, brand, {value: true});
+    Object.defineProperty(type, Symbol.hasInstance, {
+        /** @this {Function} @param {unknown} value */
+        value(value) {
+            return this === type ? brand in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+        },
+    });
+}
+
+exports.shareAcrossCopies = shareAcrossCopies;
