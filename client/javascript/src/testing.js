@@ -126,10 +126,12 @@ class TestJobs {
         this.#backend.runningAt = readyAt;
         const context = new HandlerContext(this.#middleware);
         try {
-            await handler(new Job(queue, id, stored, async () => 1, context));
+            const job = new Job(queue, id, stored, async () => 1, context);
+            // After a direct call, a store that the handler enters would apply to the test and to the next job.
+            await Promise.resolve(job).then(handler);
             context.hasEnded = true;
             await context.followUps.awaitMiddleware();
-            context.followUps.jobs.forEach(job => this.#backend.record(job));
+            context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
         } finally {
             context.hasEnded = true;
             this.#backend.runningAt = 0;
