@@ -76,7 +76,7 @@ export interface ConnectionOptions {
     tlsKey?: string;
     /** For how long a call is retried during an outage, by default 30 seconds. Workers wait indefinitely. */
     timeout?: number;
-    /** The default is the console. */
+    /** It gets a failure's reason in the message, and the error. By default, messages and stacks go to the console. */
     logger?: Record<'info' | 'warn' | 'error', (message: string, error?: unknown) => void>;
     /** The first one is outermost. */
     middleware?: readonly Middleware[];
@@ -176,8 +176,8 @@ export class Jobs {
     worker(queues: Queue | readonly Queue[], options?: WorkerOptions): Worker;
     /**
      * Closes its workers, waits for the sends in flight, and closes its connections. It resolves at most five seconds
-     * after the workers' longest grace period, or after the default one if it has no worker. In a handler, it does not
-     * wait.
+     * after the workers' longest grace period, or after the default one if it has no worker. In a handler, it waits only
+     * for the sends, and for the jobs whose handlers are not closing too.
      */
     close(): Promise<void>;
 }
@@ -297,7 +297,8 @@ export interface Worker {
     run(handler: Handler | JobRouter): Promise<void>;
     /**
      * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back
-     * those that stop. It resolves at most five seconds later, even in an outage. In a handler, it does not wait.
+     * those that stop. It resolves at most five seconds later, even in an outage. In a handler, or in a hook of the
+     * process that a handler has triggered, it waits only for the jobs whose handlers are not closing too.
      */
     close(): Promise<void>;
 }

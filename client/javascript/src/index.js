@@ -8,7 +8,7 @@ const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
 const {asJson} = require('./fields.js');
 const {Job} = require('./job.js');
 const {JobRouter} = require('./job-router.js');
-const {isInHandler} = require('./worker/job-run.js');
+const {callingRun} = require('./worker/job-run.js');
 const {JobType} = require('./job-type.js');
 const {Link} = require('./connection/link.js');
 const {MiddlewareChain} = require('./middleware.js');
@@ -18,7 +18,7 @@ const {checkNames, checkQueueOptions} = require('./queues/queue-options.js');
 const {readSettings} = require('./connection/settings.js');
 const {Setup} = require('./queues/setup.js');
 const {TestJobs} = require('./testing.js');
-const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, Worker} = require('./worker/worker.js');
+const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, HANDLERS_END_MS, Worker} = require('./worker/worker.js');
 
 /** @implements {api.Jobs} */
 class Jobs {
@@ -77,17 +77,23 @@ class Jobs {
     }
 
     async close() {
-        const closed = this.#closeInOrder();
-        if (!isInHandler()) {
-            await closed;
-        }
-    }
-
-    async #closeInOrder() {
         const workers = [...this.#workers];
         const gracePeriods = workers.map(worker => worker.gracePeriod);
         const gracePeriod = workers.length > 0 ? Math.max(...gracePeriods) : DEFAULT_GRACE_MS;
-        const deadline = performance.now() + gracePeriod + CLOSING_END_MS;
+        const graceEnd = performance.now() + gracePeriod;
+        const run = callingRun();
+        const closed = this.#closeInOrder(workers, graceEnd + CLOSING_END_MS);
+        await (run ? run.whileClosing(this.#awaitOtherWork(workers, graceEnd + HANDLERS_END_MS)) : closed);
+    }
+
+    /** @param {Worker[]} workers @param {number} deadline */
+    async #awaitOtherWork(workers, deadline) {
+        await Promise.all(workers.map(worker => worker.awaitOtherJobs()));
+        await this.#producer.calls.wait(deadline - performance.now());
+    }
+
+    /** @param {Worker[]} workers @param {number} deadline */
+    async #closeInOrder(workers, deadline) {
         await Promise.all(workers.map(worker => worker.stop()));
         await this.#producer.calls.wait(deadline - performance.now());
         this.#link.close();

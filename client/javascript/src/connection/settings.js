@@ -3,6 +3,7 @@
 'use strict';
 
 const {checkOptions, millis} = require('../fields.js');
+const {Log} = require('../log.js');
 const {Tls} = require('./tls.js');
 
 /** @typedef {ReturnType<typeof readSettings>} Settings */
@@ -53,7 +54,7 @@ function readSettings(options) {
         options.tlsCa ||
         options.tlsCert ||
         ((tlsCa || tlsCert) && variable('TLS') !== 'no');
-    const log = options.logger ?? console;
+    const log = new Log(options.logger);
     const tls = hasTls ? new Tls([tlsCa, tlsCert, tlsKey], log) : undefined;
     return {servers: texts.map(address), user, password, tls, timeout: millis(options.timeout ?? 30_000), log};
 }

@@ -42,6 +42,10 @@ class HeldJob {
     report = FAIL;
     /** The consumer name under which the run has ended. */
     reportsAs = '';
+    /** How many of its handler's calls of `close` are waiting. */
+    pendingCloses = 0;
+    /** What the latest of those calls waits for, or has waited for. @type {Promise<void> | undefined} */
+    latestClose;
 
     /** @param {string} queue @param {string} id @param {Record<string, Buffer>} fields @param {string} consumer */
     constructor(queue, id, fields, consumer) {
@@ -54,6 +58,10 @@ class HeldJob {
 
     get isInHandler() {
         return this.state === 'running' || this.state === 'canceled' || this.state === 'hung';
+    }
+
+    get isHandlerClosing() {
+        return this.isInHandler && this.pendingCloses > 0;
     }
 
     /** Whether its run has started and not ended. */

@@ -12,10 +12,14 @@ const {backOff} = require('../connection/link.js');
 const {failure} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
-/** @type {AsyncLocalStorage<HandlerContext>} */
+/** @type {AsyncLocalStorage<JobRun>} */
 const currentHandler = new AsyncLocalStorage();
 
-const isInHandler = () => currentHandler.getStore()?.hasEnded === false;
+/** Returns the run whose handler is calling. A hook of the process counts as the handler that has triggered it. */
+function callingRun() {
+    const run = currentHandler.getStore();
+    return run?.context.hasEnded ? undefined : run;
+}
 
 const FATES = {
     done: 'counts as done',
@@ -66,7 +70,7 @@ class JobRun {
         /** @type {Ending} */
         let ending = {outcome: 'done', report: COMPLETE};
         try {
-            await currentHandler.run(this.context, handler, this.job);
+            await currentHandler.run(this, handler, this.job);
             if (this.context.followUps.usesMiddleware) {
                 this.context.hasEnded = true;
                 await this.context.followUps.awaitMiddleware();
@@ -83,6 +87,18 @@ class JobRun {
         } else {
             this.end(ending);
         }
+    }
+
+    /**
+     * Marks the handler as closing while it waits, so that neither it nor another closing handler waits for it.
+     * @param {Promise<void>} others
+     */
+    async whileClosing(others) {
+        this.#held.latestClose = others;
+        this.#held.pendingCloses++;
+        this.#receiver.ledger.changed.notify();
+        await others;
+        this.#held.pendingCloses--;
     }
 
     /**
@@ -178,7 +194,7 @@ class JobRun {
         const {log} = this.#receiver;
         try {
             if (outcome === 'failed' || outcome === 'rejected') {
-                log.warn(`${this.#held} has failed`, error);
+                log.failure('warn', `${this.#held} has failed`, error);
             }
             if (this.#held.cancellation) {
                 log.warn(`the canceled handler of ${this.#held} has ended, and the job ${FATES[outcome]}`);
@@ -187,10 +203,10 @@ class JobRun {
                 await this.#listener({job: this.job, outcome, duration: this.#duration, error});
             }
         } catch (thrown) {
-            log.warn(`could not process the result of ${this.#held}`, thrown);
+            log.failure('warn', `could not process the result of ${this.#held}`, thrown);
         }
     }
 }
 
-exports.isInHandler = isInHandler;
+exports.callingRun = callingRun;
 exports.JobRun = JobRun;

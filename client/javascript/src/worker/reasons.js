@@ -1,4 +1,4 @@
-// Turns what a handler has thrown into the reason that an operator sees.
+// Turns what a handler has thrown into the reason and the stacks that an operator sees.
 
 'use strict';
 
@@ -13,10 +13,66 @@ const WRAPPER_CHARS = 200;
 const MAX_CAUSES = 20;
 const CAUSED_BY = '; caused by ';
 
+/**
+ * Also recognizes an error from outside Jest's sandbox.
+ * @param {unknown} value
+ * @returns {value is Error}
+ */
+const isError = value => value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+
 /** @param {unknown} error */
 function reasonOf(error) {
-    const chosen = (error instanceof Reject || error instanceof Retry) && messageOf(error);
-    return (chosen || (error instanceof Error ? withRootCause(error) : inspect(error))).slice(0, MAX_BYTES);
+    try {
+        const chosen = (error instanceof Reject || error instanceof Retry) && messageOf(error);
+        return (chosen || (isError(error) ? withRootCause(error) : describeValue(error))).slice(0, MAX_BYTES);
+    } catch {
+        return 'an unreadable value';
+    }
+}
+
+/**
+ * An object's other properties may have secrets, such as the headers of a request.
+ * @param {any} value
+ */
+function describeValue(value) {
+    return Object(value) === value ? messageOf(value) || 'an object without a message' : inspect(value);
+}
+
+/**
+ * Returns the stacks of an error and of its causes, and nothing for any other value.
+ * @param {unknown} error
+ */
+function stacksOf(error) {
+    const texts = [];
+    try {
+        /** The loop also visits the causes that it adds. @type {Set<unknown>} */
+        const found = new Set(isError(error) ? [error] : []);
+        for (const each of found) {
+            texts.push(isError(each) ? stackOf(each) : describeValue(each));
+            if (texts.length > MAX_CAUSES) {
+                break;
+            }
+            causesOf(each).forEach(cause => found.add(cause));
+        }
+    } catch {
+        // A getter has thrown, and the stacks before it are still useful.
+    }
+    return texts.join('\nCaused by: ');
+}
+
+/** @param {unknown} error */
+function causesOf(error) {
+    const members = error instanceof AggregateError ? error.errors : [];
+    return isError(error) && error.cause ? [error.cause, ...members] : members;
+}
+
+/**
+ * A stack lacks a message that was set later.
+ * @param {Error} error
+ */
+function stackOf(error) {
+    const stack = String(error.stack ?? summary(error));
+    return stack.includes(messageOf(error)) ? stack : `${summary(error)}\n${stack}`;
 }
 
 /** @param {Error} error */
@@ -32,7 +88,7 @@ function withRootCause(error) {
 function rootCause(error, depth = 0) {
     try {
         const cause = error.cause ?? (error instanceof AggregateError && error.errors[0]);
-        return cause instanceof Error && depth < MAX_CAUSES ? rootCause(cause, depth + 1) : error;
+        return isError(cause) && depth < MAX_CAUSES ? rootCause(cause, depth + 1) : error;
     } catch {
         return error;
     }
@@ -44,11 +100,12 @@ const summary = error => [error.name, messageOf(error)].filter(Boolean).join(': 
 /** @param {Error} error */
 function messageOf(error) {
     try {
-        const message = error.message ?? '';
-        return (typeof message === 'string' ? message : inspect(message)).slice(0, MAX_BYTES);
+        const message = isError(error.message) ? String(error.message) : (error.message ?? '');
+        return (typeof message === 'string' ? message : inspect(message, {depth: 0})).slice(0, MAX_BYTES);
     } catch {
         return '';
     }
 }
 
 exports.reasonOf = reasonOf;
+exports.stacksOf = stacksOf;

@@ -95,6 +95,11 @@ class Receiver {
         }
     }
 
+    /** Whether the last read has ended, and all reports are confirmed. */
+    get isIdle() {
+        return !this.#isReading && !this.ledger.has('reporting');
+    }
+
     #answers() {
         return this.link.answers + this.#reads.answers;
     }
@@ -105,8 +110,7 @@ class Receiver {
      */
     async finish(deadline) {
         const {changed} = this.ledger;
-        const isIdle = () => !this.#isReading && !this.ledger.has('reporting');
-        const areConfirmed = await changed.wait(isIdle, deadline - DELETION_MS - performance.now());
+        const areConfirmed = await changed.wait(() => this.isIdle, deadline - DELETION_MS - performance.now());
         if (!areConfirmed) {
             this.log.warn(`${this.name} closes without an answer from the cluster, so its last jobs may run again`);
         } else if (this.policies.areKnown) {

@@ -6,7 +6,7 @@
 const {JobsError, kindOf} = require('../errors.js');
 const {checkOptions, millis, refuseExtra} = require('../fields.js');
 const {asFunction} = require('../job-router.js');
-const {isInHandler, JobRun} = require('./job-run.js');
+const {callingRun, JobRun} = require('./job-run.js');
 const {Ledger} = require('./ledger.js');
 const {Policies} = require('./policies.js');
 const {Queue} = require('../queues/queue.js');
@@ -23,6 +23,8 @@ const {Receiver} = require('./receiver.js');
 // When the steps of closing end, after the grace period.
 const HANDLERS_END_MS = 2000;
 const CLOSING_END_MS = 4500;
+/** A handler whose `close` has resolved late gets this long to end, and the receiver as long to finish. */
+const LAST_STEP_MS = 1250;
 
 const DEFAULT_GRACE_MS = 20_000;
 
@@ -67,6 +69,7 @@ class Worker {
     #handler;
     /** @type {Error | undefined} */
     #failure;
+    #graceEnd = Infinity;
     #options;
     #client;
     /** @type {Ledger} */
@@ -145,9 +148,16 @@ class Worker {
 
     async close() {
         void this.stop();
-        if (!isInHandler()) {
-            await this.ended;
-        }
+        const run = callingRun();
+        await (run ? run.whileClosing(this.awaitOtherJobs()) : this.ended);
+    }
+
+    /** After `stop`, waits until all jobs are reported, except those whose handler is closing. */
+    async awaitOtherJobs() {
+        const ledger = this.#ledger;
+        const others = () => ledger.select(job => this.#holdsUpClosing(job) && !job.isHandlerClosing);
+        const haveEnded = () => this.#receiver.isIdle && others().length === 0;
+        await ledger.changed.wait(haveEnded, this.#graceEnd + HANDLERS_END_MS - performance.now());
     }
 
     stop() {
@@ -170,7 +180,7 @@ class Worker {
     #fail(error) {
         if (!this.#failure) {
             this.#failure = error;
-            this.#receiver.log.error(`${this.#receiver.name} has failed`, error);
+            this.#receiver.log.failure('error', `${this.#receiver.name} has failed`, error);
             void this.stop();
         }
     }
@@ -186,18 +196,27 @@ class Worker {
     async #drain() {
         const ledger = this.#ledger;
         const {gracePeriod} = this.#options;
-        const graceEnd = performance.now() + gracePeriod;
+        this.#graceEnd = performance.now() + gracePeriod;
         const isIdle = () => ledger.select(job => this.#holdsUpClosing(job)).length === 0;
         await ledger.changed.wait(isIdle, gracePeriod);
         ledger.cancelAll();
-        await ledger.changed.wait(isIdle, graceEnd + HANDLERS_END_MS - performance.now());
-        await this.#receiver.finish(graceEnd + CLOSING_END_MS);
+        await ledger.changed.wait(isIdle, this.#graceEnd + HANDLERS_END_MS - performance.now());
+        await this.#awaitClosingHandlers();
+        await this.#receiver.finish(Math.max(this.#graceEnd + CLOSING_END_MS, performance.now() + LAST_STEP_MS));
         this.#end.resolve();
+    }
+
+    /** A handler must not lose its job because its `close` has waited for others, perhaps those of another worker. */
+    async #awaitClosingHandlers() {
+        const jobs = this.#ledger.select(job => job.isActive && job.latestClose !== undefined);
+        await Promise.all(jobs.map(job => job.latestClose));
+        await this.#ledger.changed.wait(() => jobs.every(job => !job.isActive), LAST_STEP_MS);
     }
 }
 
 exports.checkedQueues = checkedQueues;
 exports.CLOSING_END_MS = CLOSING_END_MS;
 exports.DEFAULT_GRACE_MS = DEFAULT_GRACE_MS;
+exports.HANDLERS_END_MS = HANDLERS_END_MS;
 exports.withDefaults = withDefaults;
 exports.Worker = Worker;

@@ -1,0 +1,72 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {format} = require('node:util');
+const {runInNewContext} = require('node:vm');
+const {Jobs, JobsError} = require('../src/index.js');
+const {REPORTS, scripted} = require('../test-support/scripted-link.js');
+
+const REQUEST = {authorization: 'Bearer secret'};
+
+/**
+ * Fails one job, and returns its report and the arguments of its warning.
+ * @param {import('node:test').TestContext} t
+ * @param {unknown} error
+ */
+async function fail(t, error, {hasLogger = false} = {}) {
+    const {link} = scripted(t);
+    const warn = t.mock.method(console, 'warn', () => {});
+    const jobs = new Jobs({servers: '127.0.0.1:1', logger: hasLogger ? {info: warn, warn, error: warn} : undefined});
+    t.after(() => jobs.close());
+    link.deliver('1-0');
+    await jobs.worker(jobs.queue('mail')).start(() => Promise.reject(error));
+    const report = await link.waitFor(REPORTS);
+    return {report, warning: warn.mock.calls[0].arguments};
+}
+
+const refused = Object.assign(new Error('refused'), REQUEST);
+const cycle = Object.assign(new Error('loop'), REQUEST);
+cycle.cause = cycle;
+
+/** @type {[string, unknown, RegExp][]} */
+const THROWN = [
+    ['an error', refused, /failed: Error: refused\n.*logging.test.js/s],
+    ['a cause', new Error('outer', {cause: refused}), /\nCaused by: Error: refused\n +at /],
+    ['an AggregateError', new AggregateError([new Error('first'), refused]), /\nCaused by: Error: refused/],
+    ['a cycle', cycle, /failed: Error: loop/],
+    ['an object', {message: 'refused', stack: 'secret', ...REQUEST}, /failed: refused$/],
+    ['an object as a cause', new Error('outer', {cause: {message: 'inner', ...REQUEST}}), /\nCaused by: inner$/],
+    ['an object without a message', [REQUEST], /failed: an object without a message$/],
+    ['an error as a message', {message: refused}, /failed: Error: refused$/],
+    ["another realm's error", Object.assign(runInNewContext('new Error("far")'), REQUEST), /failed: Error: far\n/],
+    ['an unreadable object', new Proxy(REQUEST, {get: () => assert.fail()}), /failed: an unreadable value$/],
+    ['undefined', undefined, /failed: undefined$/],
+];
+for (const [name, error, expected] of THROWN) {
+    test(`the console and the report get the reason and no other property of ${name}`, async t => {
+        const {report, warning} = await fail(t, error);
+        assert.doesNotMatch(report + format(...warning), /secret/);
+        assert.match(format(...warning), expected);
+    });
+}
+
+test('a custom logger gets the reason and the error', async t => {
+    const {warning} = await fail(t, refused, {hasLogger: true});
+    assert.equal(warning[0], "job 1-0 of 'mail' has failed: Error: refused");
+    assert.equal(warning[1], refused);
+});
+
+test('a reason has no placeholder that a logger would fill with the error', async t => {
+    const {warning} = await fail(t, new Error('no match for %john% or %%o'), {hasLogger: true});
+    assert.match(format(warning[0], 'error'), /for %john% or %%o error$/);
+});
+
+test('the failures of a listener and of a worker have their reasons', async t => {
+    const {link, logged, newWorker} = scripted(t);
+    link.always('XREADGROUP', new JobsError('NOPERM no right'));
+    link.deliver('1-0');
+    await assert.rejects(newWorker({onResult: () => Promise.reject(refused)}).run(() => {}));
+    assert.match(logged.join('\n'), /could not process .*: Error: refused/);
+    assert.match(logged.join('\n'), /the worker .* has failed: .*NOPERM no right/);
+});
