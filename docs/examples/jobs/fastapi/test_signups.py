@@ -7,7 +7,7 @@ from datetime import timedelta
 import httpx
 import pytest
 from fastapi.testclient import TestClient
-from opentelemetry import trace
+from opentelemetry import baggage, context, trace
 from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
@@ -69,3 +69,10 @@ def test_one_trace_leads_to_the_mail(web: TestClient, jobs: FakeJobs) -> None:
     spans = sorted(exporter.get_finished_spans(), key=lambda span: span.start_time or 0)
     names = [span.name for span in spans if span.context.trace_id == spans[-1].context.trace_id]
     assert names == ["send signups", "process welcome", "send signups", "process mail"]
+
+
+def test_tracing_keeps_the_fields_of_a_job(jobs: FakeJobs) -> None:
+    token = context.attach(baggage.set_baggage("tenant", "acme"))
+    jobs.queue("flights").send_all([{"baggage": "2 bags"}, {}])
+    context.detach(token)
+    assert [each.job.text("baggage") for each in jobs.recorded("flights")] == ["2 bags", "tenant=acme"]

@@ -12,7 +12,9 @@ tracer = trace.get_tracer("jobs")
 class Tracing(Middleware):
     def send(self, outgoing: OutgoingJob, call_next: Callable[[], None]) -> None:
         with tracer.start_as_current_span(f"send {outgoing.queue}", kind=trace.SpanKind.PRODUCER):
-            propagate.inject(outgoing.fields)
+            headers: dict[str, str] = {}
+            propagate.inject(headers)
+            outgoing.fields = {**headers, **outgoing.fields}
             call_next()
 
     def run(self, job: Job, call_next: Callable[[], None]) -> None:

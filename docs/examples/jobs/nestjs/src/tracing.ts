@@ -17,7 +17,11 @@ async function finish(span: Span, next: () => Promise<void>) {
 export const tracing: Middleware = {
     send(job, next) {
         return tracer.startActiveSpan(`send ${job.queue}`, {kind: SpanKind.PRODUCER}, span => {
-            propagation.inject(context.active(), job.fields);
+            propagation.inject(context.active(), job.fields, {
+                set(fields, name, value) {
+                    fields[name] ??= value;
+                },
+            });
             return finish(span, next);
         });
     },

@@ -1,6 +1,7 @@
 // These tests need no cluster.
 
 import {Test, type TestingModule} from '@nestjs/testing';
+import {defaultTextMapSetter, propagation} from '@opentelemetry/api';
 import {Jobs, SendError, TestJobs} from 'quorumlog';
 import {AppModule} from '../src/app.module';
 import {WELCOME} from '../src/job-types';
@@ -51,4 +52,13 @@ test('a sign-up fails during an outage', async () => {
     jobs.failNextSend('unavailable');
     await expect(app.get(Signups).register({account: 'ada', plan: 'trial'})).rejects.toThrow(SendError);
     expect(jobs.recorded('mail')).toEqual([]);
+});
+
+test('tracing keeps the fields of a job', async () => {
+    jest.spyOn(propagation, 'inject').mockImplementationOnce((_, carrier, setter = defaultTextMapSetter) => {
+        setter.set(carrier, 'tenant', 'from the trace');
+        setter.set(carrier, 'traceparent', 'parent');
+    });
+    await jobs.queue('mail').send({tenant: 'acme'});
+    expect(jobs.recorded('mail')).toMatchObject([{fields: {tenant: 'acme', traceparent: 'parent'}}]);
 });
