@@ -208,6 +208,8 @@ final class NodeConfigTest {
             --http http://localhost:7500                   | http=http://localhost:7500: must be
             --tls-cert a.crt                               | tls-cert=a.crt: also needs tls-key
             --tls-key a.key                                | tls-key=a.key: also needs tls-cert
+            --tls-key=-----BEGIN\tsecret                   | tls-key=(hidden, because it looks like a key
+            --tls-key=-----BEGIN PRIVATE KEY----- secret   | (hidden, because it looks like a key
             --tls-clients yes                              | tls-clients=yes: must be off, both or only
             --tls-clients both                             | tls-clients=both: needs tls-cert and tls-key
             --tls-peers only                               | tls-peers=only: needs tls-cert, tls-key and tls-ca

@@ -83,6 +83,7 @@ class ConfigurationIT extends Applications {
         "queues.a.atempts=3,atempts",
         "queues.mail.bulk.rate=3,mail.bulk",
         "recurring.a.every=1s,recurring.a needs a queue",
+        "tls-ca=-----BEGIN PRIVATE KEY----- secret,tls-ca=(hidden",
         "tls-cert=a.pem,key is missing",
         "tls-key=a.pem,cert is missing"
     })

@@ -2,6 +2,7 @@ package io.quorumlog.client.internal;
 
 import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -111,7 +112,12 @@ public final class AccessOptions {
 
     private static Path file(Flag flag, Map<String, String> given, Map<String, String> environment) {
         String value = value(flag, given, environment);
-        return value == null ? null : Path.of(value);
+        try {
+            return value == null ? null : Path.of(value);
+        } catch (InvalidPathException e) {
+            // Its message quotes the value, which may be a key.
+            throw new InvalidPathException(flag.text(), "the value is not the path of a file (" + e.getReason() + ")");
+        }
     }
 
     private static String value(Flag flag, Map<String, String> given, Map<String, String> environment) {

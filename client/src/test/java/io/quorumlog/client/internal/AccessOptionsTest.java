@@ -68,4 +68,13 @@ class AccessOptionsTest {
 
         assertEquals(expected, message.substring(0, Math.min(expected.length(), message.length())));
     }
+
+    @Test
+    void aValueThatCannotBeAPathIsNotShown() {
+        final Map<String, String> given = Map.of("--tls-key", "secret\0");
+        final Exception error =
+                assertThrows(IllegalArgumentException.class, () -> AccessOptions.of(given, Map.of(), user -> null));
+        assertFalse(error.toString().contains("secret"), error::toString);
+        assertNull(error.getCause());
+    }
 }

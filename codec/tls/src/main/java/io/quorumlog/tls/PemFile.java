@@ -30,6 +30,11 @@ record PemFile(String setting, Path path, byte[] content) {
     private static final byte[] PKCS12_VERSION = {3};
 
     static PemFile read(final String setting, final Path path) throws IOException {
+        if (KeyText.occursIn(path.toString()) && !Files.exists(path)) {
+            // The file system's error would quote the value, so it must not become the cause.
+            throw new IOException(
+                    setting + "=" + KeyText.HIDDEN + ": there is no such file; give the path of a PEM file");
+        }
         try {
             if (Files.size(path) > MOST_BYTES) {
                 throw new IOException(setting + "=" + path + ": is too large to be a certificate or key");

@@ -1,5 +1,7 @@
 package io.quorumlog.node.config;
 
+import io.quorumlog.tls.KeyText;
+
 /**
  * An invalid setting that the operator must correct. The process exits with status 2 without changing anything on disk.
  */
@@ -21,8 +23,11 @@ public final class ConfigException extends RuntimeException {
         super(what + ": " + allowed);
     }
 
-    /** Prepares a value for a one-line message by truncating it and replacing control characters. */
+    /** Prepares a value for a one-line message by truncating it and replacing control characters. A key is hidden. */
     public static String echo(final String value) {
+        if (KeyText.occursIn(value)) {
+            return KeyText.HIDDEN;
+        }
         final int length = Math.min(value.length(), MAX_ECHO_CHARS);
         final StringBuilder echo = new StringBuilder(length + 3);
         for (int i = 0; i < length; i++) {
