@@ -58,7 +58,7 @@ final class JobRun implements Runnable {
                 isDeferred = !finishWithFollowUps();
             }
         } catch (Throwable thrown) {
-            Link.LOG.log(WARNING, "could not process the result of " + job, thrown);
+            Log.failure(WARNING, "could not process the result of " + job, thrown);
         } finally {
             if (!isDeferred) {
                 end();
@@ -92,7 +92,7 @@ final class JobRun implements Runnable {
             }
             worker.listener.accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
         } catch (Throwable thrown) {
-            Link.LOG.log(WARNING, "could not process the result of " + job, thrown);
+            Log.failure(WARNING, "could not process the result of " + job, thrown);
         } finally {
             worker.ledger.endRun(held, report);
         }
@@ -130,7 +130,7 @@ final class JobRun implements Runnable {
             report = new Report(Report.Kind.FAIL, null, prefix + Reasons.of(cause));
         }
         if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
-            Link.LOG.log(WARNING, job + " has failed", cause);
+            Log.failure(WARNING, job + " has failed", cause);
         }
     }
 

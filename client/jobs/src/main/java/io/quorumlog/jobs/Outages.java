@@ -1,7 +1,6 @@
 package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.INFO;
-import static java.lang.System.Logger.Level.WARNING;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +17,7 @@ final class Outages {
 
     synchronized void onFailure(final JobsException error) {
         if (causes.isEmpty()) {
-            Link.LOG.log(WARNING, subject + " waits for the cluster: " + error.getMessage());
+            Log.warn(subject + " waits for the cluster: " + error.getMessage());
         }
         causes.put(Thread.currentThread(), String.valueOf(error.getMessage()));
     }

@@ -155,7 +155,7 @@ public final class Worker implements AutoCloseable {
                         outages.onFailure(refusal);
                     }
                 } else if (!hasEnded() && failure.compareAndSet(null, e)) {
-                    Link.LOG.log(ERROR, this + " has failed", e);
+                    Log.failure(ERROR, this + " has failed", e);
                     stop();
                 }
                 Link.backOff(failures);
@@ -219,7 +219,8 @@ public final class Worker implements AutoCloseable {
         ledger.cancelAll();
         poll(isIdle, startNs, HANDLERS_END);
         if (!poll(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), startNs, REPORTS_END)) {
-            Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again");
+            final String reason = problem().map(text -> ": " + text).orElse("");
+            Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again" + reason);
         } else if (policies.areKnown()) {
             final Thread last = thread("closer", true, this::deleteConsumers);
             last.start();
@@ -409,7 +410,8 @@ public final class Worker implements AutoCloseable {
             if (cause != null) {
                 final JobsException.Kind kind =
                         cause instanceof JobsException error ? error.kind() : JobsException.Kind.OTHER;
-                throw new JobsException(kind, worker + " has failed: " + cause.getMessage()).causedBy(cause);
+                final String reason = cause instanceof JobsException ? cause.getMessage() : Reasons.of(cause);
+                throw new JobsException(kind, worker + " has failed: " + reason).causedBy(cause);
             }
         }
     }

@@ -9,6 +9,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,5 +112,16 @@ class StoppingTest extends ScriptedTest {
     void failWhenHungNeedsATimeLimit() {
         final Worker.Builder worker = worker().failWhenHung();
         assertThrows(IllegalArgumentException.class, () -> worker.start(WAIT));
+    }
+
+    @Test
+    void theErrorOfAFailedWorkerNamesACauseThatHasNoMessage() {
+        link.once("XREADGROUP", (Supplier<Object>) () -> {
+            throw new StackOverflowError();
+        });
+        final Worker.Builder worker = worker();
+        assertEquals(
+                "the worker of [mail] has failed: java.lang.StackOverflowError",
+                assertThrows(JobsException.class, () -> worker.run(WAIT)).getMessage());
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.quorumlog.codec.resp.Reply;
@@ -112,6 +113,47 @@ class WorkerIT {
             assertEquals("still sending", output.readLine());
         } finally {
             process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void failuresDuringAShutdownAreLoggedWithTheirReasons() throws Exception {
+        final Process process = launch(LateFailures.class);
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            assertEquals("started", output.readLine());
+            process.toHandle().destroy();
+            assertLinesMatch(
+                    List.of(
+                            "WARNING: job 1-0 of 'mail' has failed: java.io.IOException: no route",
+                            "WARNING: could not process the result of .*: java.lang.IllegalStateException: no meter",
+                            "WARNING: the worker .* waits for the cluster: NOLEADER none",
+                            "ERROR: the worker .* has failed: .*NOPERM no"),
+                    output.lines()
+                            .filter(line -> line.matches("(WARNING|ERROR): .*"))
+                            .toList());
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Its job and then its worker fail while a shutdown hook closes the client. */
+    static final class LateFailures {
+        public static void main(final String[] arguments) {
+            final ScriptedLink link = new ScriptedLink();
+            final Jobs jobs = new Jobs(link);
+            for (final String error : List.of("NOPERM no", "NOLEADER none", "NOLEADER none")) {
+                link.once("XNACK", new Reply.Failure(error));
+            }
+            link.deliver("1-0");
+            Runtime.getRuntime().addShutdownHook(new Thread(jobs::close));
+            final Worker.Builder worker = jobs.worker(jobs.queue("mail")).onResult(result -> {
+                throw new IllegalStateException("no meter");
+            });
+            worker.start(job -> {
+                System.out.println("started");
+                ScriptedLink.until(() -> jobs.workers.iterator().next().state() == Worker.State.STOPPED);
+                throw new IOException("no route");
+            });
         }
     }
 
