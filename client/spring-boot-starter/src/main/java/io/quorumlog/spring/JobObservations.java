@@ -13,6 +13,7 @@ import io.quorumlog.jobs.Outcome;
 import io.quorumlog.jobs.OutgoingJob;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -24,6 +25,9 @@ final class JobObservations implements Middleware {
     private static final int MAX_TYPE_CHARS = 200;
     private static final String NO_TYPE = "none";
 
+    /** A job that copies another one's fields also has these, and they must name the current span. */
+    private static final Pattern TRACE_CONTEXT = Pattern.compile("traceparent|tracestate|b3|X-B3-\\w+");
+
     private final Set<String> types = ConcurrentHashMap.newKeySet();
     private final SingletonSupplier<ObservationRegistry> registry;
 
@@ -34,8 +38,12 @@ final class JobObservations implements Middleware {
 
     @Override
     public void send(final OutgoingJob job, final Runnable next) {
-        final SenderContext<OutgoingJob> context =
-                new SenderContext<>((carrier, name, value) -> job.fields().put(name, value));
+        final Set<String> ownFields = Set.copyOf(job.fields().keySet());
+        final SenderContext<OutgoingJob> context = new SenderContext<>((carrier, name, value) -> {
+            if (!ownFields.contains(name) || TRACE_CONTEXT.matcher(name).matches()) {
+                job.fields().put(name, value);
+            }
+        });
         context.setCarrier(job);
         final Object type = job.fields().getOrDefault("job-type", NO_TYPE);
         final String typeName = type instanceof byte[] bytes ? new String(bytes, UTF_8) : String.valueOf(type);

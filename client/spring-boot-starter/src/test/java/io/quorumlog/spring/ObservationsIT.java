@@ -8,6 +8,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
+import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobFailure;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
@@ -105,5 +106,33 @@ class ObservationsIT extends Applications {
             send(context, "1");
             assertEvents("user null");
         }
+    }
+
+    /** Adds fields as a tracer with remote baggage does. */
+    static class Baggage implements ObservationHandler<SenderContext<?>> {
+        @Override
+        public boolean supportsContext(final Observation.Context context) {
+            return context instanceof SenderContext<?>;
+        }
+
+        @Override
+        public void onStart(final SenderContext<?> sender) {
+            sender.getSetter().set(null, "traceparent", "current");
+            sender.getSetter().set(null, "tenant", "baggage");
+        }
+
+        @JobListener(queues = "${q}")
+        void run(final Job job) {
+            events.add(job.text("tenant") + " " + job.text("traceparent"));
+            job.optionalText("next").ifPresent(next -> job.followUp(job.queue(), Map.of("tenant", next)));
+        }
+    }
+
+    @Test
+    void baggageReplacesNoFieldButTheTraceReplacesACopiedOne() throws InterruptedException {
+        final var target = start(Baggage.class).getBean(Jobs.class).queue(queue);
+        target.send(Map.of("traceparent", "copied"));
+        target.send(Map.of("tenant", "ada", "next", "bob"));
+        assertEvents("baggage current", "ada current", "bob current");
     }
 }

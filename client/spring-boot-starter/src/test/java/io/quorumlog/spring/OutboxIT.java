@@ -110,6 +110,21 @@ final class OutboxIT extends Applications {
         }
     }
 
+    static class TracedShop extends ObservationsIT.Baggage {
+        @Bean
+        HikariDataSource pool() {
+            return new Shop().pool();
+        }
+    }
+
+    @Test
+    void baggageReplacesNoField() throws InterruptedException {
+        context = start(TracedShop.class, "quorumlog.outbox.enabled=true");
+        final JobOutbox outbox = context.getBean(JobOutbox.class);
+        jdbcTransaction().executeWithoutResult(status -> outbox.send(queue, Map.of("tenant", "ada")));
+        assertEvents("ada current");
+    }
+
     @Test
     void callsThatNothingWouldCommitAreRefused() throws InterruptedException {
         context = start(Shop.class);

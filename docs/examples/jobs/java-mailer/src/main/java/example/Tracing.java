@@ -26,7 +26,8 @@ final class Tracing implements Middleware, TextMapGetter<Job> {
 
     @Override
     public void send(OutgoingJob job, Runnable next) {
-        propagator.inject(Context.current(), job.fields(), Map::put);
+        // Baggage must not replace one of the job's own fields.
+        propagator.inject(Context.current(), job.fields(), Map::putIfAbsent);
         next.run();
     }
 

@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.baggage.Baggage;
+import io.opentelemetry.api.baggage.propagation.W3CBaggagePropagator;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.context.Scope;
+import io.opentelemetry.context.propagation.ContextPropagators;
 import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.TestJobs;
 import io.quorumlog.test.QuorumLogCluster;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -42,5 +47,15 @@ class TraceTest {
         SpanData coupon = recorder.getSpans().get(1);
         assertEquals(request.getSpanContext().getTraceId(), coupon.getTraceId());
         assertEquals(welcome.getSpanId(), coupon.getParentSpanId());
+    }
+
+    @Test
+    void baggageDoesNotReplaceAField() {
+        ContextPropagators propagators = ContextPropagators.create(W3CBaggagePropagator.getInstance());
+        TestJobs test = new TestJobs(List.of(new Tracing(OpenTelemetry.propagating(propagators))));
+        try (Scope scope = Baggage.builder().put("tenant", "ada").build().makeCurrent()) {
+            test.jobs().queue("flights").send(Map.of("baggage", "23 kg"));
+        }
+        assertEquals(Map.of("baggage", "23 kg"), test.recorded("flights").get(0).fields());
     }
 }
