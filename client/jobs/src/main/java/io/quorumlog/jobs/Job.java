@@ -11,6 +11,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,16 @@ public final class Job {
     /** Returns a field as UTF-8, if the job has it. */
     public Optional<String> optionalText(final String field) {
         return field.equals(Fields.TIME) || field.equals(Fields.KEY) ? Optional.empty() : reserved(field);
+    }
+
+    /** Decodes the field {@code data} without a {@link JobType}. If that fails, {@link Middleware} can't finish the job by catching the error. */
+    public <T> T decode(final Function<byte[], T> decoder) {
+        try {
+            return decoder.apply(bytes(Fields.DATA));
+        } catch (Throwable thrown) {
+            isUnhandled = true;
+            throw thrown;
+        }
     }
 
     /** Returns the name of its {@link JobType}, which is the field {@code job-type}. */

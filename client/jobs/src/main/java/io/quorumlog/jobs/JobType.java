@@ -92,6 +92,9 @@ public final class JobType<T> {
         } catch (Exception e) {
             job.isUnhandled = true;
             throw new IllegalArgumentException("the payload for " + this + " can't be decoded: " + e, e);
+        } catch (Error e) {
+            job.isUnhandled = true;
+            throw e;
         }
     }
 

@@ -25,7 +25,7 @@ public interface Middleware {
 
     /**
      * Is called for each attempt. If it catches the handler's error and returns, the job is done. That excludes a {@link JobFailure}, a
-     * canceled run, an unknown type, and a payload that its {@link JobType} can't decode.
+     * canceled run, an unknown type, and a payload that its {@link JobType} or {@link Job#decode} can't decode.
      */
     default void run(final Job job, final Next next) throws Exception {
         next.run();

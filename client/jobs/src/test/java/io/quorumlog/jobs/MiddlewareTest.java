@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -195,5 +197,20 @@ class MiddlewareTest extends ScriptedTest {
         ScriptedLink.until(() -> !seen.isEmpty());
         worker.close();
         assertEquals(List.of(RELEASED), link.requests(REPORTS));
+    }
+
+    static List<JobHandler> failingDecoders() {
+        final JobType<Object> unloadable = JobType.of("number", JobCodec.of(Object::toString, text -> {
+            throw new NoClassDefFoundError();
+        }));
+        return List.of(unloadable::payload, job -> job.decode(BigInteger::new));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failingDecoders")
+    void noErrorOfADecoderCanBeSwallowed(final JobHandler handler) {
+        final TestJobs test = new TestJobs(List.of(new OnRun(next -> assertThrows(Throwable.class, next::run))));
+        test.jobs().queue("mail").send(Map.of("data", ""));
+        assertThrows(Exception.class, () -> test.drain("mail", handler));
     }
 }

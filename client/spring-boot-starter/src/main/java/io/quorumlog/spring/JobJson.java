@@ -50,10 +50,10 @@ public final class JobJson {
 
     /** Returns a job's payload. */
     public <T> T read(final Job job, final Class<T> type) {
-        return mapper.read(job.bytes(FIELD), type);
+        return job.decode(json -> mapper.read(json, type));
     }
 
     Object readGeneric(final Job job, final Type type) {
-        return mapper.readGeneric(job.bytes(FIELD), type);
+        return job.decode(json -> mapper.readGeneric(json, type));
     }
 }
