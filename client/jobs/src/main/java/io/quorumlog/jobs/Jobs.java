@@ -102,6 +102,14 @@ public final class Jobs implements AutoCloseable {
         backend.declareNow(List.copyOf(lazyQueues));
     }
 
+    /**
+     * Runs an action whose calls to this client, in this thread, throw their first error instead of waiting for the end of an outage or for
+     * space. Use it for calls that you can safely repeat yourself, such as {@link #declare} and {@link JobQueue#repeat}.
+     */
+    public void withoutRetries(final Runnable action) {
+        link.withoutRetries(action);
+    }
+
     /** Opens a queue without creating or sending anything. */
     public JobQueue queue(final String name) {
         return new JobQueue(this, name, null);

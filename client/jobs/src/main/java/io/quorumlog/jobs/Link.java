@@ -40,6 +40,10 @@ class Link {
     private final Duration idleTimeout;
     private final Duration timeout;
     private final AtomicLong answers = new AtomicLong();
+
+    @SuppressWarnings("ThreadLocalUsage") // It must not affect the thread's calls to other clients.
+    private final ThreadLocal<Boolean> mayRetry = ThreadLocal.withInitial(() -> true);
+
     private volatile boolean isClosed;
 
     /** What a call reports if it gets no connection. In an outage, that is the error of the calls before it. */
@@ -165,11 +169,24 @@ class Link {
             try {
                 return attempt.get();
             } catch (JobsException e) {
-                if (!mayRepeat.test(e) || !e.isRetriable() || since(startNs).compareTo(timeout) >= 0) {
+                if (!mayRepeat.test(e)
+                        || !e.isRetriable()
+                        || !mayRetry.get()
+                        || since(startNs).compareTo(timeout) >= 0) {
                     throw e;
                 }
                 backOff(failures);
             }
+        }
+    }
+
+    void withoutRetries(final Runnable action) {
+        final boolean before = mayRetry.get();
+        mayRetry.set(false);
+        try {
+            action.run();
+        } finally {
+            mayRetry.set(before);
         }
     }
 

@@ -258,9 +258,14 @@ final class QueueSetup {
     }
 
     void declareAllIfLazy(final List<String> queues) {
+        final List<String> lazy =
+                queues.stream().filter(undeclared::containsKey).toList();
+        if (lazy.isEmpty()) {
+            return;
+        }
         try {
-            readAhead(queues.stream().filter(undeclared::containsKey).toList());
-            queues.forEach(this::declareIfLazy);
+            readAhead(lazy);
+            lazy.forEach(this::declareIfLazy);
         } finally {
             reads.clear();
         }

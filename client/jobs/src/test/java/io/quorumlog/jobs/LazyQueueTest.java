@@ -86,4 +86,20 @@ class LazyQueueTest extends ScriptedTest {
         assertLinesMatch(List.of(DECLARATION + ".*", DECLARATION + ".*", "MULTI XACK .*"), requests);
         assertEquals(List.of(Outcome.LOST), outcomes);
     }
+
+    @Test
+    void declaringNowSendsNothingIfNoQueueIsLazy() {
+        jobs.declareNow(List.of("mail"));
+        assertEquals(List.of(), link.requests(""));
+    }
+
+    @Test
+    void retriesAreOffOnlyDuringTheAction() {
+        link.once("LEVEL", new Reply.Failure("NOLEADER none"));
+        link.once("LEVEL", new Reply.Failure("OOM full"));
+        final Exception error =
+                assertThrows(JobsException.class, () -> jobs.withoutRetries(() -> jobs.declare("mail")));
+        assertEquals("OOM full", error.getMessage());
+        jobs.declare("mail");
+    }
 }
