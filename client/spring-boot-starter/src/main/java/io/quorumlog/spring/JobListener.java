@@ -8,8 +8,9 @@ import java.lang.annotation.Target;
 
 /**
  * Makes a bean's method the handler of a worker, and declares its queues. The method returns {@code void}. It can take the {@code Job},
- * and one other parameter, which is read from the JSON in the field {@code data}. The values may have placeholders such as {@code
- * ${mail.concurrency}}, and expressions such as {@code #{@settings.queues}}.
+ * and one other parameter, which is read from the field {@code data}: by the codec of the job's {@code JobType} bean if the result fits, and
+ * otherwise by the application's Jackson. The values may have placeholders such as {@code ${mail.concurrency}}, and expressions such as
+ * {@code #{@settings.queues}}.
  *
  * <p>Listeners with the same queues share one worker, and need different {@linkplain #type types}.
  */

@@ -3,9 +3,13 @@ package io.quorumlog.spring;
 import io.quorumlog.jobs.Job;
 import java.lang.reflect.Method;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -15,6 +19,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 /** The application's methods with {@link JobListener}. A test runs recorded jobs with {@code test.drain("mail", listeners::handle)}. */
 public final class JobListeners {
     private final List<ListenerGroup> groups = new CopyOnWriteArrayList<>();
+    private final Set<String> uncreated = new LinkedHashSet<>();
     private final ConfigurableApplicationContext context;
     private final JobJson json;
 
@@ -38,21 +43,45 @@ public final class JobListeners {
 
     /** Finds and checks the listeners, which needs no cluster. */
     List<ListenerGroup> scan() {
-        for (final String bean : context.getBeanNamesForType(Object.class)) {
-            final Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), bean);
-            if (type != null
-                    && !ScopedProxyUtils.isScopedTarget(bean)
-                    && !type.getName().startsWith("org.springframework.")) {
-                scan(bean, type);
-            }
-        }
+        final List<String> beans = Stream.of(context.getBeanNamesForType(Object.class))
+                .filter(bean -> !ScopedProxyUtils.isScopedTarget(bean))
+                .toList();
+        // Creating a lazy bean reveals its real class and those of its dependencies, which may have further listeners.
+        beans.stream()
+                .filter(bean -> isUncreated(bean) && !listenersOf(classOf(bean)).isEmpty())
+                .forEach(context::getBean);
+        beans.stream().filter(this::isUncreated).forEach(uncreated::add);
+        beans.forEach(bean -> scan(bean, classOf(bean)));
         return groups;
     }
 
-    private void scan(final String bean, final Class<?> type) {
+    /** Warns of the listeners that {@link #scan} could not see. */
+    void warnOfHiddenListeners() {
+        HiddenListeners.watch(context.getBeanFactory(), uncreated);
+    }
+
+    private boolean isUncreated(final String bean) {
+        return context.containsBeanDefinition(bean)
+                && !context.getBeanFactory().containsSingleton(bean)
+                && context.getBeanFactory().getMergedBeanDefinition(bean).isSingleton();
+    }
+
+    private Class<?> classOf(final String bean) {
+        final Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), bean);
+        return type == null ? Object.class : type;
+    }
+
+    static Map<Method, JobListener> listenersOf(final Class<?> type) {
         final MethodIntrospector.MetadataLookup<JobListener> lookup =
                 method -> AnnotatedElementUtils.findMergedAnnotation(method, JobListener.class);
-        MethodIntrospector.selectMethods(type, lookup).forEach((method, listener) -> {
+        return type.getName().startsWith("org.springframework.")
+                ? Map.of()
+                : MethodIntrospector.selectMethods(type, lookup);
+    }
+
+    private void scan(final String bean, final Class<?> type) {
+        listenersOf(type).forEach((method, listener) -> {
+            uncreated.remove(bean);
             try {
                 add(context.getBean(bean), method, ListenerOptions.of(listener, context));
             } catch (RuntimeException e) {
@@ -67,7 +96,8 @@ public final class JobListeners {
     private void add(final Object bean, final Method method, final ListenerOptions options) {
         final ListenerGroup group =
                 groupWithAnyOf(options.queues()).orElseGet(() -> new ListenerGroup(options.queues()));
-        group.add(method, options, new ListenerMethod(bean, method, json));
+        final List<TypeDefinition> types = options.selectTypes(TypeDefinition.ofBeans(context.getBeanFactory()));
+        group.add(method, options, new ListenerMethod(bean, method, types, json));
         if (!groups.contains(group)) {
             groups.add(group);
         }

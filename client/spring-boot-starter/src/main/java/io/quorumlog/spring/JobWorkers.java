@@ -3,6 +3,7 @@ package io.quorumlog.spring;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.Worker;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -35,12 +36,14 @@ final class JobWorkers
     private final Jobs jobs;
     private final JobListeners listeners;
     private final QuorumLogProperties properties;
+    private final ClusterSetup setup;
+
+    /** One for each worker whose queues exist, in the order of {@link #workers}. */
     private final List<Supplier<Worker>> starters = new ArrayList<>();
-    private final ClusterSetup setup = new ClusterSetup();
+
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private volatile boolean isReady;
     private volatile boolean isRunning;
-    private boolean isDeclared;
 
     JobWorkers(
             final ConfigurableApplicationContext context,
@@ -51,6 +54,7 @@ final class JobWorkers
         this.jobs = jobs;
         this.listeners = listeners;
         this.properties = properties;
+        setup = new ClusterSetup(jobs);
     }
 
     List<Worker> workers() {
@@ -64,6 +68,9 @@ final class JobWorkers
     @Override
     public void afterSingletonsInstantiated() {
         final List<ListenerGroup> groups = listeners.scan();
+        if (properties.workersEnabled()) {
+            listeners.warnOfHiddenListeners();
+        }
         properties.recurring().forEach((key, job) -> job.check(key));
         final Set<String> queues = new LinkedHashSet<>(properties.queues().keySet());
         groups.forEach(group -> queues.addAll(group.queues));
@@ -72,16 +79,17 @@ final class JobWorkers
             return;
         }
         queues.forEach(this::declareLazily);
-        if (properties.workersEnabled()) {
-            groups.forEach(this::prepareWorker);
-        }
-        // Connecting is a step of its own, so that a slow handshake does not shorten the time for the first queue.
-        setup.add(jobs::ping);
-        addDeclarations(List.copyOf(queues));
-        properties.recurring().forEach((key, job) -> setup.add(() -> repeat(key, job)));
-        setup.add(this::onDeclared);
+        // The listeners come first, because on a full disk each write may wait for seconds.
+        final List<ListenerGroup> enabled = properties.workersEnabled() ? groups : List.of();
+        addBatches(enabled.stream().flatMap(group -> group.queues.stream()).toList());
+        enabled.forEach(this::prepareWorker);
+        addBatches(List.copyOf(queues));
+        queues.forEach(queue -> setup.add("declare the queue '" + queue + "'", () -> jobs.declareNow(List.of(queue))));
+        properties
+                .recurring()
+                .forEach((key, job) -> setup.add("register the recurring job '" + key + "'", () -> repeat(key, job)));
         // Without a web server, only the workers keep the JVM running, and they have yet to start.
-        setup.start(!starters.isEmpty());
+        setup.start(!enabled.isEmpty());
     }
 
     /** A mock, unlike a spy, has a text of its own. Any other call would count as an interaction in the application's test. */
@@ -94,10 +102,18 @@ final class JobWorkers
         return jobs.declare(queue, properties.optionsOf(queue).lazy());
     }
 
-    private void addDeclarations(final List<String> queues) {
+    private void addBatches(final List<String> queues) {
         for (int first = 0; first < queues.size(); first += QUEUES_PER_STEP) {
             final List<String> batch = queues.subList(first, Math.min(queues.size(), first + QUEUES_PER_STEP));
-            setup.add(() -> jobs.declareNow(batch));
+            setup.add("declare the queues " + batch, () -> tryToDeclare(batch));
+        }
+    }
+
+    private void tryToDeclare(final List<String> batch) {
+        try {
+            jobs.declareNow(batch);
+        } catch (JobsException e) {
+            // A batch only saves round trips. Each queue also has a step of its own, which reports the error.
         }
     }
 
@@ -110,7 +126,10 @@ final class JobWorkers
         final Worker.Builder worker =
                 jobs.worker(queues).gracePeriod(properties.gracePeriod()).onResult(this::onResult);
         group.configure(worker);
-        starters.add(() -> worker.start(group.router));
+        setup.add("start the listeners of " + group.queues, () -> {
+            jobs.declareNow(group.queues);
+            onDeclared(() -> worker.start(group.router));
+        });
     }
 
     private void onResult(final JobResult result) {
@@ -122,14 +141,17 @@ final class JobWorkers
         }
     }
 
-    private synchronized void onDeclared() {
-        isDeclared = true;
-        startWorkers();
+    /** If the worker fails to start, the setup calls this again. */
+    private synchronized void onDeclared(final Supplier<Worker> starter) {
+        if (isRunning && isReady) {
+            workers.add(starter.get());
+        }
+        starters.add(starter);
     }
 
     /** After an error, the next call continues with the worker that has failed to start. */
     private void startWorkers() {
-        while (isRunning && isReady && isDeclared && workers.size() < starters.size()) {
+        while (isRunning && isReady && workers.size() < starters.size()) {
             workers.add(starters.get(workers.size()).get());
         }
     }
@@ -139,14 +161,18 @@ final class JobWorkers
     public void onApplicationEvent(final ApplicationEvent event) {
         if (event instanceof ApplicationReadyEvent ready
                 && ready.getApplicationContext().equals(context)) {
-            isReady = true;
-            start();
+            onReady();
         } else if (event instanceof ContextClosedEvent closed
                 && closed.getApplicationContext().equals(context)) {
             isReady = false;
             setup.close();
             stop();
         }
+    }
+
+    private synchronized void onReady() {
+        isReady = true;
+        start();
     }
 
     @Override

@@ -6,9 +6,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.context.i18n.LocaleContext;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
@@ -19,14 +23,12 @@ import org.springframework.util.ReflectionUtils;
 final class ListenerMethod implements JobHandler {
     private final Object bean;
     private final Method method;
-    private final JobJson json;
-    private final List<Type> parameters;
+    private final List<Function<Job, Object>> arguments = new ArrayList<>();
 
-    ListenerMethod(final Object bean, final Method declared, final JobJson json) {
+    ListenerMethod(final Object bean, final Method declared, final List<TypeDefinition> types, final JobJson json) {
         this.bean = bean;
-        this.json = json;
         final Class<?> type = AopUtils.getTargetClass(bean);
-        parameters = Arrays.stream(declared.getGenericParameterTypes())
+        final List<Type> parameters = Arrays.stream(declared.getGenericParameterTypes())
                 .map(parameter -> GenericTypeResolver.resolveType(parameter, type))
                 .toList();
         Assert.isTrue(
@@ -45,18 +47,23 @@ final class ListenerMethod implements JobHandler {
                 "it must not be final, because its bean has a proxy");
         method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         ReflectionUtils.makeAccessible(method);
+        for (final Type parameter : parameters) {
+            arguments.add(parameter.equals(Job.class) ? job -> job : new PayloadReader(parameter, types, json)::read);
+        }
     }
 
     @Override
     public void handle(final Job job) throws Exception {
+        final LocaleContext locale = LocaleContextHolder.getLocaleContext();
         try {
             method.invoke(
                     bean,
-                    parameters.stream()
-                            .map(type -> type.equals(Job.class) ? job : json.readGeneric(job, type))
-                            .toArray());
+                    arguments.stream().map(argument -> argument.apply(job)).toArray());
         } catch (InvocationTargetException e) {
             ReflectionUtils.rethrowException(e.getTargetException());
+        } finally {
+            // The thread's next job must not inherit this one's language.
+            LocaleContextHolder.setLocaleContext(locale);
         }
     }
 }

@@ -13,16 +13,19 @@ import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 
 /**
  * The values of a {@link JobListener}, after placeholders and expressions.
  *
  * @param type empty for the listener of all other jobs
+ * @param chosenType the type itself, if an expression has given that instead of its name
  */
 record ListenerOptions(
         List<String> queues,
         String type,
+        Optional<JobType<?>> chosenType,
         Optional<Integer> concurrency,
         boolean rotates,
         Optional<Duration> timeLimit) {
@@ -41,9 +44,23 @@ record ListenerOptions(
         return new ListenerOptions(
                 queues,
                 typeName,
+                type instanceof JobType<?> chosen ? Optional.of(chosen) : Optional.empty(),
                 optional(listener.concurrency(), context).map(ListenerOptions::parseConcurrency),
                 listener.rotate(),
                 optional(listener.timeLimit(), context).map(ListenerOptions::parseTimeLimit));
+    }
+
+    /** Returns the types whose codecs may apply to the listener's jobs. */
+    List<TypeDefinition> selectTypes(final List<TypeDefinition> beans) {
+        if (chosenType.isPresent()) {
+            return List.of(beans.stream()
+                    .filter(bean -> bean.type().equals(chosenType.get()))
+                    .findFirst()
+                    .orElseGet(() -> new TypeDefinition(chosenType.get(), ResolvableType.NONE)));
+        }
+        return beans.stream()
+                .filter(bean -> type.isEmpty() || type.equals(bean.type().name()))
+                .toList();
     }
 
     private static Object resolve(final String value, final ConfigurableApplicationContext context) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.quorumlog.jobs.TestJobs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -181,5 +184,20 @@ class WithoutClusterIT {
         assertEquals(fields.hashCode(), json.fields(new Mail("ada")).hashCode());
         assertNotEquals(fields, json.fields(new Mail("bob")));
         assertTrue(fields.get("data") instanceof byte[]);
+    }
+
+    static class Translator {
+        @JobListener(queues = "texts")
+        void translate() {
+            assertNull(LocaleContextHolder.getLocaleContext());
+            LocaleContextHolder.setLocale(Locale.FRENCH);
+        }
+    }
+
+    @Test
+    void aJobDoesNotInheritTheLanguageOfTheOneBefore() throws Exception {
+        start(Translator.class);
+        context.getBean(Jobs.class).queue("texts").sendAll(List.of(Map.of(), Map.of()));
+        assertEquals(2, context.getBean(TestJobs.class).drain("texts", context.getBean(JobListeners.class)::handle));
     }
 }
