@@ -15,12 +15,14 @@ import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -283,6 +285,44 @@ final class QueueJobsIT {
         call("XNACK q g FATAL IDS 2 1 2");
         assertEquals("requeued 4 of 4 jobs", apply(select(JobAction.REQUEUE, "")));
         assertEquals(List.of("ready 1-0", "ready 2-0"), states("g", ""));
+    }
+
+    private List<String> errors() {
+        return jobs("g", "").stream()
+                .map(job -> job.state.text() + " " + new String(job.error, UTF_8))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
+    void deadLettersKeepTheirOwnErrorsAndTheirOrder(final int level) {
+        createQueue(level);
+        addJobs(5);
+        call("XREADGROUP GROUP g w STREAMS q >");
+        call("XNACK q g FAIL IDS 2 1 3 DELAY 3600000 REASON refused");
+        call("XNACK q g FAIL IDS 1 2 DELAY 3600000 REASON full");
+        call("XNACK q g FAIL IDS 1 4 DELAY 3600000");
+        call("XNACK q g FAIL IDS 1 5 DELAY 0 REASON earlier");
+        call("XREADGROUP GROUP g w STREAMS q >");
+        final JobSelection selection = select(JobAction.DEAD_LETTER, "");
+        selection.add(JobState.RUNNING, "q".getBytes(UTF_8), new MessageId(5, 0), 2);
+        assertEquals("dead-lettered 5 of 5 jobs", apply(selection));
+        assertEquals(
+                List.of(
+                        "dead earlier",
+                        "dead An operator has moved it here.",
+                        "dead refused",
+                        "dead full",
+                        "dead refused"),
+                errors());
+    }
+
+    @Test
+    void deadLettersKeepTheirErrorsAcrossPages() {
+        createQueue(Level.VERSION_0_8);
+        failJobs(250, "FAIL", "DELAY 3600000 REASON refused");
+        assertEquals("dead-lettered 62 of 62 jobs", apply(select(JobAction.DEAD_LETTER, "customer-2")));
+        assertEquals(62, Collections.frequency(errors(), "dead refused"));
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an action to those jobs of a batch that are still in the state in which they were seen. */
@@ -38,11 +39,13 @@ final class JobChanges {
     private final QueueReader queue;
     private final JobAction action;
     private final boolean serverChecksState;
+    private final DeadLetterReasons reasons;
 
     JobChanges(final QueueReader queue, final JobAction action) {
         this.queue = queue;
         this.action = action;
         serverChecksState = StreamReplies.level(queue.client.command("LEVEL")) >= Level.VERSION_0_8;
+        reasons = new DeadLetterReasons(queue);
     }
 
     void apply(final JobSelection.Batch batch, final ActionResult result) {
@@ -86,7 +89,7 @@ final class JobChanges {
         unchanged(batch).forEach((condition, ids) -> {
             switch (action) {
                 case RETRY, REQUEUE -> result.changed += makeDue(condition, ids);
-                case DEAD_LETTER -> result.changed += deadLetter(condition, ids);
+                case DEAD_LETTER -> deadLetter(ids, guard(condition), moved -> result.changed += moved);
                 case DELETE -> delete(condition, ids, result);
             }
         });
@@ -131,21 +134,23 @@ final class JobChanges {
             return ids
                     .size(); // They are due already, and a release would hide that they may have crashed their worker.
         }
-        return release(
-                "FAIL", condition, ids, List.of("RETRYCOUNT", action == JobAction.RETRY ? condition.deliveries() : 0));
+        final long deliveries = action == JobAction.RETRY ? condition.deliveries() : 0;
+        return release("FAIL", ids, List.of("RETRYCOUNT", deliveries), guard(condition));
     }
 
-    private long deadLetter(final Condition condition, final List<MessageId> ids) {
+    /** Reports the number of moved jobs after each command, because a later one may fail. */
+    private void deadLetter(final List<MessageId> ids, final List<?> guard, final LongConsumer onMoved) {
         if (queue.policy.deadLetters() == null) {
             throw new StreamException("the group's policy has no dead-letter stream");
         }
-        return release("FATAL", condition, ids, List.of("REASON", "An operator has moved it here."));
+        for (final DeadLetterReasons.Batch batch : reasons.of(ids)) {
+            onMoved.accept(release("FATAL", batch.ids(), List.of("REASON", batch.reason()), guard));
+        }
     }
 
-    private long release(
-            final String mode, final Condition condition, final List<MessageId> ids, final List<?> options) {
+    private long release(final String mode, final List<MessageId> ids, final List<?> options, final List<?> guard) {
         final List<?> command = List.of("XNACK", queue.stream, queue.group, mode, "IDS", ids.size());
-        return number(send(command, ids, options, guard(condition)));
+        return number(send(command, ids, options, guard));
     }
 
     private void delete(final Condition condition, final List<MessageId> ids, final ActionResult result) {
