@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 /** Applies an action to those jobs of a batch that are still in the state in which they were seen. */
 final class JobChanges {
     /** The arguments of IFSTATE, and whether the job's last attempt has timed out. */
-    private record Condition(String state, long deliveries, boolean hasTimedOut) {}
+    record Condition(String state, long deliveries, boolean hasTimedOut) {
+        static Condition of(final PendingJob job) {
+            return new Condition(job.state(), job.pending().deliveries(), job.isAbandoned());
+        }
+    }
 
     private static final Condition UNREAD = new Condition("unread", 0, false);
 
@@ -106,9 +110,7 @@ final class JobChanges {
             final PendingJob job = pending(seen.id(), replies.get(i));
             final JobState byPosition = seen.id().isAfter(delivered) ? JobState.READY : JobState.ENDED;
             final JobState state = job == null ? byPosition : JobState.of(job);
-            final Condition condition = job == null
-                    ? UNREAD
-                    : new Condition(job.state(), job.pending().deliveries(), job.isAbandoned());
+            final Condition condition = job == null ? UNREAD : Condition.of(job);
             if (state == batch.state() && condition.deliveries() == seen.deliveries()) {
                 found.computeIfAbsent(condition, unused -> new ArrayList<>()).add(seen.id());
             }
@@ -139,7 +141,7 @@ final class JobChanges {
     }
 
     /** Reports the number of moved jobs after each command, because a later one may fail. */
-    private void deadLetter(final List<MessageId> ids, final List<?> guard, final LongConsumer onMoved) {
+    void deadLetter(final List<MessageId> ids, final List<?> guard, final LongConsumer onMoved) {
         if (queue.policy.deadLetters() == null) {
             throw new StreamException("the group's policy has no dead-letter stream");
         }
@@ -148,7 +150,7 @@ final class JobChanges {
         }
     }
 
-    private long release(final String mode, final List<MessageId> ids, final List<?> options, final List<?> guard) {
+    long release(final String mode, final List<MessageId> ids, final List<?> options, final List<?> guard) {
         final List<?> command = List.of("XNACK", queue.stream, queue.group, mode, "IDS", ids.size());
         return number(send(command, ids, options, guard));
     }
@@ -185,7 +187,7 @@ final class JobChanges {
                 "other groups share the messages of unread jobs, so only a purge can drop them from this group";
     }
 
-    private List<?> guard(final Condition condition) {
+    List<?> guard(final Condition condition) {
         return serverChecksState ? List.of("IFSTATE", condition.state(), condition.deliveries()) : List.of();
     }
 
