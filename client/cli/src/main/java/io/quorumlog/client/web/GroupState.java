@@ -96,6 +96,12 @@ final class GroupState {
         return reasons;
     }
 
+    /** For scripts that were written for release 0.4, which know only these values. */
+    private @Nullable String firstTrouble() {
+        final List<String> known = List.of("stuck", "behind", "dead-letters");
+        return troubles().stream().filter(known::contains).findFirst().orElse(null);
+    }
+
     /** @param delayed the scheduled messages that will move to its stream */
     void write(JsonGenerator json, long delayed) throws IOException {
         StreamJson.name(json, "stream", stream);
@@ -112,6 +118,7 @@ final class GroupState {
         json.writeNumberField("delayed", delayed);
         json.writeNumberField("exhausted", counts.exhausted());
         json.writeNumberField("pausedSinceMs", counts.pausedSinceMs());
+        json.writeStringField("trouble", firstTrouble());
         json.writeArrayFieldStart("troubles");
         for (final String reason : troubles()) {
             json.writeString(reason);

@@ -92,7 +92,7 @@ final class StreamJson {
         List<byte[]> fields = message.fields();
         json.writeStringField("id", message.id().toString());
         final DeadLetter letter = DeadLetter.of(message);
-
+        json.writeBooleanField("isDeadLetter", letter != null);
         if (letter != null) {
             json.writeObjectFieldStart("origin");
             json.writeFieldName("stream");

@@ -1,5 +1,6 @@
 package io.quorumlog.client.web;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UnavailableException;
@@ -7,9 +8,11 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +37,9 @@ final class StreamPages {
     private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int SEARCH_STEP = 240;
+
+    /** With this parameter, the page saves the reads for fields that only scripts use. */
+    private static final String BRIEF = "brief";
 
     private final Supplier<QuorumLogClient> client;
     private final Supplier<List<String>> responding;
@@ -63,7 +69,7 @@ final class StreamPages {
 
     /** The streams whose names contain {@code text}, and the groups in trouble. */
     void streams(Request request) throws IOException, Refusal {
-        long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
+        long offset = request.number(request.has("cursor") ? "cursor" : "offset", 0, Integer.MAX_VALUE, 0);
         Predicate<byte[]> filter = containing(request.text("text"));
         ToLongFunction<StreamSurvey.Row> order = switch (request.text("sort")) {
             case "", "lag" -> StreamSurvey.Row::lag;
@@ -80,6 +86,7 @@ final class StreamPages {
             json.writeNumberField("total", matching.size());
             json.writeBooleanField("isComplete", all.isComplete());
             json.writeNumberField("staleMs", System.currentTimeMillis() - all.atMs());
+            json.writeStringField("next", offset + LENGTH < matching.size() ? Long.toString(offset + LENGTH) : null);
             StreamJson.objects(json, "streams", page(matching, order, offset), row -> {
                 StreamJson.name(json, "name", row.name);
                 json.writeNumberField("length", row.length);
@@ -87,6 +94,9 @@ final class StreamPages {
                 json.writeNumberField("lag", row.lag());
                 json.writeNumberField("pending", row.pending());
                 json.writeNumberField("ageMs", row.ageMs());
+                if (!request.has(BRIEF)) {
+                    json.writeStringField("lastId", lastId(row.name));
+                }
             });
             StreamJson.objects(
                     json,
@@ -108,6 +118,15 @@ final class StreamPages {
                     all.inTrouble().stream().limit(LENGTH).toList(),
                     state -> state.write(json, all.delayedFor(state.stream)));
         });
+    }
+
+    private @Nullable String lastId(final byte[] stream) {
+        try {
+            final StreamInfo info = new StreamReader(client.get(), stream).info();
+            return info == null ? null : info.lastId().toString();
+        } catch (StreamException e) {
+            return null; // A stream that the user may not read must not hide the list.
+        }
     }
 
     /** The groups of all streams whose names contain {@code text}. Those in trouble come first. */
@@ -179,11 +198,12 @@ final class StreamPages {
         });
     }
 
-    /** One group, with its consumers from {@code offset}. */
+    /** One group, with its consumers from {@code offset} and its pending messages after the ID {@code after}. */
     void group(Request request) throws IOException, Refusal {
         byte[] stream = request.name("stream");
         byte[] name = request.name("group");
         long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
+        final MessageId after = request.has("after") ? request.id("after") : MessageId.ZERO;
         answer(request, json -> {
             GroupState state = groupsOf(stream).stream()
                     .filter(found -> Arrays.equals(found.group.name(), name))
@@ -206,6 +226,28 @@ final class StreamPages {
                         json.writeNumberField("idleMs", consumer.idleMs());
                     });
             StreamJson.outcomes(json, reader, name);
+            if (!request.has(BRIEF)) {
+                final List<PendingJob> pending = reader.pendingAfter(name, after, LENGTH + 1);
+                writeDeliveries(json, pending, new StreamReader(client.get(), stream), rights);
+            }
+        });
+    }
+
+    private static void writeDeliveries(
+            final JsonGenerator json,
+            final List<PendingJob> pending,
+            final StreamReader stream,
+            final StreamRights rights)
+            throws IOException {
+        json.writeBooleanField("hasMore", pending.size() > LENGTH);
+        StreamJson.objects(json, "deliveries", pending.stream().limit(LENGTH).toList(), job -> {
+            StreamJson.pending(json, job);
+            final Message message = stream.message(job.pending().id());
+            if (message != null) {
+                json.writeObjectFieldStart("message");
+                StreamJson.message(json, message, rights);
+                json.writeEndObject();
+            }
         });
     }
 
@@ -228,9 +270,7 @@ final class StreamPages {
     void messages(Request request) throws IOException, Refusal {
         byte[] name = request.name("stream");
         boolean isForward = request.has("from");
-        String start = isForward
-                ? request.id("from").toString()
-                : request.has("to") ? request.id("to").toString() : "+";
+        String start = isForward ? request.id("from").toString() : newestWanted(request);
         answer(request, json -> {
             StreamReader stream = new StreamReader(client.get(), name);
             List<Message> found = new ArrayList<>();
@@ -243,12 +283,20 @@ final class StreamPages {
                 });
             } else {
                 next = search(stream, start, request.text("text"), found);
+                json.writeBooleanField("hasOlder", isFull(found) || next != null);
             }
             json.writeStringField(
                     "next", isFull(found) ? found.remove(found.size() - 1).id().toString() : next);
             final StreamRights rights = new StreamRights(client.get());
             StreamJson.objects(json, "messages", found, message -> StreamJson.message(json, message, rights));
         });
+    }
+
+    private static String newestWanted(final Request request) throws Refusal {
+        if (request.has("to")) {
+            return request.id("to").toString();
+        }
+        return request.has("before") ? request.id("before").previous().toString() : "+";
     }
 
     /** The last message then starts the next page. */
