@@ -127,6 +127,8 @@ interface Listing {
     uncovered: string;
     /** Says whether ended jobs are kept. */
     retention: string;
+    /** The search text without JSON's spaces, if it has any. */
+    compactText?: string;
     isDone?: boolean;
     problem?: string;
 }
@@ -262,6 +264,8 @@ interface MessagePage {
     /** Whether they are scheduled messages in the order of moving. */
     isByTime?: boolean;
     messages: Message[];
+    /** The search text without JSON's spaces, if it has any. */
+    compactText?: string;
     /** The ID at which the next page starts. */
     next: string | null;
 }

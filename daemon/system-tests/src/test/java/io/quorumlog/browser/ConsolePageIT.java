@@ -631,6 +631,38 @@ final class ConsolePageIT {
     }
 
     @Test
+    @OpensItsOwnPage
+    void emptySearchCountsUnknownErrorsAndOffersTheTextWithoutSpaces() {
+        isFailureExpected = true;
+        run("XGROUP CREATE emails mailer 0 MKSTREAM");
+        run("XGROUP POLICY emails mailer REDELIVER 600000 MAXDELIVER 5 DEADLETTER emails:dead");
+        run("XADD emails 1 data {\"to\":\"<Müller>\"}");
+        run("XADD emails 2 data {}");
+        run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
+        run("XNACK emails mailer FAIL IDS 1 1 DELAY 3600000 REASON refused");
+        run("XNACK emails mailer FAIL IDS 1 2 DELAY 3600000");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        link("Queues").click();
+        link("emails / mailer").first().click();
+
+        enter("#job-query", "\"to\": \"<Müller>\"");
+        assertThat(page.locator("#job-status")).containsText("The search is case-sensitive.");
+        assertThat(page.locator("#job-status")).containsText("the error of 1 retrying job, which is unknown");
+        inspect("empty-job-search");
+        link("Search for \"to\":\"<Müller>\"").click();
+        assertThat(page.locator("#job-status")).containsText("Found 1 job");
+        assertThat(page.locator("#job-status")).not().containsText("case-sensitive");
+
+        button("Dead-letter 1-0").click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#dead-jobs .job-error")).hasText("refused");
+        link("emails:dead").first().click();
+        enter("#message-query", "\"to\": \"<Müller>\"");
+        link("Search for \"to\":\"<Müller>\"").click();
+        assertThat(page.locator("#message-list .reason")).hasText("refused");
+    }
+
+    @Test
     void reasonWithManyLinesDoesNotFillThePage() {
         run("XGROUP CREATE emails mailer 0 MKSTREAM");
         run("XADD emails 1 to ada");

@@ -325,6 +325,57 @@ final class QueueJobsIT {
         assertEquals(62, Collections.frequency(errors(), "dead refused"));
     }
 
+    private List<String> uncovered(final JobFilter filter) {
+        final JobSearch search = new JobSearch(queue("g"), filter, unused -> {});
+        assertTrue(search.run(() -> true));
+        return search.uncovered();
+    }
+
+    @Test
+    void searchCountsOnlyFailedJobsThatMightMatchByTheirUnknownErrors() {
+        createQueue(Level.VERSION_0_8);
+        addJobs(9);
+        call("XREADGROUP GROUP g w STREAMS q >");
+        call("XNACK q g FAIL IDS 2 1 2 DELAY 3600000");
+        call("XNACK q g FATAL IDS 1 3");
+        call("XNACK q g FAIL IDS 1 4 DELAY 0");
+        call("XREADGROUP GROUP g w STREAMS q >");
+        // The others have a known error, are postponed, have timed out, or run for the first time.
+        call("XNACK q g FAIL IDS 1 5 DELAY 3600000 REASON full");
+        call("XNACK q g FATAL IDS 1 6 REASON poison");
+        call("XNACK q g SILENT IDS 1 7 DELAY 3600000");
+        call("XCLAIM q g w 0 8 IDLE 7200000 JUSTID");
+        assertEquals(
+                List.of(
+                        "the error of 1 running job, which is unknown",
+                        "the errors of 2 retrying jobs, which are unknown",
+                        "the error of 1 dead job, which is unknown"),
+                uncovered(matching("refused")));
+        assertEquals(
+                List.of("the error of 1 retrying job, which is unknown"),
+                uncovered(matching("customer-1").within(JobAction.RETRY.states())));
+        assertEquals(List.of(), uncovered(matching("")));
+        assertEquals(List.of(), uncovered(new JobFilter(JobAction.RETRY.states(), new byte[0], new MessageId(1, 0))));
+    }
+
+    @Test
+    void cliExplainsAnEmptyResultAndDeletesNothing() throws IOException {
+        createQueue(Level.VERSION_0_8);
+        failJobs(2, "FAIL", "DELAY 3600000");
+        call("XADD q 3 data {\"id\":4711,\"to\":\"ada@example.com\"}");
+        final String commands = """
+                queue jobs q --match '"id": 4711'
+                queue delete q --match '"to": "ada@example.com"' --yes
+                queue retry q --match refused --yes
+                """;
+        final ToolRun run = ToolRun.client(cluster, commands);
+        run.expect(0, "use --match '\"id\":4711'");
+        run.expect(0, "use --match '\"to\":\"ada@example.com\"'");
+        run.expect(0, "--match is case-sensitive\n");
+        run.expect(0, "not searched: the errors of 2 retrying jobs, which are unknown");
+        assertEquals(List.of("ready 3-0"), states("g", "\"id\":4711"));
+    }
+
     @Test
     void cliFindsAndChangesJobs() throws IOException {
         createJobsInAllStates(Level.VERSION_0_8);

@@ -76,6 +76,13 @@ public final class Job {
         return first.isTime() ? first.ms() : 0;
     }
 
+    /** Whether an attempt has failed, but its error was lost or never reported. */
+    boolean hasUnknownError() {
+        // An attempt that still runs, or that has timed out, has no error.
+        final boolean isWithWorker = state == JobState.RUNNING || hasTimedOut();
+        return error == null && (state == JobState.DEAD || attempts > (isWithWorker ? 1 : 0));
+    }
+
     /** Whether its worker has neither reported nor renewed the last attempt in time, as after a crash. */
     public boolean hasTimedOut() {
         return pending != null && pending.isAbandoned();

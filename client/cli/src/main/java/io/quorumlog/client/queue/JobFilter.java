@@ -41,8 +41,12 @@ public final class JobFilter {
         return new JobFilter(states.stream().filter(allowed::contains).collect(Collectors.toSet()), text, id);
     }
 
+    boolean allowsId(final Job job) {
+        return id == null || id.equals(job.id);
+    }
+
     boolean matches(final Job job) {
-        if (id != null && !id.equals(job.id)) {
+        if (!allowsId(job)) {
             return false;
         }
         if (text.length == 0 || isNamed(job.id) || isNamed(job.originalId)) {

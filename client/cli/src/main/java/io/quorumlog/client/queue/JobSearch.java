@@ -14,8 +14,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +44,9 @@ public final class JobSearch {
     private final Set<JobState> unfinished = EnumSet.noneOf(JobState.class);
     private final Set<String> gaps = new TreeSet<>();
     private final DeadOriginals deadOriginals = new DeadOriginals(DEAD_IDS_IN_MEMORY, this::visitDeadOriginals);
+
+    /** Counts the jobs that do not match, but might if their errors were known. */
+    private final Map<JobState, Long> unknownErrors = new EnumMap<>(JobState.class);
 
     /** Matches from the queue's stream, which may turn out to be pending. */
     private final List<Job> candidates = new ArrayList<>();
@@ -94,11 +99,18 @@ public final class JobSearch {
     /** What it has not covered so far, in words. */
     public List<String> uncovered() {
         final List<String> all = new ArrayList<>(gaps);
+        unknownErrors.forEach((state, count) -> all.add(unknownErrorsInWords(state, count)));
         if (!unfinished.isEmpty()) {
             final String states = unfinished.stream().map(JobState::text).collect(Collectors.joining(", "));
             all.add("the remaining " + states + " jobs");
         }
         return all;
+    }
+
+    private static String unknownErrorsInWords(final JobState state, final long count) {
+        return count == 1
+                ? "the error of 1 " + state.text() + " job, which is unknown"
+                : "the errors of " + count + " " + state.text() + " jobs, which are unknown";
     }
 
     private void ifWanted(final JobState state, final Runnable step) {
@@ -115,8 +127,13 @@ public final class JobSearch {
     }
 
     private void offer(final Job job) {
-        if (filter.states.contains(job.state) && filter.matches(job)) {
+        if (!filter.states.contains(job.state)) {
+            return;
+        }
+        if (filter.matches(job)) {
             onMatch.accept(job);
+        } else if (filter.allowsId(job) && job.hasUnknownError()) {
+            unknownErrors.merge(job.state, 1L, Long::sum);
         }
     }
 

@@ -29,7 +29,7 @@ final class JobListing {
     private final byte[] stream;
     private final byte[] group;
     private final JobFilter filter;
-    private final boolean isSearch;
+    private final String text;
     private final boolean hasState;
     private final long offset;
     private final long end;
@@ -42,7 +42,7 @@ final class JobListing {
         stream = request.name("stream");
         group = request.name("group");
         filter = filter(request);
-        isSearch = !request.text("text").isEmpty();
+        text = request.text("text");
         hasState = request.has("state");
         offset = request.number("skip", 0, Integer.MAX_VALUE, 0);
         end = offset + (hasState ? StreamPages.LENGTH : JOBS_PER_STATE);
@@ -60,7 +60,7 @@ final class JobListing {
 
     JsonText.Fields run(final ProgressAnswer answer, final StreamSurvey survey) {
         final QueueReader queue = new QueueReader(client, stream, group);
-        if (isSearch) {
+        if (!text.isEmpty()) {
             final JobSearch search = new JobSearch(queue, filter, job -> add(job, answer));
             answer.line(json -> writeProgress(json, search));
             search.run(() -> answer.report(json -> writeProgress(json, search)));
@@ -78,6 +78,7 @@ final class JobListing {
             writeCounts(json);
             json.writeStringField("uncovered", String.join("; ", uncovered));
             json.writeStringField("retention", retention);
+            StreamJson.compactText(json, text);
         };
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlog.client.web;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.json.JsonSpaces;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.FailedAttempt;
 import io.quorumlog.client.streams.FailureGroup;
@@ -49,6 +50,14 @@ final class StreamJson {
         if (text != null) {
             json.writeFieldName(key);
             head(json, text, MAX_REASON_BYTES);
+        }
+    }
+
+    /** Writes the text that the page offers if a search finds nothing. */
+    static void compactText(final JsonGenerator json, final String searched) throws IOException {
+        final String compact = JsonSpaces.remove(searched).orElse(null);
+        if (compact != null) {
+            json.writeStringField("compactText", compact);
         }
     }
 

@@ -284,6 +284,7 @@ final class StreamPages {
             } else {
                 next = search(stream, start, request.text("text"), found);
                 json.writeBooleanField("hasOlder", isFull(found) || next != null);
+                StreamJson.compactText(json, request.text("text"));
             }
             json.writeStringField(
                     "next", isFull(found) ? found.remove(found.size() - 1).id().toString() : next);

@@ -5,7 +5,7 @@ import {$, button, fill, make} from './dom.js';
 import {whole} from './format.js';
 import {bulkActions, jobActions, pendingActions} from './job-actions.js';
 import {jobRow} from './job-row.js';
-import {counted, link, loading, note, PAGE_LENGTH, render} from './lists.js';
+import {counted, link, loading, note, PAGE_LENGTH, render, searchAdvice} from './lists.js';
 import {Poll} from './poll.js';
 import {jobCounts, STATES} from './queues.js';
 import {textOf, utf8} from './route.js';
@@ -108,7 +108,7 @@ export class JobList {
     }
 
     #status() {
-        const {counts, examined, uncovered, retention, isDone, problem} = this.#listing;
+        const {counts, examined, uncovered, retention, compactText, isDone, problem} = this.#listing;
         const {stream, group, state, text} = here();
         const found = Object.values(counts).reduce((sum, count) => sum + count, 0);
         if (!isDone && !problem) {
@@ -125,6 +125,7 @@ export class JobList {
                 text || state ? link({stream, group}, 'Show all jobs') : ''),
             !!problem && make('p', {class: 'diagnosis'}, `The search is incomplete: ${problem}.`),
             !!uncovered && make('p', {class: 'diagnosis'}, `Not searched: ${uncovered}.`),
+            isEmpty && !!text && searchAdvice(compactText),
             isDone && (isEmpty || state === 'ended') && note(`In this queue, ${retention}.`),
         ];
     }

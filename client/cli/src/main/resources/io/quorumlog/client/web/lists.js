@@ -3,7 +3,7 @@
 import {$, keepFocus, make, update} from './dom.js';
 import {dateAndTime, duration, whole} from './format.js';
 import {shownName} from './payload.js';
-import {urlOf} from './route.js';
+import {urlOf, utf8} from './route.js';
 import {here} from './views.js';
 
 export const PAGE_LENGTH = 20;
@@ -23,6 +23,13 @@ export const loading = () => note('Loading…');
 
 /** @type {(route: import('./route.js').Route, label: Node | string) => HTMLElement} */
 export const link = (route, label) => make('a', {href: urlOf(route)}, label);
+
+/** Explains why a search may have found nothing. @param {string | undefined} compactText */
+export function searchAdvice(compactText) {
+    const {stream, group, state} = here();
+    const offer = compactText ? [' Stored JSON may have no spaces. ', link({stream, group, state, text: utf8(compactText)}, `Search for ${compactText}`)] : [];
+    return note('The search is case-sensitive.', ...offer);
+}
 
 /** Right-to-left text must not move its neighbors. @param {Bytes} name */
 export const named = name => make('bdi', {}, shownName(name));

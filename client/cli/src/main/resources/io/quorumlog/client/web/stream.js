@@ -5,7 +5,7 @@ import {bulkAction} from './bulk-action.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
 import {dateAndTime, duration, whole} from './format.js';
-import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, render, streamLink, table} from './lists.js';
+import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, render, searchAdvice, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {shown} from './payload.js';
 import {idOf} from './place.js';
@@ -154,6 +154,7 @@ export class StreamView {
                 !from && text && NUMBER.test(text) ? link({stream, from: text}, 'Jump to it as an ID') : '',
                 from || to || text ? link({stream}, 'Follow live') : messages.length ? link({stream, to: messages[0].id}, 'Pause') : ''),
             messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#row(message))) : (!text || !!from) && note('There are no messages.'),
+            !messages.length && !!text && !from && searchAdvice(page.compactText),
             next !== null && make('p', {class: 'foot'}, from ? link({stream, from: next}, 'Newer messages') : link({stream, text, to: next}, 'Older messages')));
     }
 

@@ -9,6 +9,7 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.json.JsonSpaces;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.queue.ActionResult;
 import io.quorumlog.client.queue.JobAction;
@@ -62,6 +63,7 @@ final class JobsCommand {
         search(new JobSearch(queue, filter, lines::print), () -> false);
         if (lines.isEmpty()) {
             session.errors().line("no job was found; " + queue.retention());
+            explainMatching();
         }
     }
 
@@ -75,6 +77,9 @@ final class JobsCommand {
         }
         final JobSelection selection = new JobSelection(queue, action);
         search(selection.search(queue, filter), selection::isFull);
+        if (selection.size() == 0) {
+            explainMatching();
+        }
         if (options.has(ID) && selection.size() != 1) {
             throw new CommandFailure("nothing was changed: " + scope + ", and that ID names " + selection.text()
                     + (selection.size() > 1 ? "; add " + STATE + " or " + MATCH : " among those"));
@@ -91,6 +96,22 @@ final class JobsCommand {
         if (selection.isFull()) {
             throw new CommandFailure("one run takes at most " + selection.size() + " jobs, so more may match");
         }
+    }
+
+    private void explainMatching() {
+        if (!options.has(MATCH)) {
+            return;
+        }
+        final String suggestion = JsonSpaces.remove(Words.text(text()))
+                .map(compact -> "; to search without JSON's spaces, use " + asArgument(compact))
+                .orElse("");
+        session.errors().unmaskedLine(MATCH + " is case-sensitive" + suggestion);
+    }
+
+    /** A shell and the prompt escape an apostrophe differently, so the user must quote such a text. */
+    private String asArgument(final String text) {
+        final String typed = session.isEscaped() ? escaped(text.getBytes(StandardCharsets.UTF_8)) : text;
+        return typed.contains("'") ? "the text " + typed : MATCH + " '" + typed + "'";
     }
 
     private void confirm(final String plan) {

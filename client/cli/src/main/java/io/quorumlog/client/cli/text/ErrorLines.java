@@ -17,8 +17,12 @@ public final class ErrorLines {
     }
 
     public void line(String message) {
-        String oneLine =
-                PASSWORD.matcher(message.replace('\n', ' ').replace('\r', ' ')).replaceAll("***");
+        unmaskedLine(PASSWORD.matcher(message).replaceAll("***"));
+    }
+
+    /** For a search text that the user is to copy, in which an email address would be mistaken for a password. */
+    public void unmaskedLine(final String message) {
+        final String oneLine = message.replace('\n', ' ').replace('\r', ' ');
         try {
             err.write(
                     ("client: " + PayloadText.withoutLayoutControls(oneLine) + "\n").getBytes(StandardCharsets.UTF_8));
