@@ -117,6 +117,8 @@ class StreamPagesTest {
         assertEquals(StreamPages.LENGTH, names(page).size());
         assertEquals(List.of("s2998", "s2999"), names(get("/streams?sort=name&text=s299&offset=9")));
         assertEquals(List.of(), names(get("/streams?text=s*")));
+        assertTrue(get("/streams?sort=name&text=s29&cursor=80").contains("\"next\":\"100\""));
+        assertTrue(get("/streams?sort=name&text=s29&cursor=100").contains("\"next\":null"));
     }
 
     @Test
