@@ -2,8 +2,10 @@ package io.quorumlog.client.json;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** Turns a search text that was copied from formatted JSON into the form that most producers store. */
+@NullMarked
 public final class JsonSpaces {
     /** The end of a key, or the start of an object, an array or a string. */
     private static final Pattern LOOKS_LIKE_JSON = Pattern.compile("\"\\s*:|^\\s*[\\[{\"]");
