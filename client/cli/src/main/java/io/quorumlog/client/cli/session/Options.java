@@ -6,6 +6,7 @@ import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.text.TimeText;
+import io.quorumlog.tls.KeyText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,10 +98,14 @@ public record Options(
                     words.size());
         } catch (CommandLine.UnmatchedArgumentException e) {
             List<String> alike = e.getSuggestions();
-            throw wrong(e.getMessage() + (alike.isEmpty() ? "" : "; did you mean " + alike.get(0) + "?"));
+            throw wrong(withoutKey(e.getMessage()) + (alike.isEmpty() ? "" : "; did you mean " + alike.get(0) + "?"));
         } catch (CommandLine.ParameterException e) {
-            throw wrong(e.getMessage());
+            throw wrong(withoutKey(e.getMessage()));
         }
+    }
+
+    private static String withoutKey(final String message) {
+        return KeyText.occursIn(message) ? "invalid option " + KeyText.HIDDEN : message;
     }
 
     private static ServerUrls servers(CommandLine.ParseResult parsed, Map<String, String> environment) throws Ends {
