@@ -163,6 +163,7 @@ final class QueueJobsIT {
         call("XADD q 1 to customer-4711");
         call("XADD q 2 to customer-5 traceparent 00-" + traceId + "-b7ad6b7169203331-01");
         call("XADD q 3 to customer-6 tracestate vendor=00f04711aa0ba902");
+        call("XADD q 4 to customer-7 job-unset [[[4711],[]]]");
         assertEquals(List.of("ready 1-0"), states("g", "4711"));
         assertEquals(List.of("ready 2-0"), states("g", traceId));
     }

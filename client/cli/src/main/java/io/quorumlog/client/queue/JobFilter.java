@@ -63,7 +63,7 @@ public final class JobFilter {
     /** The digits in the libraries' own fields would match a customer's number by chance. */
     private boolean isSearched(final byte[] field) {
         return switch (new String(field, StandardCharsets.ISO_8859_1)) {
-            case "job-at", "tracestate" -> false;
+            case "job-at", "job-unset", "tracestate" -> false;
             case "traceparent" -> text.length >= TRACE_ID_LENGTH;
             default -> true;
         };

@@ -8,7 +8,7 @@ import {shown} from './payload.js';
 
 const LONG_RUN_MS = 300_000;
 /** The libraries' fields, which the row shows in other ways or only when it is open. */
-const OWN_FIELDS = ['job-type', 'job-at', 'traceparent', 'tracestate'].map(name => btoa(name));
+const OWN_FIELDS = ['job-type', 'job-at', 'job-unset', 'traceparent', 'tracestate'].map(name => btoa(name));
 
 /** @typedef {(Node | string)[]} Words */
 
