@@ -14,6 +14,7 @@ import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -56,9 +57,21 @@ record TypeDefinition(JobType<?> type, ResolvableType payload) {
         try {
             return Optional.<Object>ofNullable(type.payload(job)).filter(value -> fits(value, payload, parameter));
         } catch (IllegalArgumentException e) {
+            if (isInvalidDefinition(e) && !parameter.toClass().isAssignableFrom(payload.toClass())) {
+                // The type names an interface that Jackson can only write, and the listener names the class to read.
+                return Optional.empty();
+            }
             // Middleware that catches Jackson's errors must get them with or without a job type.
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+    }
+
+    /** Goes by name, because either version of Jackson can be absent. */
+    private static boolean isInvalidDefinition(final Throwable error) {
+        return NestedExceptionUtils.getMostSpecificCause(error)
+                .getClass()
+                .getSimpleName()
+                .equals("InvalidDefinitionException");
     }
 
     /** The class is not enough: a codec for {@code List.class} returns a list of maps, which is no {@code List<Mail>}. */

@@ -35,7 +35,9 @@ class PayloadsIT {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(
             Types.class, Listeners.class, Swallowing.class, WithoutClusterIT.Recording.class);
 
-    record Mail(String firstName) {}
+    interface Message {}
+
+    record Mail(String firstName) implements Message {}
 
     record Box<T>(T content) {}
 
@@ -53,6 +55,11 @@ class PayloadsIT {
         @Bean
         JobType<?> undeclared() {
             return new JobJson(SNAKE_CASE).type("undeclared", Mail.class);
+        }
+
+        @Bean
+        JobType<Message> message() {
+            return new JobJson(SNAKE_CASE).type("message", Message.class);
         }
 
         @Bean
@@ -153,6 +160,7 @@ class PayloadsIT {
             list,   boxes,      [{"content":MAIL}], codec
             any,    unknown,    MAIL,               jackson
             any,    number,     MAIL,               jackson
+            any,    message,    MAIL,               jackson
             any,    twin,       MAIL,               jackson
             any,    raw,        MAIL,               jackson
             list,   raw,        [{"content":MAIL}], jackson
@@ -168,6 +176,11 @@ class PayloadsIT {
     @ValueSource(strings = {"named", "list", "manual"})
     void middlewareCannotFinishAnUndecodableJob(final String queue) {
         assertThrows(JacksonException.class, () -> run(queue, "mail", "not JSON"));
+    }
+
+    @Test
+    void jacksonDoesNotGetAPayloadThatTheCodecRefuses() {
+        assertThrows(JacksonException.class, () -> run("any", "undeclared", "{\"first_name\":[]}"));
     }
 
     @Test
