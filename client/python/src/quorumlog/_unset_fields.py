@@ -1,12 +1,13 @@
 """Records which fields of a payload's pydantic models are unset, because its JSON has their defaults.
 
 A value's description is a list of its unset fields' names, and of pairs for its members. A pair has the keys of some
-members, and the description that they share: ["email", [["home", "work"], ["zip"]]].
+members, and the description that they share: ["email", [["home", "work"], ["zip"]]]. If all members share it, the
+keys are null, because those of a large dictionary could make the job too large.
 """
 
 import dataclasses
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from enum import Enum
 from typing import Any
 
@@ -18,11 +19,14 @@ Description = tuple[Any, ...]
 def find_unset(value: Any) -> Description:
     names = type(value).model_fields.keys() - value.model_fields_set if is_pydantic(type(value)) else ()
     groups: dict[Description, list[str | int]] = {}
-    for key, member in _members(value).items():
+    members = _members(value)
+    for key, member in members.items():
         description = () if isinstance(member, PRIMITIVES) else find_unset(member)
         if description:
             groups.setdefault(description, []).append(key)
-    pairs = [(tuple(keys), description) for description, keys in groups.items()]
+    # The worker's version of a class may have further members, so only a collection can omit its keys.
+    total = len(members) if isinstance(value, Collection) else None
+    pairs = [(None if len(keys) == total else tuple(keys), description) for description, keys in groups.items()]
     return (*sorted(names), *pairs)
 
 
@@ -32,7 +36,7 @@ def restore_unset(value: Any, description: list[Any]) -> None:
     for entry in description:
         if isinstance(entry, list):
             keys, shared = entry
-            for key in keys:
+            for key in members if keys is None else keys:
                 restore_unset(members.get(key), shared)
         elif is_pydantic(type(value)):
             value.model_fields_set.discard(entry)

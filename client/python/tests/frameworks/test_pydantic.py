@@ -91,6 +91,12 @@ class UnsetFieldsTest(unittest.TestCase):
         changes = received(Envelope({"all": frozenset([RENAMED, CLEARED])})).changes["all"]
         self.assertEqual({"ada": {"name"}, None: {"email"}}, {each.name: each.model_fields_set for each in changes})
 
+    def test_keys_are_not_repeated_if_all_members_lack_the_same_fields(self) -> None:
+        job_type = JobType("changes", dict[UUID, Change])
+        one, many = (job_type.job({uuid4(): RENAMED for _ in range(count)}) for count in (1, 3))
+        self.assertEqual(one["job-unset"], many["job-unset"])
+        self.assertEqual([{"name"}] * 3, [each.model_fields_set for each in job_type.payload(Job.of(many)).values()])
+
     def test_value_of_a_default_factory_arrives_as_sent(self) -> None:
         sent = Order(placedAt=datetime.now(timezone.utc))
         self.assertEqual((sent.id, {"placed_at"}), (received(sent).id, received(sent).model_fields_set))
