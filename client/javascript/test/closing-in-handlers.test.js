@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const {execFile} = require('node:child_process');
 const {test} = require('node:test');
+const {setTimeout} = require('node:timers/promises');
 const {promisify} = require('node:util');
 const {delivery, FIELDS, RELEASED, REPORTS, scripted, until, wait} = require('../test-support/scripted-link.js');
 
@@ -91,4 +92,24 @@ test('a handler that closes is acknowledged even if one of another worker never 
     link.deliver('1-0');
     await newWorker().start(() => jobs.close());
     assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
+});
+
+test("a handler that awaits another handler's close is acknowledged", async t => {
+    const {link, newWorker} = scripted(t);
+    const worker = newWorker({concurrency: 2});
+    /** @type {Promise<void> | undefined} */
+    let closed;
+    const shutDown = async () => {
+        const isFirst = closed === undefined;
+        closed ??= worker.close();
+        await closed;
+        if (!isFirst) {
+            await link.waitFor('XACK');
+            await setTimeout(50);
+        }
+    };
+    await runBoth(link, worker, shutDown, shutDown);
+    await until(() => closed !== undefined);
+    await worker.close();
+    assert.deepEqual(link.requests(REPORTS).sort(), ['XACK mail workers 1-0', 'XACK mail workers 2-0']);
 });

@@ -70,6 +70,7 @@ class Worker {
     /** @type {Error | undefined} */
     #failure;
     #graceEnd = Infinity;
+    #isClosedByHandler = false;
     #options;
     #client;
     /** @type {Ledger} */
@@ -154,6 +155,7 @@ class Worker {
 
     /** After `stop`, waits until all jobs are reported, except those whose handler is closing. */
     async awaitOtherJobs() {
+        this.#isClosedByHandler = true;
         const ledger = this.#ledger;
         const others = () => ledger.select(job => this.#holdsUpClosing(job) && !job.isHandlerClosing);
         const haveEnded = () => this.#receiver.isIdle && others().length === 0;
@@ -208,7 +210,8 @@ class Worker {
 
     /** A handler must not lose its job because its `close` has waited for others, perhaps those of another worker. */
     async #awaitClosingHandlers() {
-        const jobs = this.#ledger.select(job => job.isActive && job.latestClose !== undefined);
+        // Any handler may be waiting for another one's call, as when they share the promise of a shutdown.
+        const jobs = this.#ledger.select(job => job.isActive && (this.#isClosedByHandler || !!job.latestClose));
         await Promise.all(jobs.map(job => job.latestClose));
         await this.#ledger.changed.wait(() => jobs.every(job => !job.isActive), LAST_STEP_MS);
     }
