@@ -15,6 +15,9 @@ const markUnhandled = job => Reflect.defineProperty(job, UNHANDLED, {value: true
 /** @param {api.Job} job */
 const isUnhandled = job => UNHANDLED in job;
 
+/** The latest error of each job's `json`, from which a handler may recover. @type {WeakMap<api.Job, unknown>} */
+const jsonErrors = new WeakMap();
+
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
@@ -76,7 +79,7 @@ class Job {
         try {
             return JSON.parse(this.text('data'));
         } catch (error) {
-            markUnhandled(this);
+            jsonErrors.set(this, error);
             throw error;
         }
     }
@@ -102,4 +105,5 @@ class Job {
 exports.HandlerContext = HandlerContext;
 exports.isUnhandled = isUnhandled;
 exports.Job = Job;
+exports.jsonErrors = jsonErrors;
 exports.markUnhandled = markUnhandled;

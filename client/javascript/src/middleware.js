@@ -6,7 +6,8 @@
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
-const {isUnhandled} = require('./job.js');
+const {isUnhandled, jsonErrors} = require('./job.js');
+const {withCauses} = require('./worker/reasons.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {
@@ -86,6 +87,12 @@ class MiddlewareChain {
             // A job whose handler was canceled or never reached is not done just because the error was caught.
             if (job.signal.aborted || isUnhandled(job)) {
                 await invocation.result;
+            } else if (jsonErrors.has(job)) {
+                await invocation.result?.catch(error => {
+                    if (withCauses(error).includes(jsonErrors.get(job))) {
+                        throw error;
+                    }
+                });
             }
         };
     }

@@ -123,12 +123,21 @@ const UNFINISHED = [
     ['a missing handler', new JobRouter().handle, /FAIL .*no handler/],
     ['an undecodable payload', job => new JobType('welcome').payload(job), /FAIL .*does not fit/],
     ['a payload that json() cannot read', job => job.json(), /FAIL .*no field 'data'/],
+    ['a wrapped error of json()', job => Promise.any([pause().then(() => job.json())]), /FAIL .*no field 'data'/],
 ];
 for (const [name, handler, report] of UNFINISHED) {
     test(`${name} keeps its effect inside middleware that catches errors`, async t => {
         assert.match(String(await scripted(t, SWALLOWING).reportsOf(handler)), report);
     });
 }
+
+test('middleware can finish a job whose handler has recovered from a failed json()', async t => {
+    const reports = await scripted(t, SWALLOWING).reportsOf(job => {
+        assert.throws(() => job.json());
+        throw new Error('a later error');
+    });
+    assert.match(String(reports), /^XACK/);
+});
 
 test('an abandoned handler keeps its job and its slot until it ends', async t => {
     const {link, newWorker} = scripted(t, {run: (job, next) => Promise.race([next(), pause()])});

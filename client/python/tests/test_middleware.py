@@ -150,8 +150,23 @@ class MiddlewareTest(ScriptedTest):
         self.reports_of(raising(Reject("no")))
         self.assertEqual(["postponed"], self.outcomes)
 
+    def test_later_error_can_be_swallowed_if_the_handler_has_recovered_from_a_failed_json(self) -> None:
+        def handler(job: Job) -> None:
+            self.assertRaises(KeyError, job.json)
+            raise OSError("a later error")
+
+        self.connect(Around(swallow))
+        self.reports_of(handler)
+        self.assertEqual(["done"], self.outcomes)
+
     def test_job_that_reaches_no_handler_fails_even_if_that_is_swallowed(self) -> None:
-        for handler in (JobRouter(), JobType("number", int).payload, Job.json):
+        def wrapping(job: Job) -> None:
+            try:
+                job.json()
+            except KeyError:
+                raise OSError("no payload") from None
+
+        for handler in (JobRouter(), JobType("number", int).payload, Job.json, wrapping):
             self.connect(Around(swallow))
             self.reports_of(handler)
             self.assertEqual(["failed"], self.outcomes)

@@ -45,19 +45,30 @@ function describeValue(value) {
 function stacksOf(error) {
     const texts = [];
     try {
-        /** The loop also visits the causes that it adds. @type {Set<unknown>} */
-        const found = new Set(isError(error) ? [error] : []);
-        for (const each of found) {
+        for (const each of isError(error) ? withCauses(error) : []) {
             texts.push(isError(each) ? stackOf(each) : describeValue(each));
-            if (texts.length > MAX_CAUSES) {
-                break;
-            }
-            causesOf(each).forEach(cause => found.add(cause));
         }
     } catch {
         // A getter has thrown, and the stacks before it are still useful.
     }
     return texts.join('\nCaused by: ');
+}
+
+/** @param {unknown} error */
+function withCauses(error) {
+    const found = new Set([error]);
+    try {
+        // The loop also visits the causes that it adds.
+        for (const each of found) {
+            if (found.size > MAX_CAUSES) {
+                break;
+            }
+            causesOf(each).forEach(cause => found.add(cause));
+        }
+    } catch {
+        // A getter has thrown, and the causes before it are still useful.
+    }
+    return [...found].slice(0, MAX_CAUSES + 1);
 }
 
 /** @param {unknown} error */
@@ -109,3 +120,4 @@ function messageOf(error) {
 
 exports.reasonOf = reasonOf;
 exports.stacksOf = stacksOf;
+exports.withCauses = withCauses;

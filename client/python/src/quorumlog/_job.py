@@ -58,6 +58,7 @@ class Job:
         self._has_ended = False
         self._handler_pid: int | None = None
         self._is_unhandled = False  # Whether its type has no handler, or its payload could not be decoded.
+        self._json_error: Exception | None = None  # The handler may recover from it.
         self._chain = _NO_MIDDLEWARE
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 
@@ -74,8 +75,8 @@ class Job:
         """Returns the payload of `as_json`."""
         try:
             return json.loads(self.fields["data"])
-        except Exception:
-            self._is_unhandled = True
+        except Exception as error:
+            self._json_error = error
             raise
 
     @property

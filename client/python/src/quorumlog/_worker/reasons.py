@@ -1,6 +1,7 @@
 """Turns what a handler has raised into the reason that an operator sees."""
 
 from contextlib import suppress
+from itertools import islice
 
 from .._errors import Reject, Retry
 
@@ -18,6 +19,15 @@ def describe(error: BaseException) -> str:
     is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > MAX_BYTES
     wrapper = text[:_WRAPPER_CHARS] + "..." if is_too_long else text
     return text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause
+
+
+def is_caused_by(error: BaseException, cause: BaseException | None) -> bool:
+    """Whether the error is the given cause, wraps it, or was raised while that was handled."""
+    found = [error]
+    for each in islice(found, _MAX_CAUSES):  # The loop also visits the causes that it adds.
+        members = getattr(each, "exceptions", ()) if hasattr(each, "subgroup") else ()
+        found.extend(link for link in (each.__cause__, each.__context__, *members) if link is not None)
+    return any(each is cause for each in found)
 
 
 def _root_cause(error: BaseException) -> BaseException:

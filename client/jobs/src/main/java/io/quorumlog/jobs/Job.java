@@ -24,6 +24,9 @@ public final class Job {
     /** Whether its type has no handler, or its payload could not be decoded. */
     volatile boolean isUnhandled;
 
+    /** The latest error of {@link #decode}, from which a handler may recover. */
+    volatile @Nullable Throwable decodeError;
+
     /** This is kept here for {@link ScheduledJob}, because a further component would break record patterns. */
     volatile long skippedRuns;
 
@@ -102,7 +105,7 @@ public final class Job {
         try {
             return decoder.apply(bytes(Fields.DATA));
         } catch (Throwable thrown) {
-            isUnhandled = true;
+            decodeError = thrown;
             throw thrown;
         }
     }

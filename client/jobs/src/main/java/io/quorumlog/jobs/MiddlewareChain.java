@@ -84,6 +84,9 @@ final class MiddlewareChain {
                 }
             } catch (Throwable thrown) {
                 error = thrown;
+                if (Reasons.isCausedBy(thrown, job.decodeError)) {
+                    job.isUnhandled = true;
+                }
                 if (thrown instanceof JobFailure failure) {
                     chosen = failure;
                 }

@@ -2,6 +2,8 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.jspecify.annotations.Nullable;
+
 /** Turns what a handler has thrown into the reason that an operator sees. */
 final class Reasons {
     /** The server keeps no more. */
@@ -17,6 +19,18 @@ final class Reasons {
         final String chosen = error instanceof JobFailure ? error.getMessage() : null;
         final String text = chosen == null || chosen.isEmpty() ? withRootCause(error) : chosen;
         return text.substring(0, Math.min(text.length(), MAX_BYTES));
+    }
+
+    /** Whether the error is the given cause, or wraps it. */
+    static boolean isCausedBy(final Throwable error, final @Nullable Throwable cause) {
+        Throwable each = error;
+        for (int i = 0; i < MAX_CAUSES && each != null; i++) {
+            if (each.equals(cause)) {
+                return true;
+            }
+            each = each.getCause();
+        }
+        return false;
     }
 
     private static String withRootCause(final Throwable error) {

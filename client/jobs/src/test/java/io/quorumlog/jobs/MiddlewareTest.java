@@ -199,11 +199,25 @@ class MiddlewareTest extends ScriptedTest {
         assertEquals(List.of(RELEASED), link.requests(REPORTS));
     }
 
+    @Test
+    void aLaterErrorCanBeSwallowedIfTheHandlerHasRecoveredFromAFailedDecode() throws Exception {
+        final TestJobs test = new TestJobs(List.of(new OnRun(next -> assertThrows(IOException.class, next::run))));
+        test.jobs().queue("mail").send(Map.of("data", ""));
+        final JobHandler handler = job -> {
+            assertThrows(NumberFormatException.class, () -> job.decode(BigInteger::new));
+            throw new IOException("a later error");
+        };
+        assertEquals(1, test.drain("mail", handler));
+    }
+
     static List<JobHandler> failingDecoders() {
         final JobType<Object> unloadable = JobType.of("number", JobCodec.of(Object::toString, text -> {
             throw new NoClassDefFoundError();
         }));
-        return List.of(unloadable::payload, job -> job.decode(BigInteger::new));
+        final JobHandler wrapping = job -> {
+            throw new IOException(assertThrows(NumberFormatException.class, () -> job.decode(BigInteger::new)));
+        };
+        return List.of(unloadable::payload, job -> job.decode(BigInteger::new), wrapping);
     }
 
     @ParameterizedTest
