@@ -112,7 +112,7 @@ class PlanTest {
 
     private void assertRefused(final String culprits, final List<String> files, final List<Job> all) {
         final Exception refusal = assertThrows(IllegalStateException.class, () -> areas.check(files, all));
-        assertTrue(refusal.getMessage().endsWith(culprits), refusal.getMessage());
+        assertTrue(refusal.toString().endsWith(culprits), refusal::toString);
     }
 
     @Test

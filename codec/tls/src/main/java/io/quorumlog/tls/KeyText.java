@@ -1,8 +1,11 @@
 package io.quorumlog.tls;
 
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** Recognizes a key that was given instead of its file's path, so that no message shows it. It is a guess, so never refuse a value for it. */
+@NullMarked
+@SuppressWarnings("exports") // Applications need not have the annotations.
 public final class KeyText {
     /** What a message shows instead of the value. */
     public static final String HIDDEN = "(hidden, because it looks like a key or certificate instead of a path)";
