@@ -27,8 +27,10 @@ public final class Level {
     public static final int VERSION_0_7 = 9;
     /** The formats of version 0.8. */
     public static final int VERSION_0_8 = 10;
+    /** The formats of version 0.9. */
+    public static final int VERSION_0_9 = 11;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = VERSION_0_8;
+    public static final int NEWEST = VERSION_0_9;
     /**
      * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
      * at an unknown format, and the members cannot tell whether those have been upgraded.
