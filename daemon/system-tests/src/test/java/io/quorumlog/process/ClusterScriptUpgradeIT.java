@@ -46,7 +46,8 @@ final class ClusterScriptUpgradeIT {
         "c505a60, true",
         "46b5767, true",
         "aa89b9e, true",
-        "6f96e1b, true"
+        "6f96e1b, true",
+        "63dd37b, true"
     })
     void theCurrentScriptManagesTheCluster(final String commit, final boolean savesSettings) throws Exception {
         installRelease(commit);
