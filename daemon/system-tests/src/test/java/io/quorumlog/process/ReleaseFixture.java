@@ -23,7 +23,7 @@ abstract class ReleaseFixture {
     final ProcessCluster other = new ProcessCluster(1);
 
     final Version released;
-    private final int releasedLevel;
+    final int releasedLevel;
 
     /** @param releasedLevel the highest feature level that the release supports */
     ReleaseFixture(final String commit, final int releasedLevel) {
