@@ -692,7 +692,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/6f96e1b/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/63dd37b/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -710,6 +710,20 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+            </execution>
+            <execution>
+              <id>api-of-6f96e1b</id>
+              <phase>${lint.phase}</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/6f96e1b/api.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
             <execution>
               <id>api-of-aa89b9e</id>
