@@ -29,15 +29,26 @@ final class FollowUpLiveness {
         caller = new SimCaller(simulation, id, random);
     }
 
-    /** It gets none if the disks are full already. The transaction then ends with a conflict. */
-    void takeJob() {
-        ask(
+    void check(final SimProducer producer) {
+        // The faults often leave the cluster without a leader, or without room for the job.
+        producer.makeRoom();
+        if (takeJob()) {
+            finishJob(producer.fill());
+        } else {
+            simulation.reached(Outcome.NO_JOB_FOR_A_FOLLOW_UP);
+        }
+        ask("DEL " + STREAM); // The producer expects its own deletion to leave almost no live messages.
+    }
+
+    private boolean takeJob() {
+        final Reply delivery = ask(
                 "XGROUP CREATE " + STREAM + " f 0 MKSTREAM",
                 "XADD " + STREAM + " 1 999 a" + PADDING,
                 "XREADGROUP GROUP f c STREAMS " + STREAM + " >");
+        return delivery instanceof Reply.Array;
     }
 
-    void finishJob(final String producersError) {
+    private void finishJob(final String producersError) {
         final Reply reply =
                 ask("MULTI", "XACK " + STREAM + " f IFOWNER c 1", "XADD " + STREAM + " 2 999 b" + PADDING, "EXEC");
         if (reply instanceof Reply.Array) {
@@ -45,7 +56,6 @@ final class FollowUpLiveness {
         } else if (reply instanceof Reply.Failure failure && hadRoom(failure.text(), producersError)) {
             throw new BrokenInvariant("JobsFinishOnFullDisks", "a small follow-up is told " + failure.text());
         }
-        ask("DEL " + STREAM); // The producer expects its own deletion to leave almost no live messages.
     }
 
     private static boolean hadRoom(final String error, final String producersError) {

@@ -164,7 +164,10 @@ enum Outcome {
     ACKNOWLEDGED_MESSAGE_TRIMMED,
     MESSAGE_JOINED_A_BACKLOG,
     BACKLOG_REACHED_ITS_LIMIT,
+    /** A job's follow-up was stored after a producer had been refused. */
     JOB_FINISHED_ON_A_FULL_DISK,
+    /** {@link FollowUpLiveness} got no job, and so checked nothing. */
+    NO_JOB_FOR_A_FOLLOW_UP,
     LATE_WORKER_REFUSED,
     RATE_USED_UP,
     SCHEDULE_REACHED_ITS_LIMIT,

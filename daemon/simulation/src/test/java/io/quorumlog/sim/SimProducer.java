@@ -81,6 +81,13 @@ final class SimProducer {
         awaitFullFollowers();
     }
 
+    /** Waits for a leader that accepts messages. If the disks are full, it deletes the backlog. */
+    void makeRoom() {
+        if (!await(() -> add(false, 0)).isEmpty()) {
+            checkThatWritesResume();
+        }
+    }
+
     /** Adds to the backlog until that is refused, and returns the error. */
     String fill() {
         String refusal = "";

@@ -335,9 +335,7 @@ final class Simulation {
         }
         for (final SimProducer producer : producers) {
             if (has(Feature.WORKERS)) {
-                final FollowUpLiveness worker = new FollowUpLiveness(this, ++lastClientId, laterClients.split());
-                worker.takeJob();
-                worker.finishJob(producer.fill());
+                new FollowUpLiveness(this, ++lastClientId, laterClients.split()).check(producer);
             }
             producer.checkThatWritesResume();
         }

@@ -45,6 +45,10 @@ final class Tally {
         return faults[fault.ordinal()];
     }
 
+    long of(final Outcome outcome) {
+        return outcomes[outcome.ordinal()];
+    }
+
     long events() {
         return events;
     }
@@ -60,6 +64,7 @@ final class Tally {
         for (final Outcome outcome : Outcome.values()) {
             // Those are tolerated, not sought.
             if (outcomes[outcome.ordinal()] == 0
+                    && outcome != Outcome.NO_JOB_FOR_A_FOLLOW_UP
                     && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE
                     && outcome != Outcome.MAJORITY_LOST_TO_DISKS) {
                 missing.add(outcome);
