@@ -104,9 +104,20 @@ class JobApplicationGuideIT {
 
     @Test
     void nestApplicationCompilesAndPassesItsTests() throws IOException {
+        checkNestApplication(ROOT.resolve("docs/examples/jobs"));
+    }
+
+    @Test
+    void nestApplicationOfTheEighthReleaseRunsOnTheCurrentPackage() throws IOException {
+        final Path examples = cluster.directory().resolve("released");
+        Version.released("63dd37b").unpackJobs(examples);
+        checkNestApplication(examples);
+    }
+
+    private void checkNestApplication(final Path examples) throws IOException {
         final Path directory =
                 JAVASCRIPT.build(cluster.directory(), UnaryOperator.identity()).directory();
-        RunningProgram.check(directory, "cp", "-R", ROOT + "/docs/examples/jobs/nestjs/.", ".");
+        RunningProgram.check(directory, "cp", "-R", examples + "/nestjs/.", ".");
         Files.copy(ROOT.resolve("client/javascript/test-support/types.cts"), directory.resolve("src/types.ts"));
         runTool(directory, "tsc --module node16 --strict --noEmit --types node src/types.ts");
         runTool(directory, "tsc");

@@ -53,7 +53,7 @@ enum Language {
         return installed(Installation.CURRENT, tool, file);
     }
 
-    private ProcessBuilder installed(final Installation installation, final String tool, final String file) {
+    ProcessBuilder installed(final Installation installation, final String tool, final String file) {
         assumeTrue(Files.exists(TOOLS.resolve(tool)), tool + " is missing; run .ci/install");
         final Path program = installation.directory(this).resolve(file);
         return new ProcessBuilder(TOOLS.resolve(tool).toString(), program.toString());

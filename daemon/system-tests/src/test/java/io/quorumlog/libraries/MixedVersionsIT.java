@@ -1,37 +1,29 @@
 package io.quorumlog.libraries;
 
 import static io.quorumlog.libraries.Installation.CURRENT;
-import static io.quorumlog.libraries.Installation.RELEASED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The current libraries and those of release 0.7 continue each other's work, at the newest level. */
+/** The current libraries and those of each release continue each other's work, at the newest level. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(Release.class)
 final class MixedVersionsIT extends VersionScenarios {
-    @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(1, cluster -> {
-        cluster.startAll();
-        cluster.awaitLevel(Level.NEWEST);
-    });
-
-    @Override
-    ProcessCluster cluster() {
-        return SHARED.get();
-    }
+    @Parameter
+    Release release;
 
     @ParameterizedTest
     @MethodSource(ReleasedFeatures.LANGUAGES)
     void eachVersionUsesTheQueuesKeysAndJobsOfTheOther(final Language language) {
-        final Driver released = connect(language, RELEASED);
+        final Driver released = connect(language, Installation.released(release));
         final Driver current = connect(language, CURRENT);
         assertContinues(released, current, queue);
         assertContinues(current, released, other);
@@ -66,17 +58,18 @@ final class MixedVersionsIT extends VersionScenarios {
 
     @Test
     void celeryWorkersRunTheTasksOfTheOtherVersion() {
-        // The first worker prefetches four tasks, so the second gets the rest.
-        celery(CURRENT).call("[late.delay(n, 'wait') for n in range(4)]");
-        celery(RELEASED).call("[late.delay(n, 'retry') for n in range(4, 6)]");
-        final Driver released = celeryWorker(RELEASED);
+        // The first worker takes this many tasks, so the second gets the rest.
+        final int taken = release == Release.V0_7 ? 4 : 1;
+        celery(CURRENT).call("[late.delay(n, 'wait') for n in range(" + taken + ")]");
+        celery(Installation.released(release)).call("[late.delay(n, 'retry') for n in range(4, 6)]");
+        final Driver released = celeryWorker(Installation.released(release));
         released.await("start 0");
-        awaitEquals(4, () -> pending().size());
+        awaitEquals(taken, () -> pending().size());
         final Driver current = celeryWorker(CURRENT);
         current.await("end", 4);
-        numbers(4).forEach(name -> released.tell(name, ""));
+        numbers(taken).forEach(name -> released.tell(name, ""));
         awaitPending();
-        assertEquals(numbers(4), released.lines("end"));
+        assertEquals(numbers(taken), released.lines("end"));
         assertEquals(
                 List.of("4", "4", "5", "5"),
                 current.lines("end").stream().sorted().toList());

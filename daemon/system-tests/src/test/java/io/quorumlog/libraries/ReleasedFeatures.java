@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 abstract class ReleasedFeatures extends VersionScenarios {
     static final String LANGUAGES = "io.quorumlog.libraries.Language#selected";
 
-    private final Installation installation;
+    final Installation installation;
 
     ReleasedFeatures(final Installation installation) {
         this.installation = installation;

@@ -1,29 +1,24 @@
 package io.quorumlog.libraries;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The current libraries and Celery transport, on a cluster of release 0.7. */
+/** The current libraries and Celery transport, on a cluster of each release. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(Release.class)
 final class ReleasedNodesIT extends ReleasedFeatures {
-    @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
-        for (int id = 1; id <= cluster.size(); id++) {
-            cluster.giveVersion(id, Installation.release());
-        }
-        cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_7);
-    });
+    private final Release release;
 
-    ReleasedNodesIT() {
+    ReleasedNodesIT(final Release release) {
         super(Installation.CURRENT);
+        this.release = release;
     }
 
     @Override
     ProcessCluster cluster() {
-        return SHARED.get();
+        return nodesOf(release);
     }
 }

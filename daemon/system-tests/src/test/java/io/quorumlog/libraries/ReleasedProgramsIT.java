@@ -2,32 +2,21 @@ package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that were written and compiled for release 0.7, on the current libraries. */
+/** Programs that were written and compiled for a release, on the current libraries. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(Release.class)
 final class ReleasedProgramsIT extends ReleasedFeatures {
-    @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(1, cluster -> {
-        cluster.startAll();
-        cluster.awaitLevel(Level.NEWEST);
-    });
-
-    ReleasedProgramsIT() {
-        super(Installation.UPGRADED);
-    }
-
-    @Override
-    ProcessCluster cluster() {
-        return SHARED.get();
+    ReleasedProgramsIT(final Release release) {
+        super(Installation.upgraded(release));
     }
 
     @ParameterizedTest
@@ -47,7 +36,7 @@ final class ReleasedProgramsIT extends ReleasedFeatures {
 
     private Driver billing(final Language language, final String... arguments) {
         final String name = language == Language.JAVA ? "Billing" : "billing";
-        final ProcessBuilder builder = language.program(Installation.UPGRADED, name);
+        final ProcessBuilder builder = language.program(installation, name);
         builder.command().addAll(List.of(arguments));
         return launch(name, builder, Map.of("QUORUMLOG_SERVERS", cluster().servers()));
     }

@@ -4,33 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Current workers and those of release 0.7 share a queue while its cluster is upgraded from that release. */
+/** Current workers and those of a release share a queue while its cluster is upgraded from that release. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(Release.class)
 final class WorkersDuringUpgradeIT extends VersionScenarios {
-    /** It is static so that its directory outlives the programs that write there. */
-    @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(3, cluster -> {
-        for (int id = 1; id <= cluster.size(); id++) {
-            cluster.giveVersion(id, Installation.release());
-        }
-        cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_7);
-    });
+    @Parameter
+    Release release;
 
     private final List<Driver> apps = new ArrayList<>();
     private int sent;
 
     @Override
     ProcessCluster cluster() {
-        return SHARED.get();
+        return nodesOf(release);
     }
 
     @Test
@@ -40,7 +36,7 @@ final class WorkersDuringUpgradeIT extends VersionScenarios {
         cluster().lead(1);
         for (final Language language : Language.selected()) {
             apps.add(connect(language, Installation.CURRENT));
-            apps.add(connect(language, Installation.RELEASED));
+            apps.add(connect(language, Installation.released(release)));
         }
         for (final Driver app : apps) {
             app.call("declare", queue, "timeout=" + HOUR);

@@ -1,0 +1,162 @@
+package io.quorumlog.libraries;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.jobs.Jobs;
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
+import io.quorumlog.process.Version;
+import io.quorumlog.processes.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The current relay continues the outbox that release 0.8 has created and used, and that release's relay can take over again. */
+@Tag("slow")
+final class ReleasedOutboxIT extends Scenarios {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(1, Release.V0_8::startNodes);
+
+    /** Each sender has a queue of its own. It sends one job directly, and then commits six rows, of which the first is that job. */
+    private static final List<String> QUEUES = List.of("java", "javascript", "psycopg", "async", "django");
+
+    private static final int ROWS_PER_ROUND = 6 * QUEUES.size();
+
+    private final Version released = Release.V0_8.version();
+
+    @AutoClose
+    private final PostgresServer postgres;
+
+    private int rounds;
+
+    ReleasedOutboxIT() throws IOException {
+        postgres = new PostgresServer();
+    }
+
+    @Override
+    ProcessCluster cluster() {
+        return SHARED.get();
+    }
+
+    @Test
+    void noJobIsLostOrDoubledWhenTheOtherVersionTakesOver() throws IOException {
+        createReleasedTables();
+        QUEUES.forEach(this::declare);
+        final Driver releasedRelay = startRelay(released);
+        sendRound(Installation.released(Release.V0_8));
+        awaitRows(0);
+        addHeldAndFailedRow();
+        interrupt(releasedRelay, Installation.released(Release.V0_8));
+        awaitRows(2 + 2 * ROWS_PER_ROUND);
+
+        final Driver currentRelay = startRelay(Version.TODAY);
+        awaitRows(2);
+        assertEachJobCameOnce();
+        upgradeNode();
+        declare("late");
+        awaitRows(1);
+
+        interrupt(currentRelay, Installation.upgraded(Release.V0_8));
+        awaitRows(1 + 2 * ROWS_PER_ROUND);
+        startRelay(released);
+        awaitRows(1);
+        assertEachJobCameOnce();
+        assertEquals(List.of("held"), values("late", "to"));
+        assertFinds("is not a queue", postgres.sql("SELECT error FROM quorumlog_outbox"));
+    }
+
+    private void createReleasedTables() throws IOException {
+        final Process cli =
+                released.script("client", List.of("outbox", "schema")).start();
+        postgres.sql(new String(cli.getInputStream().readAllBytes(), UTF_8));
+    }
+
+    private void declare(final String name) {
+        try (Jobs jobs = Jobs.connect(cluster().servers())) {
+            jobs.declare(name);
+        }
+    }
+
+    private void upgradeNode() {
+        assertEquals(0, cluster().terminate(1));
+        cluster().giveVersion(1, Version.TODAY);
+        cluster().startAll();
+        redis("LEVEL", Level.NEWEST);
+    }
+
+    private Driver startRelay(final Version version) {
+        final ProcessBuilder builder =
+                version.script("client", List.of("--servers", cluster().servers(), "outbox", "run"));
+        return launch("relay-" + version, builder, Map.of("QUORUMLOG_OUTBOX_URL", postgres.url()));
+    }
+
+    private void addHeldAndFailedRow() {
+        postgres.sql("""
+                INSERT INTO quorumlog_outbox (queue, fields)
+                VALUES ('late', '{"to": "held"}'), ('java:scheduled', '{"to": "failed"}')
+                """);
+        awaitEquals("t", () -> postgres.sql("SELECT held ? 'late' FROM quorumlog_outbox_position"));
+        awaitEquals("1", () -> postgres.sql("SELECT count(error) FROM quorumlog_outbox"));
+    }
+
+    /** Kills a relay after it has sent rows and before it has deleted them. Further rows of every sender then wait. */
+    private void interrupt(final Driver relay, final Installation senders) {
+        final String receipts = postgres.sql("SELECT receipts FROM quorumlog_outbox_position");
+        final long before = (Long) redis("XLEN", receipts);
+        postgres.sql("CREATE RULE keep AS ON DELETE TO quorumlog_outbox DO INSTEAD NOTHING");
+        sendRound(senders);
+        awaitEquals(before + 1, () -> redis("XLEN", receipts));
+        relay.kill();
+        sendRound(senders);
+        postgres.sql("DROP RULE keep ON quorumlog_outbox");
+    }
+
+    private void sendRound(final Installation senders) {
+        send(
+                Language.JAVA.program(senders, ReleasedOutboxSender.class.getName()),
+                postgres.jdbcUrl("postgres", "postgres"));
+        final Path driver = Version.ROOT.resolve("target/libraries/node-postgres/node_modules/pg");
+        send(Language.JAVASCRIPT.program(senders, "outbox-sender"), postgres.url(), driver.toAbsolutePath());
+        for (final String kind : List.of("psycopg", "async", "django")) {
+            send(
+                    Language.PYTHON.installed(senders, "python-apps/bin/python", "outbox_sender.py"),
+                    postgres.port(),
+                    kind);
+        }
+        rounds++;
+    }
+
+    private void send(final ProcessBuilder program, final Object... arguments) {
+        Stream.of(arguments).map(Object::toString).forEach(program.command()::add);
+        final Driver sender =
+                launch("sender", program, Map.of("QUORUMLOG_SERVERS", cluster().servers()));
+        assertEquals(0, sender.exit());
+    }
+
+    private void awaitRows(final int count) {
+        awaitEquals(Integer.toString(count), () -> postgres.sql("SELECT count(*) FROM quorumlog_outbox"));
+    }
+
+    private void assertEachJobCameOnce() {
+        final List<String> scheduledJobs = new ArrayList<>();
+        Collections.nCopies(rounds, List.of("in", "at")).forEach(scheduledJobs::addAll);
+        scheduledJobs.add("keyed");
+        for (final String name : QUEUES) {
+            for (final String field : List.of("text", "number", "flag")) {
+                final List<String> values = values(name, field);
+                assertEquals(Collections.nCopies(2 * rounds, values.get(0)), values, name);
+            }
+            assertEquals(scheduledJobs, values(name + ":scheduled", "to"), name);
+        }
+    }
+}
