@@ -11,7 +11,7 @@ import java.util.StringJoiner;
  */
 final class FaultPlan {
     private static final List<Integer> OLDER_LEVELS =
-            List.of(Level.STREAMS, Level.STREAMS, Level.VERSION_0_7, Level.VERSION_0_4, Level.VERSION_0_5);
+            List.of(Level.STREAMS, Level.VERSION_0_8, Level.VERSION_0_7, Level.VERSION_0_4, Level.VERSION_0_5);
 
     private static final long MICROSECOND = 1_000;
     private static final long MILLISECOND = 1_000_000;
