@@ -1,10 +1,27 @@
+import socket
 import unittest
 from typing import Any
+from unittest.mock import patch
 
 import redis
 
-from quorumlog._connection.connection import pack
+from quorumlog._connection.connection import Connection, pack
+from quorumlog._connection.settings import Address, Settings
 from quorumlog._fields import Command
+
+
+class ConnectionTest(unittest.TestCase):
+    def test_the_installed_redis_py_reads_replies_and_the_kinds_of_errors(self) -> None:
+        kinds = {"OOM": "full", "TRYAGAIN": "unavailable", "NOPERM": "forbidden", "WRONGPASS": "unauthenticated"}
+        with socket.create_server(("127.0.0.1", 0)) as server, patch.object(Connection, "_greet"):
+            address = Address(*server.getsockname())
+            connection = Connection(address, Settings(str(address)), 20)
+            self.addCleanup(connection.close)
+            with server.accept()[0] as node:
+                node.sendall(b"*2\r\n:1\r\n*-1\r\n" + "".join(f"-{code} no\r\n" for code in kinds).encode())
+                reply, *errors = connection.exchange([["PING"]] * (1 + len(kinds)), 20)
+        self.assertEqual([1, None], reply)
+        self.assertEqual(list(kinds.values()), [error.kind for error in errors])
 
 
 class PackTest(unittest.TestCase):

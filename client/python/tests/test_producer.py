@@ -1,5 +1,5 @@
 import shared_cases
-from redis._parsers import BaseParser
+from redis.connection import DefaultParser
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest
 
 from quorumlog import Jobs, JobsError, SendError
@@ -73,7 +73,7 @@ class ProducerTest(ScriptedTest):
     def test_error_has_a_kind_that_decides_on_retries(self) -> None:
         for line in shared_cases.lines("errors.txt"):
             text, expected = line.split(" -> ")
-            reply = translate(BaseParser.parse_error(text))
+            reply = translate(DefaultParser.parse_error(text))  # type: ignore[no-untyped-call]
             self.link.once("XADD", reply)
             result = f"{reply.kind} retried"
             try:

@@ -20,6 +20,9 @@ BROKEN = (exceptions.RedisError, OSError)
 
 _TICK = 0.025
 
+# redis-py 4 has only RESP2, and no argument for it.
+_RESP2: dict[str, Any] = {} if redis.__version__.startswith("4.") else {"protocol": 2}
+
 # redis-py removes these codes from the errors.
 _CODES = {
     exceptions.OutOfMemoryError: "OOM ",
@@ -104,7 +107,7 @@ class _Protocol(redis.Connection):
         self._opened = opened
         # After redis-py's own greeting, a node that wakes up from a stall would forward our old requests.
         redis.Connection.__init__(
-            self, node.host, node.port, protocol=2, redis_connect_func=lambda own: own._parser.on_connect(own)
+            self, node.host, node.port, redis_connect_func=lambda own: own._parser.on_connect(own), **_RESP2
         )
 
     def _connect(self) -> _WatchedSocket:
