@@ -89,6 +89,8 @@ class CeleryTest(unittest.TestCase):
         self.options: dict[str, Any] = {"servers": "127.0.0.1:1", "timeout": 0.1}
         self.app = Celery(backend="cache+memory://")
         self.app.conf.update(broker_transport="quorumlog.celery:Transport", broker_transport_options=self.options)
+        # A transport reads the settings of all applications in its process.
+        self.addCleanup(self.app.close)
         self.runs: list[object] = []
         self._threads: list[threading.Thread] = []
         self.may_end = threading.Event()

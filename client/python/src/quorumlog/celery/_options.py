@@ -7,6 +7,7 @@ from celery import _state
 
 from .._connection.link import log
 from .._jobs import Jobs
+from ._url import parse_url, refuse_exposed_password
 
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
 
@@ -24,6 +25,32 @@ def _warn_of_ignored(setting: str) -> None:
     )
 
 
+def _warn_of_memory_url(settings: Any) -> None:
+    if "memory://" in str(settings.broker_write_url):
+        warn_once(
+            "quorumlog ignores the broker URL memory://, so real tasks are sent to the cluster; "
+            "to keep them in memory, as in tests, remove the setting broker_transport"
+        )
+
+
+def _options_and_database(connection: Any) -> tuple[dict[str, Any], str | None]:
+    given = connection.transport_options
+    if not connection.uri_prefix:  # The URL is that of another broker.
+        return given, connection.virtual_host
+    refuse_exposed_password(connection)
+    if given.get("servers"):  # The URL's login may be for another cluster.
+        warn_once(
+            "quorumlog ignores the servers, login, TLS and prefix of the broker URL, because the transport option "
+            '"servers" is set; remove that option to use them'
+        )
+        return given, connection.virtual_host
+    from_url, database = parse_url(connection)
+    # An empty connection option counts as unset, as it does in Jobs.
+    unset = [name for name in _CONNECTION_OPTIONS if given.get(name) in (None, "", [])]
+    overrides = {name: value for name, value in given.items() if name not in unset}
+    return from_url | overrides, database or connection.virtual_host
+
+
 def is_control(name: str) -> bool:
     """Returns whether an exchange or a queue is for commands or their replies."""
     return name.endswith(".pidbox")
@@ -39,8 +66,8 @@ def is_command(exchange: str) -> bool:
 
 class Options:
     def __init__(self, connection: Any) -> None:
-        given = connection.transport_options
-        self._connection = {name: given[name] for name in _CONNECTION_OPTIONS if name in given}
+        given, database = _options_and_database(connection)
+        self.given = dict(given)
         self.by_queue: dict[str, dict[str, Any]] = given.get("queues", {})
         self.rotates = given.get("queue_order_strategy") != "priority"
         self.prefix: str = given.get("prefix", "")
@@ -49,15 +76,18 @@ class Options:
         if "prefix" not in given:
             if given.get("global_keyprefix"):
                 _warn_of_ignored("global_keyprefix")
-            if connection.virtual_host not in (None, "", "/", "0"):
-                _warn_of_ignored(f"the database number or virtual host {connection.virtual_host!r} of broker_url")
+            if database not in (None, "", "/", "0"):
+                _warn_of_ignored(f"the database number or virtual host {database!r} of broker_url")
         # kombu does not tell a transport which application it serves.
         settings = [app.conf for app in list(_state._get_active_apps()) if app.configured]
+        for each in settings:
+            if not connection.uri_prefix and each.broker_transport == connection.transport_cls:
+                _warn_of_memory_url(each)
         self._event_exchanges = {each.event_exchange for each in settings}
         self._event_queue_prefixes = tuple(f"{each.event_queue_prefix}." for each in settings)
 
     def new_client(self) -> Jobs:
-        return Jobs(**self._connection)
+        return Jobs(**{name: self.given[name] for name in _CONNECTION_OPTIONS if name in self.given})
 
     def is_broadcast(self, exchange: str) -> bool:
         return is_control(exchange) or exchange in self._event_exchanges

@@ -1,8 +1,11 @@
-"""Removes passwords from replies and events, which are stored, and which other users can read."""
+"""Removes passwords from printed settings, and from replies and events, which other users can read."""
 
+import functools
 import re
+from collections.abc import Callable, Mapping
 from typing import Any
 
+from celery.app import utils
 from kombu import serialization
 
 _MASK = "********"
@@ -15,6 +18,31 @@ _IN_REPR = re.compile(
 )
 # A shorter password may be a word such as "celery". Masking that would garble the replies, and so reveal it.
 _MIN_DISTINCT_LENGTH = 8
+# These also cover a URL that the transport refuses, such as one with a slash in its password, or a key for a path.
+_OWN_URL = re.compile(r"\s*quorumlog\.celery[.:]Transport\+")
+_IN_OWN_QUERY = re.compile(r"([?&](?:\w*password|tls_\w+(?==[^&]*-----BEGIN))=)[^&]*")
+_IN_OWN_USER_INFO = re.compile(r"(://[^:]*:).*(?=@)", re.DOTALL)
+
+
+def install() -> None:
+    utils.filter_hidden_settings = functools.partial(_filter_settings, utils.filter_hidden_settings)
+
+
+def _filter_settings(filter_others: Callable[[Any], Any], settings: Mapping[Any, Any]) -> dict[Any, Any]:
+    """Celery does not mask broker_read_url and broker_write_url, and it reads broker_url without its options."""
+    own = {name: _masked_url(value) for name, value in settings.items() if _is_own_url(value)}
+    others = filter_others({name: value for name, value in settings.items() if name not in own})
+    return {**settings, **others, **own}
+
+
+def _is_own_url(value: object) -> bool:
+    first = value[0] if isinstance(value, list | tuple) and value else value
+    return isinstance(first, str) and _OWN_URL.match(first) is not None
+
+
+def _masked_url(value: object) -> str:
+    text = _IN_OWN_QUERY.sub(rf"\1{_MASK}", str(value))
+    return _IN_OWN_USER_INFO.sub(rf"\1{_MASK}", text)
 
 
 def mask_message(message: dict[str, Any], password: str | None) -> None:

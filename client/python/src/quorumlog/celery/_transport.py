@@ -20,6 +20,7 @@ from ._calls import retry_through_outage
 from ._channel import Channel
 from ._options import Options
 from ._queues import Queues
+from ._url import format_url
 
 _CHECK_INTERVAL = 0.1  # A canceled task or a failed receiver does not wake the loop.
 
@@ -47,10 +48,12 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
     def __init__(self, client: Any, **options: Any) -> None:
         super().__init__(client, **options)
+        self.options = Options(client)
         # During an outage, kombu would switch to the next entry of broker_url, and so to the former broker.
         client.alt = []
         client.cycle = None
-        self.options = Options(client)
+        # This makes kombu call as_uri. On the class, it would also keep kombu from finding another URL's database.
+        self.can_parse_url = True
         self.jobs = self.options.new_client()
         self.link = self.jobs._link
         # The waiting must happen inside the producer, whose repeats add no task twice.
@@ -61,6 +64,9 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         self._waker: socket.socket | None = None
         self._loop_thread: int | None = None
         self._registrations = contextlib.ExitStack()
+
+    def as_uri(self, uri: str, include_password: bool = False, mask: str = "**") -> str:
+        return format_url(self.link._settings, self.options.given, None if include_password else mask or "")
 
     def establish_connection(self) -> Any:
         if _is_asked_to_connect():
