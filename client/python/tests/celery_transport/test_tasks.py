@@ -13,6 +13,8 @@ from scripted_link import LOST_REPLY, until
 
 from quorumlog import JobsError
 
+TOO_BIG = JobsError("TOOBIG a message exceeds max-entry-bytes")
+
 
 class TasksTest(CeleryTest):
     def setUp(self) -> None:
@@ -142,6 +144,54 @@ class TasksTest(CeleryTest):
         self.link.always("XADD celery:scheduled", FORBIDDEN)
         self.start_worker()
         self.assert_fails_its_attempt("NOPERM")
+
+    def assert_fails_once(self, signature: Any, reply: JobsError = TOO_BIG) -> None:
+        @self.app.task(shared=False)  # type: ignore[untyped-decorator]
+        def on_error(request: Any, error: Exception, traceback: object) -> None:
+            self.runs.append(error)
+
+        result = signature.on_error(on_error.s()).delay()
+        self.link.always("XADD celery", reply)
+        self.start_worker()
+        self.assertRegex(self.link.wait_for("XACK|XNACK"), "^XACK")
+        self.stop_worker()
+        self.assertEqual("FAILURE", result.state)
+        (error,) = self.runs
+        self.assertIsInstance(error, OperationalError)
+        self.assertIn("TOOBIG", str(error))
+
+    def test_a_successor_that_is_too_large_fails_the_chain_once(self) -> None:
+        self.assert_fails_once(self.task("first", lambda task: "large").s() | self.note.s())
+
+    def test_a_send_that_is_too_large_fails_its_task_once(self) -> None:
+        self.assert_fails_once(self.task("send", lambda task: self.note.delay("large")).s())
+
+    def test_a_retry_that_is_too_large_fails_its_task_once(self) -> None:
+        self.assert_fails_once(self.task("retry", lambda task: task.retry()).s())
+
+    def test_a_task_that_no_node_would_read_is_not_sent(self) -> None:
+        self.assert_fails_once(self.task("send", lambda task: self.note.delay("x" * (12 << 20))).s(), FORBIDDEN)
+
+    def test_an_unreadable_task_has_a_reason_without_its_data(self) -> None:
+        self.link.undelivered["celery"].append([b"1-0", [b"data", b"hunter2\xff"]])
+        self.start_worker()
+        for text in (self.link.wait_for("XNACK"), self.warnings("dead letter")[0]):
+            self.assertIn("can't decode byte", text)
+            self.assertNotIn("hunter2", text)
+
+    def test_the_log_says_why_celery_cannot_handle_a_task(self) -> None:
+        patch("quorumlog.celery.Transport._deliver", side_effect=OSError("the reason")).start()
+        self.note.delay("a")
+        self.start_worker()
+        self.link.wait_for("XNACK")
+        self.assertIn("OSError: the reason", self.warnings("cannot handle")[0])
+
+    def test_the_log_says_why_celery_cannot_record_an_end(self) -> None:
+        patch("celery.worker.request.Request.acknowledge", side_effect=OSError("the reason")).start()
+        self.note.delay("a")
+        self.start_worker()
+        self.link.wait_for("XNACK")
+        self.assertIn("OSError: the reason", self.warnings("cannot record")[0])
 
     def test_a_task_can_handle_a_refusal_itself(self) -> None:
         result = self.task("send", lambda task: self.assertRaises(OperationalError, self.note.delay, "a")).delay()

@@ -6,11 +6,13 @@ from typing import Any
 
 from celery import bootsteps
 from celery.backends.rpc import RPCBackend
+from celery.worker import state
 from celery.worker.consumer import Consumer, Mingle
 from celery.worker.request import Request
 
 from .._connection.link import log
 from .._errors import JobsError
+from .._worker.reasons import describe
 from ._calls import caller, shutdown
 from ._channel import UNSUPPORTED
 from ._pool import Pool
@@ -34,13 +36,19 @@ class Quorumlog(bootsteps.StartStopStep):  # type: ignore[misc]
             log.critical(UNSUPPORTED)
             raise SystemExit(1)
         shutdown.reset()
+        self._consumer = consumer
         self._pool = Pool(consumer)
         # Celery defers acknowledgments to its loop, which a solo task or a shutdown stops. Ours are thread-safe.
         consumer.call_soon = lambda call, *arguments, **options: call(*arguments, **options)
         consumer.connect = functools.partial(self._connect, consumer.connect)
         consumer.pool.apply_async = functools.partial(self._submit, consumer.pool.apply_async)
+        consumer.timer.call_at = functools.partial(self._call_at, consumer.timer.call_at)
+        consumer.cancel_active_requests = functools.partial(self._pool.cancel_tasks, consumer.cancel_active_requests)
         mingle = consumer.blueprint[Mingle.name]
         mingle.sync = functools.partial(self._mingle, mingle.sync)
+
+    def start(self, consumer: Any) -> None:
+        self._pool.warn_of_blocking_driver()
 
     def close(self, consumer: Any) -> None:
         shutdown.begin()
@@ -48,8 +56,21 @@ class Quorumlog(bootsteps.StartStopStep):  # type: ignore[misc]
     def _connect(self, connect: Callable[[], Any]) -> Any:
         caller.set("worker")
         connection = connect()
-        connection.default_channel.deliveries.pool = self._pool
+        deliveries = connection.default_channel.deliveries
+        deliveries.pool = self._pool
+        deliveries.marks_redeliveries = self._consumer.app.conf.worker_deduplicate_successful_tasks
         return connection
+
+    def _call_at(self, call_at: Callable[..., Any], eta: Any, fun: Any, args: Any = (), *more: Any, **rest: Any) -> Any:
+        """A task has waited for its ETA in the cluster. In the timer, it would take no slot, so tasks would pile up."""
+        if fun == self._consumer._limit_post_eta:
+            return fun(*args)
+        if fun == self._consumer.apply_eta_task:
+            state.task_reserved(*args)
+            for callback in self._consumer.on_task_message:  # The autoscaler is one of them.
+                callback(*args)
+            return fun(*args)
+        return call_at(eta, fun, args, *more, **rest)
 
     def _submit(self, apply_async: Callable[..., Any], target: Any, *arguments: Any, **options: Any) -> Any:
         request = getattr(options.get("accept_callback"), "__self__", None)
@@ -64,4 +85,4 @@ class Quorumlog(bootsteps.StartStopStep):  # type: ignore[misc]
             if isinstance(error.__cause__, JobsError) and error.__cause__.kind == "forbidden":
                 consumer.connection.transport.options.warn_of_missing_rights()
             else:
-                log.warning("this worker starts without knowing which tasks are revoked: %s", error)
+                log.warning("this worker starts without knowing which tasks are revoked: %s", describe(error))

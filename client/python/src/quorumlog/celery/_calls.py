@@ -11,10 +11,10 @@ from typing import Literal
 
 from celery.exceptions import Reject
 from celery.worker import state
-from kombu.exceptions import OperationalError
+from kombu.exceptions import EncodeError, OperationalError
 
 from .._connection.link import T, back_off, log
-from .._errors import JobsError, is_retriable
+from .._errors import JobsError, has_code, is_retriable
 
 Caller = Literal["application", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")
@@ -59,12 +59,18 @@ class TaskNotSentError(OperationalError, Reject):  # type: ignore[misc]
         return str(self.reason)
 
 
+class TaskTooLargeError(OperationalError, EncodeError):  # type: ignore[misc]
+    """No further attempt would help. Celery fails a task in the usual way if its successor causes an EncodeError."""
+
+
 @contextlib.contextmanager
 def celery_errors(*, sends_task: bool = False) -> Iterator[None]:
     """It never raises a ConnectionError, after which Celery would repeat the call or restart its consumer."""
     try:
         yield
     except JobsError as error:
+        if sends_task and has_code(error.__cause__, "TOOBIG"):
+            raise TaskTooLargeError(str(error)) from error
         if sends_task and caller.get() == "task with acks_late":
             raise TaskNotSentError(str(error)) from error
         raise OperationalError(str(error)) from error

@@ -13,10 +13,11 @@ from typing import Any
 from kombu.exceptions import OperationalError
 from kombu.utils import json
 
-from .._connection.link import log
+from .._connection.link import checked, log
 from .._job import Job
 from .._worker.held_job import HeldJob
 from .._worker.ledger import Ledger
+from .._worker.reasons import describe
 from .._worker.receiver import Receiver, spawn
 from .._worker.report import COMPLETE, RELEASE, Report
 from ._calls import shutdown
@@ -42,6 +43,7 @@ class Deliveries:
 
     def __init__(self, channel: Any) -> None:
         self.pool: Pool | None = None  # Only the channel of a worker's tasks has one.
+        self.marks_redeliveries = False  # That costs a request after each read.
         self._channel = channel
         self._transport = channel.connection
         self._pid = os.getpid()
@@ -73,7 +75,10 @@ class Deliveries:
             room = self.pool.room() if self.pool else prefetch
             slots = self._unacknowledged_counts[receiver] + room
             receiver.ledger.resize(min(slots, prefetch))
-        return bool(self._arrived) and room > 0
+        if not self._arrived or room == 0:
+            return False
+        _, first = self._arrived[0]
+        return first.attempt > 0 or not self.marks_redeliveries
 
     def _start_reading(self) -> Receiver:
         def start(held: HeldJob) -> Job:
@@ -81,13 +86,30 @@ class Deliveries:
             self._transport.wake()
             return Job(held.queue, held.id, held.fields, lambda: 0)
 
+        def read() -> None:
+            receiver.fetcher.step()
+            if self.marks_redeliveries:
+                self._learn_attempts(receiver)
+
         ledger = Ledger(0, start)
         queues = [self._transport.queues.declared(name) for name in self._channel._active_queues]
         receiver = Receiver(queues, ledger, self._transport.options.rotates)
         receiver.start()
-        reader = spawn("reader", lambda: receiver.repeat(receiver.fetcher.step, lambda: ledger.is_closing))
+        reader = spawn("reader", lambda: receiver.repeat(read, lambda: ledger.is_closing))
         self._receivers[receiver] = reader
         return receiver
+
+    def _learn_attempts(self, receiver: Receiver) -> None:
+        """A delivery does not tell its attempt. The reader asks for it, because Celery's loop must not block."""
+        jobs = [held for owner, held in self._arrived.copy() if owner is receiver and not held.attempt]
+        replies = receiver.link.call_all(
+            [["XPENDING", held.queue, receiver.policies.group, held.id, held.id, 1] for held in jobs]
+        )
+        for held, reply in zip(jobs, replies, strict=True):
+            rows = checked(reply)
+            # If the job is no longer pending, the worker of an earlier attempt may just have acknowledged it.
+            held.attempt = max(1, rows[0][3]) if rows else 2
+        self._transport.wake()
 
     def stop_reading(self) -> None:
         if self._current and self._pid == os.getpid():
@@ -116,8 +138,8 @@ class Deliveries:
             try:
                 message = self._parse(held)
             except Exception as error:
-                log.warning("%s is no Celery task, and becomes a dead letter: %r", held, error)
-                receiver.ledger.end_run(held, Report("reject", reason=f"it is no Celery task: {error!r}"))
+                log.warning("%s is no Celery task, and becomes a dead letter: %s", held, describe(error))
+                receiver.ledger.end_run(held, Report("reject", reason=f"it is no Celery task: {describe(error)}"))
                 continue
             self._deliver(receiver, held, message)
             return True
@@ -126,8 +148,8 @@ class Deliveries:
     def _parse(self, held: HeldJob) -> Any:
         message = json.loads(held.fields["data"])
         message["properties"]["delivery_tag"] = uuid.uuid4().hex
-        # Celery would raise its prefetch for each task with an ETA, and take all that are due.
-        message.get("headers", {}).pop("eta", None)
+        if self.marks_redeliveries:
+            message["properties"].setdefault("delivery_info", {})["redelivered"] = held.attempt > 1
         self._channel.Message(message, channel=self._channel)
         return message
 
@@ -139,8 +161,8 @@ class Deliveries:
         try:
             self._transport._deliver(message, held.queue.removeprefix(self._transport.options.prefix))
         except Exception as error:  # If it ended the worker, it would be given back and end the next one too.
-            log.exception("Celery cannot handle %s, so it becomes a dead letter", held)
-            self.report(tag, Report("reject", reason=f"Celery cannot handle it: {error!r}"))
+            log.exception("Celery cannot handle %s, so it becomes a dead letter: %s", held, describe(error))
+            self.report(tag, Report("reject", reason=f"Celery cannot handle it: {describe(error)}"))
 
     def on_task_ended(self) -> None:
         self._transport.wake()

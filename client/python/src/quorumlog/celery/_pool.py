@@ -1,15 +1,28 @@
 """What the transport needs to know about the pool of a Celery worker."""
 
 import math
+import sys
 import weakref
+from collections.abc import Callable
+from importlib.util import find_spec
 from typing import Any
 
-from celery.concurrency import prefork
+from celery.concurrency import prefork, solo
+from celery.exceptions import WorkerTerminate
+from celery.platforms import EX_FAILURE
 from celery.worker import state
 
 from ._calls import is_told_to_stop
+from ._options import warn_once
 
 _pools: "weakref.WeakSet[Pool]" = weakref.WeakSet()
+
+
+def _has_blocking_psycopg2() -> bool:
+    if extensions := sys.modules.get("psycopg2.extensions"):
+        return extensions.get_wait_callback() is None
+    # SQLAlchemy imports it only on first use.
+    return "psycopg2" not in sys.modules and find_spec("psycopg2") is not None
 
 
 class Pool:
@@ -17,7 +30,16 @@ class Pool:
         self._consumer = consumer
         self._pool = consumer.pool
         self.has_processes = isinstance(self._pool, prefork.TaskPool)
+        self.has_canceled_tasks = False
         _pools.add(self)
+
+    def warn_of_blocking_driver(self) -> None:
+        if self._pool.is_green and _has_blocking_psycopg2():
+            warn_once(
+                "psycopg2 blocks this whole worker during a query, so if one outlasts the queue's timeout, all running "
+                "tasks with acks_late can run twice; call psycogreen's patch_psycopg() before the worker starts, "
+                "or use the prefork or threads pool"
+            )
 
     def room(self) -> int:
         """Returns how many more tasks can start now."""
@@ -51,6 +73,31 @@ class Pool:
         else:
             return math.inf
         return min(options.get(name) or self._pool.options.get(name) or math.inf for name in names)
+
+    def cancel_tasks(self, cancel: Callable[[], None]) -> None:
+        """Runs in the signal handler of a cold shutdown. The threads pool can't interrupt its tasks, so they finish."""
+        if self._pool.is_green:
+            self.has_canceled_tasks = True
+            # The handler may run in the hub, where waiting raises an error that can abort the shutdown. So another
+            # greenlet kills the tasks, and the main one waits for them, instead of the handler's call of stop().
+            self._pool.spawn_n(cancel)
+            self._pool.terminate = self._pool.on_stop
+            self._pool.stop = self._exit_current_task
+        elif isinstance(self._pool, solo.TaskPool) and any(not each.acknowledged for each in state.active_requests):
+            # Celery would raise a NotImplementedError inside the task, and acknowledge that as its failure.
+            self.has_canceled_tasks = True
+            state.should_terminate = EX_FAILURE
+            raise WorkerTerminate(EX_FAILURE)
+        else:
+            self.has_canceled_tasks = self.has_processes
+            cancel()
+
+    def _exit_current_task(self) -> None:
+        """No other greenlet could kill a task that never yields."""
+        from greenlet import GreenletExit  # Only the green pools need this package.
+
+        if self._pool.getpid() in self._pool._pool_map:
+            raise GreenletExit
 
     def terminate_task(self, tag: str) -> int | None:
         """Sends SIGTERM to the task's process, and returns its ID. Only the prefork pool has such processes."""

@@ -11,8 +11,10 @@ from .._errors import JobsError, SendError
 from .._fields import as_map, scheduled_stream
 from .._jobs import Jobs
 from .._queues.queue import Queue
-from ._calls import outlasts
+from ._calls import TaskTooLargeError, outlasts
 from ._options import Options
+
+_LARGEST_ENTRY = 16 << 20  # The highest value of max-entry-bytes.
 
 
 class Queues:
@@ -47,6 +49,9 @@ class Queues:
     def _send_once(self, name: str, message: dict[str, Any]) -> None:
         target = self.declared(name)
         fields = {"data": json.dumps(message)}
+        size = len(fields["data"])
+        if size > _LARGEST_ENTRY:  # A node disconnects the sender of a huge request, which would look like an outage.
+            raise TaskTooLargeError(f"nothing was added: TOOBIG a task of {size} bytes exceeds max-entry-bytes")
         eta = message["headers"].get("eta")
         if eta:
             due = datetime.fromisoformat(eta.replace("Z", "+00:00"))

@@ -9,6 +9,7 @@ from kombu.utils import json
 
 from .._connection.link import Link, log
 from .._errors import JobsError
+from .._worker.reasons import describe
 from ._listener import Listener
 from ._options import Options, is_command
 
@@ -62,7 +63,8 @@ class Subscriptions:
                 try:
                     message = self._channel.Message(json.loads(arrived.popleft()), channel=self._channel)
                 except Exception as error:
-                    log.warning("a message for %r is skipped, because it is not one of Celery's: %r", queue, error)
+                    reason = describe(error)
+                    log.warning("a message for %r is skipped, because it is not one of Celery's: %s", queue, reason)
                     continue
                 callback(message)
                 return True

@@ -12,8 +12,9 @@ from celery.exceptions import Reject
 from celery.worker import state
 
 from .._connection.link import log
-from .._worker.report import Report
-from ._calls import TaskNotSentError, caller, give_up_at
+from .._worker.reasons import describe
+from .._worker.report import RELEASE, Report
+from ._calls import TaskNotSentError, TaskTooLargeError, caller, give_up_at
 from ._deliveries import Deliveries
 from ._pool import Pool
 
@@ -41,18 +42,27 @@ def _run(
     finally:
         caller.reset(token)
         give_up_at.reset(time_token)
-    unsent = _unsent_task_error(result)
-    return _failed_attempt(unsent) if unsent else result
+    return _with_send_failure(result)
 
 
-def _unsent_task_error(result: tuple[int, Any, float]) -> TaskNotSentError | None:
+def _with_send_failure(result: tuple[int, Any, float]) -> Any:
+    """Replaces the result of a task that Celery would reject because it could not send another one."""
     has_failed, details, _ = result
     if not has_failed:
-        return None
+        return result
     error = getattr(details.exception, "exc", details.exception)
     if type(error) is Reject:  # Task.retry raises this, which would make a dead letter.
         error = error.reason
-    return error if isinstance(error, TaskNotSentError) else None
+        if isinstance(error, TaskTooLargeError):
+            return ExceptionInfo((type(error), error, error.__traceback__))
+    return _failed_attempt(error) if isinstance(error, TaskNotSentError) else result
+
+
+def _has_succeeded(result: Any) -> bool:
+    if isinstance(result, _FailedAttempt | ExceptionInfo):
+        return False
+    has_failed, _, runtime = result
+    return not has_failed and runtime is not None  # A green pool reports a killed task as a success without a runtime.
 
 
 def _failed_attempt(error: Exception) -> _FailedAttempt:
@@ -96,7 +106,9 @@ class TaskRun:
 
     def _on_returned(self, result: Any, **details: Any) -> None:
         with self._ending():
-            if isinstance(result, _FailedAttempt):
+            if self._is_canceled() and not _has_succeeded(result):
+                self._release()
+            elif isinstance(result, _FailedAttempt):
                 self._fail(result.reason)
             elif isinstance(result, ExceptionInfo):  # A pool passes this too, as after sys.exit() in a thread.
                 self._options["error_callback"](result)
@@ -105,7 +117,10 @@ class TaskRun:
 
     def _on_raised(self, *arguments: Any, **details: Any) -> None:
         with self._ending():
-            self._options["error_callback"](*arguments, **details)
+            if self._is_canceled():
+                self._release()
+            else:
+                self._options["error_callback"](*arguments, **details)
 
     def _on_timeout(self, soft: bool, timeout: float) -> None:
         with self._ending():
@@ -118,9 +133,16 @@ class TaskRun:
         try:
             yield
         except Exception as error:
-            log.exception("Celery cannot record the end of the task %s", self._request)
+            log.exception("Celery cannot record the end of the task %s: %s", self._request, describe(error))
             self._fail(_failed_attempt(error).reason)
         self._deliveries.on_task_ended()
+
+    def _is_canceled(self) -> bool:
+        return self._pool.has_canceled_tasks and not self._request.acknowledged
+
+    def _release(self) -> None:
+        state.task_ready(self._request)
+        self._deliveries.report(self._tag, RELEASE)
 
     def _fail(self, reason: str) -> None:
         state.task_ready(self._request)

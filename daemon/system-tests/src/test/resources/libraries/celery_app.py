@@ -10,8 +10,11 @@ from pathlib import Path
 from typing import Any
 
 import celery
-from celery.bin.celery import celery as command
-from celery.exceptions import Reject
+
+celery.maybe_patch_concurrency()  # As in the celery command, gevent must come before the other imports.
+
+from celery.bin.celery import celery as command  # noqa: E402
+from celery.exceptions import Reject  # noqa: E402
 
 QUEUE = os.environ["QUEUE"]
 TIMEOUT = int(os.environ["TIMEOUT_MS"]) / 1000
@@ -46,6 +49,8 @@ def run(task: Any, name: object, step: str = "") -> object:
             say("cleaning", name)
             time.sleep(2)
             say("end", name)
+    while step == "spin":
+        pass
     while step == "wait" and not Path(str(name)).exists():
         time.sleep(0.02)
     time.sleep({"slow": 1, "crash": 0.3}.get(step, 0))

@@ -27,6 +27,7 @@ final class CeleryIT extends Scenarios {
     });
 
     private int timeout = HOUR;
+    private String python = "python";
     private String settings = "";
     private String queueOptions = "";
 
@@ -36,7 +37,7 @@ final class CeleryIT extends Scenarios {
     }
 
     private Driver celery(final String... arguments) {
-        final ProcessBuilder builder = Language.PYTHON.installed("python/bin/python", "celery_app.py");
+        final ProcessBuilder builder = Language.PYTHON.installed(python + "/bin/python", "celery_app.py");
         builder.command().addAll(List.of(arguments));
         return launch(
                 "celery",
@@ -120,6 +121,28 @@ final class CeleryIT extends Scenarios {
         worker.exit();
         assertEquals(List.of("/0"), pending());
         assertAdded(2);
+    }
+
+    /** This also runs the oldest supported redis-py, and a worker that has only a URL, against real nodes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"wait", "spin"})
+    void underGeventAColdShutdownGivesBackTheRunningTasks(final String step) {
+        python = "python-redis4";
+        final Driver app = celery();
+        app.call("late.delay('done'), late.delay('a', 'wait')");
+        settings = "'broker_transport': None, 'broker_transport_options': {}";
+        final String url =
+                "quorumlog.celery.Transport+redis://" + cluster().servers().replaceFirst(",", "?servers=");
+        final Driver worker = celery("--quiet", "-b", url, "worker", "--without-mingle", "-P", "gevent", "-c", "2");
+        worker.await("start a");
+        app.call("late.delay('b', '%s')".formatted(step));
+        worker.await("start b");
+        worker.signal("QUIT");
+        worker.exit();
+        assertEquals(List.of("/0", "/0"), pending());
+        assertEquals(List.of("done"), worker.lines("end"));
+        assertEquals(0, worker.logged("Unrecoverable error"));
+        assertAdded(3);
     }
 
     /** Otherwise, a task without acks_late would run again if its worker were killed. */

@@ -1,0 +1,79 @@
+"""Cold shutdowns and green pools. CeleryIT sends the real signal to gevent, which patches its whole process."""
+
+import sys
+from typing import Any
+from unittest.mock import Mock, patch
+
+from application import CeleryTest
+from celery.concurrency import thread
+from celery.worker import state
+from scripted_link import until
+
+
+class ColdShutdownTest(CeleryTest):
+    def report_of(self, pool: str, body: Any) -> str:
+        self.addCleanup(setattr, state, "should_terminate", None)
+        self.task("canceled", body, acks_late=True).delay()
+        self.start_worker(pool)
+        return self.link.wait_for("XACK|XNACK")
+
+    def cancel(self, task: Any) -> None:
+        self.worker.consumer.cancel_active_requests()
+
+    def fail_in_cleanup(self, task: Any) -> None:
+        try:
+            self.cancel(task)
+        finally:
+            raise OSError("the rollback has failed")
+
+    def let_threads_stand_in_for_processes(self) -> None:
+        patch("quorumlog.celery._pool.prefork", TaskPool=thread.TaskPool).start()
+        patch("celery.worker.request.Request.cancel").start()
+
+    def test_solo_gives_its_task_back(self) -> None:
+        self.assertIn("SILENT", self.report_of("solo", self.cancel))
+
+    def test_solo_gives_its_task_back_and_stops_although_the_cleanup_fails(self) -> None:
+        self.assertIn("SILENT", self.report_of("solo", self.fail_in_cleanup))
+        until(lambda: not self._threads[0].is_alive())
+
+    def test_a_canceled_task_that_fails_is_given_back(self) -> None:
+        self.let_threads_stand_in_for_processes()
+        self.assertIn("SILENT", self.report_of("threads", self.fail_in_cleanup))
+
+    def test_a_canceled_task_that_succeeds_is_acknowledged(self) -> None:
+        self.let_threads_stand_in_for_processes()
+        self.assertIn("XACK", self.report_of("threads", self.cancel))
+
+    def test_a_thread_is_not_interrupted_so_its_failure_counts(self) -> None:
+        self.assertIn("XACK", self.report_of("threads", self.fail_in_cleanup))
+
+
+class BlockingDriverTest(CeleryTest):
+    def warns(self, *, is_green: bool = True, is_installed: bool = True) -> bool:
+        self.app.conf.worker_enable_remote_control = False
+        patch.multiple(thread.TaskPool, is_green=is_green, _pool=Mock(size=1)).start()
+        patch("quorumlog.celery._pool.find_spec", return_value=Mock() if is_installed else None).start()
+        self.start_worker()
+        return bool(self.warnings("patch_psycopg()"))
+
+    def import_psycopg2(self, wait_callback: object) -> None:
+        sys.modules["psycopg2.extensions"] = Mock(get_wait_callback=lambda: wait_callback)
+        self.addCleanup(sys.modules.pop, "psycopg2.extensions")
+
+    def test_a_green_pool_warns_of_psycopg2(self) -> None:
+        self.import_psycopg2(None)
+        self.assertTrue(self.warns())
+
+    def test_it_warns_before_psycopg2_is_imported(self) -> None:
+        self.assertTrue(self.warns())
+
+    def test_the_remedy_ends_the_warning(self) -> None:
+        self.import_psycopg2(Mock())
+        self.assertFalse(self.warns())
+
+    def test_there_is_no_warning_without_psycopg2(self) -> None:
+        self.assertFalse(self.warns(is_installed=False))
+
+    def test_other_pools_do_not_warn(self) -> None:
+        self.assertFalse(self.warns(is_green=False))
