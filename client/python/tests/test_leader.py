@@ -52,7 +52,7 @@ class Scenario:
                 self.finder = LeaderFinder(settings, self.cluster)
             case ["set", names, *values]:
                 for name in names:
-                    self.nodes[name].update(value.split("=") for value in values)
+                    self.nodes[name].update(dict(value.split("=") for value in values))
             case ["find"]:
                 return self.find()
             case ["ask", name]:
