@@ -6,8 +6,11 @@ from unittest.mock import Mock, patch
 
 from application import CeleryTest
 from celery.concurrency import thread
+from celery.exceptions import Ignore
 from celery.worker import state
 from scripted_link import until
+
+from quorumlog.celery._task_run import _run
 
 
 class ColdShutdownTest(CeleryTest):
@@ -44,6 +47,35 @@ class ColdShutdownTest(CeleryTest):
     def test_a_canceled_task_that_succeeds_is_acknowledged(self) -> None:
         self.let_threads_stand_in_for_processes()
         self.assertIn("XACK", self.report_of("threads", self.cancel))
+
+    def test_a_canceled_task_that_has_sent_its_retry_is_acknowledged(self) -> None:
+        def retry(task: Any) -> None:
+            self.cancel(task)
+            task.retry()
+
+        self.let_threads_stand_in_for_processes()
+        self.assertIn("XACK", self.report_of("threads", retry))
+
+    def report_after_soft_shutdown(self, body: Any) -> str:
+        """During a soft shutdown, prefork reads no results, so it also cancels the tasks that have ended."""
+
+        def run_then_cancel(*arguments: Any) -> Any:
+            result = _run(*arguments)
+            self.cancel(None)
+            return result
+
+        self.let_threads_stand_in_for_processes()
+        patch("quorumlog.celery._task_run._run", run_then_cancel).start()
+        return self.report_of("threads", body)
+
+    def test_a_task_that_failed_before_it_was_canceled_is_acknowledged(self) -> None:
+        self.assertIn("XACK", self.report_after_soft_shutdown(Mock(side_effect=ValueError)))
+
+    def test_a_task_that_was_replaced_before_it_was_canceled_is_acknowledged(self) -> None:
+        self.assertIn("XACK", self.report_after_soft_shutdown(Mock(side_effect=Ignore)))
+
+    def test_a_second_signal_does_not_make_a_failed_cleanup_count(self) -> None:
+        self.assertIn("SILENT", self.report_after_soft_shutdown(self.fail_in_cleanup))
 
     def test_a_thread_is_not_interrupted_so_its_failure_counts(self) -> None:
         self.assertIn("XACK", self.report_of("threads", self.fail_in_cleanup))

@@ -2,6 +2,7 @@
 
 import math
 import sys
+import time
 import weakref
 from collections.abc import Callable
 from importlib.util import find_spec
@@ -31,6 +32,7 @@ class Pool:
         self._pool = consumer.pool
         self.has_processes = isinstance(self._pool, prefork.TaskPool)
         self.has_canceled_tasks = False
+        self.canceled_at = math.inf
         _pools.add(self)
 
     def warn_of_blocking_driver(self) -> None:
@@ -76,6 +78,7 @@ class Pool:
 
     def cancel_tasks(self, cancel: Callable[[], None]) -> None:
         """Runs in the signal handler of a cold shutdown. The threads pool can't interrupt its tasks, so they finish."""
+        self.canceled_at = min(self.canceled_at, time.monotonic())
         if self._pool.is_green:
             self.has_canceled_tasks = True
             # The handler may run in the hub, where waiting raises an error that can abort the shutdown. So another

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from billiard.einfo import ExceptionInfo
-from celery.exceptions import Reject
+from celery.exceptions import Reject, Retry
 from celery.worker import state
 
 from .._connection.link import log
@@ -42,15 +42,21 @@ def _run(
     finally:
         caller.reset(token)
         give_up_at.reset(time_token)
+    has_failed, details, _ = result
+    if not has_failed:
+        return result
+    details.ended_at = time.monotonic()  # All processes share this clock.
     return _with_send_failure(result)
+
+
+def _error_of(details: Any) -> Any:
+    return getattr(details.exception, "exc", details.exception)
 
 
 def _with_send_failure(result: tuple[int, Any, float]) -> Any:
     """Replaces the result of a task that Celery would reject because it could not send another one."""
-    has_failed, details, _ = result
-    if not has_failed:
-        return result
-    error = getattr(details.exception, "exc", details.exception)
+    _, details, _ = result
+    error = _error_of(details)
     if type(error) is Reject:  # Task.retry raises this, which would make a dead letter.
         error = error.reason
         if isinstance(error, TaskTooLargeError):
@@ -58,11 +64,14 @@ def _with_send_failure(result: tuple[int, Any, float]) -> Any:
     return _failed_attempt(error) if isinstance(error, TaskNotSentError) else result
 
 
-def _has_succeeded(result: Any) -> bool:
+def _has_finished(result: Any, canceled_at: float) -> bool:
+    """Returns whether a canceled task has an outcome of its own, so that giving it back would repeat it."""
     if isinstance(result, _FailedAttempt | ExceptionInfo):
         return False
-    has_failed, _, runtime = result
-    return not has_failed and runtime is not None  # A green pool reports a killed task as a success without a runtime.
+    has_failed, details, runtime = result
+    if has_failed:  # During a soft shutdown, prefork reads no results, so it also cancels tasks that have ended.
+        return details.ended_at < canceled_at or isinstance(_error_of(details), Retry)
+    return runtime is not None  # A green pool reports a killed task as a success without a runtime.
 
 
 def _failed_attempt(error: Exception) -> _FailedAttempt:
@@ -106,7 +115,7 @@ class TaskRun:
 
     def _on_returned(self, result: Any, **details: Any) -> None:
         with self._ending():
-            if self._is_canceled() and not _has_succeeded(result):
+            if self._is_canceled() and not _has_finished(result, self._pool.canceled_at):
                 self._release()
             elif isinstance(result, _FailedAttempt):
                 self._fail(result.reason)
