@@ -43,7 +43,7 @@ class TranscriptsIT {
             assertEquals(
                     3,
                     worker.awaitEnd().stream()
-                            .filter(line -> line.endsWith(" has failed"))
+                            .filter(line -> line.contains(" has failed: ValueError: invalid literal"))
                             .count());
         }
         checkErrors(page("develop/streams.md"));
