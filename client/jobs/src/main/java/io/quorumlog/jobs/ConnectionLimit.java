@@ -7,10 +7,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Limits the calls in flight, each of which needs a connection. Calls get their turn in the order of their arrival. */
 final class ConnectionLimit {
+    static final int FOR_SENDS = 32;
+
     private static final Set<String> OF_WORKERS = Set.of("XREADGROUP", "XACK", "XNACK", "XCLAIM", "XPENDING");
 
     // A node with a full disk holds sends back, and a worker must still be able to read its settings.
-    private final Semaphore sends = new Semaphore(32, true);
+    private final Semaphore sends = new Semaphore(FOR_SENDS, true);
     private final Semaphore others = new Semaphore(8, true);
 
     /** Returns false if the call has not got its turn in time. */

@@ -34,10 +34,12 @@ class Link {
 
     private static final long LONGEST_PAUSE_MS = 500;
 
+    /** This also limits an attempt's wait for a connection. */
+    final Duration idleTimeout;
+
     private final JobConnections connections;
     private final ConnectionLimit limit = new ConnectionLimit();
     private final Map<String, Patience> patienceByCommand = new ConcurrentHashMap<>();
-    private final Duration idleTimeout;
     private final Duration timeout;
     private final AtomicLong answers = new AtomicLong();
 
@@ -102,15 +104,24 @@ class Link {
         return word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8);
     }
 
-    private List<Reply> send(final String name, final List<List<Object>> commands) {
+    void requireUsable() {
         if (isClosed) {
             throw new JobsException(JobsException.Kind.CLOSED, "the client is closed");
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new JobsException("the thread is interrupted");
         }
+    }
+
+    /** Returns the error of a call that gets no connection. */
+    JobsException busy() {
+        return new JobsException(busyReason);
+    }
+
+    private List<Reply> send(final String name, final List<List<Object>> commands) {
+        requireUsable();
         if (!limit.acquire(name, idleTimeout)) {
-            throw new JobsException(busyReason);
+            throw busy();
         }
         try {
             return exchange(commands, patienceOf(name));

@@ -3,64 +3,66 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /** Adds each job once, under one of a few IDMP producer names. Thread-safe. */
 final class Producer {
     private static final long BATCH_BYTES = 256 * 1024;
 
-    /** It serves one call at a time, so the stream remembers all IDs that the call may repeat. */
-    private static final class Name {
-        final String text = UUID.randomUUID().toString();
-        long lastId;
-    }
-
     private final Link link;
     private final QueueSetup setup;
-    private final Deque<Name> freeNames = new ConcurrentLinkedDeque<>();
+    private final ProducerNames names = new ProducerNames();
+    private final SharedSends shared;
 
     Producer(final Link link, final QueueSetup setup) {
         this.link = link;
         this.setup = setup;
+        shared = new SharedSends(link, setup, names);
     }
 
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
     List<String> send(final List<NewJob> jobs, final @Nullable String deduplicationId) {
+        return jobs.size() == 1 ? List.of(sendOne(new Send(jobs.get(0), deduplicationId))) : sendBatches(jobs);
+    }
+
+    private String sendOne(final Send send) {
+        try {
+            return link.retry(() -> send.idFrom(shared.attempt(send)), failure -> send.isSafeToSend(link));
+        } catch (JobsException e) {
+            throw new SendException(e, List.of(), send.isUncertain() ? 1 : 0);
+        }
+    }
+
+    private List<String> sendBatches(final List<NewJob> jobs) {
         final List<String> ids = new ArrayList<>();
         while (ids.size() < jobs.size()) {
-            final Batch batch = new Batch(jobs.subList(ids.size(), jobs.size()), deduplicationId);
+            final Batch batch = new Batch(jobs.subList(ids.size(), jobs.size()));
             try {
                 ids.addAll(link.retry(batch::attempt, batch::mayRepeat));
             } catch (JobsException e) {
                 throw new SendException(e, ids, batch.isUncertain ? batch.commands.size() : 0);
             } finally {
-                // A silent node may run the old request later, and the stream must then still know its IDs.
                 if (!batch.isUncertain) {
-                    freeNames.push(batch.name);
+                    names.put(batch.name);
                 }
             }
         }
         return ids;
     }
 
+    /** As many jobs of sendAll as fit into one transaction. */
     private final class Batch {
-        final Name name = Objects.requireNonNullElseGet(freeNames.poll(), Name::new);
+        final ProducerNames.Name name = names.take();
         final List<List<Object>> commands = new ArrayList<>();
         boolean isUncertain;
 
         private final List<NewJob> unsent;
-        private final @Nullable String deduplicationId;
         private Duration remembered = Duration.ZERO;
         private long firstSentNs;
 
-        Batch(final List<NewJob> unsent, final @Nullable String deduplicationId) {
+        Batch(final List<NewJob> unsent) {
             this.unsent = unsent;
-            this.deduplicationId = deduplicationId;
         }
 
         List<String> attempt() {
@@ -84,17 +86,8 @@ final class Producer {
                 if (!commands.isEmpty() && (bytes > BATCH_BYTES || commands.size() >= settings.idmpMaxSize())) {
                     return;
                 }
-                commands.add(command(job));
+                commands.add(name.command(job));
             }
-        }
-
-        private List<Object> command(final NewJob job) {
-            if (deduplicationId != null) {
-                // As a producer of its own, a deduplication ID is not displaced by other jobs.
-                return job.command("IDMP", "once:" + deduplicationId, 1);
-            }
-            name.lastId++;
-            return job.command("IDMP", name.text, name.lastId);
         }
 
         boolean mayRepeat(final JobsException failure) {

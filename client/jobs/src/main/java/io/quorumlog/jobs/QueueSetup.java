@@ -90,6 +90,12 @@ final class QueueSetup {
         return settings;
     }
 
+    /** Returns how many of a producer's IDs the stream remembered at the last check, or else 1. */
+    long knownIdmpMaxSize(final String stream) {
+        final Settings settings = known.get(stream);
+        return settings == null ? 1 : settings.idmpMaxSize();
+    }
+
     /** Returns the cluster's feature level as of the last check. */
     long knownLevel() {
         return knownLevel;

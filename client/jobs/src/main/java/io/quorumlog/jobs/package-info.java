@@ -13,8 +13,8 @@
  *       {@code Replies}.
  *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
  *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
- *   <li>Producer, which adds each job once: {@code Producer}, {@code NewJob}, {@code Fields}, {@code Calls},
- *       {@code Warnings}.
+ *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
+ *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings}.
  *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code Worker}, {@code HeldJob},
  *       {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer}, {@code Watchdog}, {@code JobRun},
  *       {@code FollowUps}, {@code DeferredRuns}, {@code Attempts}, {@code ConsumerNames}, {@code Policies},

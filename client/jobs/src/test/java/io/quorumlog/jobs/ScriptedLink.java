@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,13 +26,18 @@ final class ScriptedLink extends Link {
     private record Answer(Pattern request, Object reply, boolean isOnce) {}
 
     final AtomicInteger pipelines = new AtomicInteger();
+    volatile Consumer<List<String>> onPipeline = requests -> {};
 
     private final Deque<Answer> script = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new ArrayList<>();
     private final List<String> consumers = new ArrayList<>();
 
     ScriptedLink() {
-        super(QuorumLogClient.builder().servers("127.0.0.1:1"), Duration.ofSeconds(20));
+        this(Duration.ofSeconds(20));
+    }
+
+    ScriptedLink(final Duration timeout) {
+        super(QuorumLogClient.builder().servers("127.0.0.1:1"), timeout);
         always("LEVEL", List.of(9));
         always("XINFO GROUPS", List.of(List.of("name", "workers")));
         always("XINFO CONFIG", List.of("idmp-duration", 100, "idmp-maxsize", 2));
@@ -108,6 +114,7 @@ final class ScriptedLink extends Link {
     @Override
     List<Reply> pipeline(final List<List<Object>> commands) {
         pipelines.incrementAndGet();
+        onPipeline.accept(commands.stream().map(this::text).toList());
         return commands.stream().map(command -> encode(answer(text(command)))).toList();
     }
 
