@@ -133,7 +133,7 @@ class ApplicationLoopTest(ScriptedTest, unittest.IsolatedAsyncioTestCase):
     async def test_waiting_for_a_thread_counts_toward_the_timeout(self) -> None:
         self.link._timeout = 1.1
         self.link.always("XADD", JobsError("NOLEADER"))
-        sends = asyncio.gather(*(self.mail.asend(FIELDS) for _ in range(100)), return_exceptions=True)
+        sends = asyncio.gather(*(self.mail.asend_all([FIELDS]) for _ in range(100)), return_exceptions=True)
         for error in await asyncio.wait_for(sends, 20):
             assert isinstance(error, SendError)
             self.assertEqual(("unavailable", 0), (error.kind, error.uncertain))

@@ -18,7 +18,12 @@ class _Sender(Protocol):
     _producer: Producer
 
 
+class _Queue(_Sender, Protocol):
+    def _sends_need_thread(self) -> bool: ...
+
+
 S = TypeVar("S", bound=_Sender)
+Q = TypeVar("Q", bound=_Queue)
 P = ParamSpec("P")
 
 
@@ -32,6 +37,22 @@ def awaitable(method: Callable[Concatenate[S, P], T]) -> Callable[Concatenate[S,
         return await asyncio.wrap_future(future)
 
     call.__qualname__ = "a" + method.__name__  # The warning about a missing await shows this name.
+    return call
+
+
+def awaitable_send(
+    method: Callable[Concatenate[Q, P], T], without_thread: Callable[..., Coroutine[Any, Any, T]]
+) -> Callable[Concatenate[Q, P], Coroutine[Any, Any, T]]:
+    """Like `awaitable`, but takes a thread only for the application's code: middleware, an override or a mock."""
+    in_thread = awaitable(method)
+
+    @functools.wraps(in_thread)
+    async def call(self: Q, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        is_overridden = getattr(getattr(self, method.__name__), "__func__", None) is not method
+        if is_overridden or self._sends_need_thread():
+            return await in_thread(self, *args, **kwargs)
+        return await without_thread(self, *args, **kwargs)
+
     return call
 
 

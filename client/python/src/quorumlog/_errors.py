@@ -114,6 +114,13 @@ def has_code(error: object, *codes: str) -> bool:
     return isinstance(error, JobsError) and _code_of(str(error)) in codes
 
 
+def send_error(cause: JobsError, added: list[str], uncertain: int) -> SendError:
+    subject = "a job" if uncertain == 1 else f"{uncertain} jobs"
+    result = f"{subject} may or may not have been added" if uncertain else "nothing was added"
+    before = f"after the first {len(added)} jobs, " if added else ""
+    return SendError(f"{before}{result}: {cause}", added, uncertain, kind=cause.kind)
+
+
 def checked(reply: Any) -> Any:
     if isinstance(reply, JobsError):
         raise reply

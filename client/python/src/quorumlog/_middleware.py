@@ -64,6 +64,9 @@ class Chain:
             if inspect.iscoroutinefunction(each.send) or inspect.iscoroutinefunction(each.run):
                 raise TypeError(f"{type(each).__name__} has an async method; use def, which also wraps async handlers")
 
+    def wraps_sends(self) -> bool:
+        return any(getattr(each.send, "__func__", None) is not Middleware.send for each in self._middleware)
+
     def prepare_thread(self) -> None:
         for each in self._middleware:
             each._prepare_job_thread()

@@ -19,12 +19,11 @@ from typing import Any, get_args
 from ._awaitables import in_own_thread
 from ._connection.link import Link
 from ._counts import JobCounts
-from ._errors import ErrorKind, JobsError
+from ._errors import ErrorKind, JobsError, send_error
 from ._fields import Command, Duration, NewJob, time_text
 from ._job import Handler, Job, ScheduledJob, check_handler
 from ._jobs import Jobs
 from ._middleware import Middleware
-from ._producer.producer import send_error
 from ._queues.queue import Queue
 from ._queues.recording import RecordedJob, Recording, is_scheduled, parse_time
 from ._queues.setup import Options, Overlap, check_options
@@ -183,6 +182,9 @@ class _FakeQueue(Queue):
 
     def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         return self._client._send(jobs, deduplication_id)
+
+    def _sends_need_thread(self) -> bool:
+        return True
 
     def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
         return rule

@@ -36,6 +36,19 @@ def back_off(earlier_failures: int) -> None:
     time.sleep(min(0.5, 0.025 * earlier_failures) * random.uniform(0.5, 1))
 
 
+def with_deadline(deadline: float, attempt: Callable[[], T]) -> T:
+    outer = _deadline.set(deadline)
+    try:
+        return attempt()
+    finally:
+        _deadline.reset(outer)
+
+
+def connection_deadline() -> float:
+    """Returns until when the current attempt may wait for a connection."""
+    return min(_deadline.get(), time.monotonic() + _LONGEST_SEARCH)
+
+
 class Link:
     """It is thread-safe, and a forked child can use it."""
 
@@ -46,6 +59,10 @@ class Link:
         self._pool = Pool(settings, self._cluster)
         self._pid = os.getpid()
         self._is_closed = False
+
+    @property
+    def timeout(self) -> float:
+        return self._timeout
 
     @property
     def answers(self) -> int:
@@ -62,7 +79,10 @@ class Link:
             self._cluster.after_fork()
             self._pool = Pool(self._settings, self._cluster)
             self._pid = os.getpid()
-        return self._pool.send(commands, not_after, min(_deadline.get(), time.monotonic() + _LONGEST_SEARCH))
+        return self._pool.send(commands, not_after, connection_deadline())
+
+    def busy_error(self) -> JobsError:
+        return self._pool.busy_error()
 
     def call_all(self, commands: Sequence[Command]) -> list[Any]:
         """Pipelines any number of short commands. It raises if a reply tells of an outage, and returns other errors."""
@@ -89,15 +109,12 @@ class Link:
         deadline = time.monotonic() + self._timeout - queued
         failures = itertools.count()
         while True:
-            outer = _deadline.set(deadline)
             try:
-                return attempt()
+                return with_deadline(deadline, attempt)
             except JobsError as error:
                 on_failure(error)
                 if not is_retriable(error) or time.monotonic() >= deadline:
                     raise
-            finally:
-                _deadline.reset(outer)
             back_off(next(failures))
 
     def ask(self, *command: Word) -> Any:

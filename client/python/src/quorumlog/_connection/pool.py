@@ -19,6 +19,8 @@ from .leader_watch import LeaderWatch
 from .patience import USUAL, Patience
 from .settings import Settings
 
+SEND_CONNECTIONS = 32
+
 _MAX_IDLE = 256
 _MAX_IDLE_TIME = 180  # Gateways commonly forget a connection after four idle minutes.
 _MEMBER_REFRESH = 1
@@ -46,7 +48,7 @@ class Pool:
         self._patience: dict[Word, Patience] = defaultdict(Patience)
         # A node with a full disk holds sends back, and a worker must still be able to read its settings.
         self._limits: dict[Word, ConnectionLimit] = dict.fromkeys(_OF_WORKERS, ConnectionLimit(math.inf))
-        self._limits["XADD"] = ConnectionLimit(32)
+        self._limits["XADD"] = ConnectionLimit(SEND_CONNECTIONS)
         self._other_limit = ConnectionLimit(8)
         # On a busy machine, many TLS handshakes at once would all miss their deadline.
         self._openings = ConnectionLimit(4)
@@ -69,7 +71,11 @@ class Pool:
 
     def _await_turn(self, limit: ConnectionLimit, call: object, deadline: float) -> None:
         if not limit.acquire(call, deadline - time.monotonic()):
-            raise JobsError(str(self._finder.failure or _BUSY), kind="unavailable")
+            raise self.busy_error()
+
+    def busy_error(self) -> JobsError:
+        """Returns the error of a call that gets no connection. In an outage, that names the cause."""
+        return JobsError(str(self._finder.failure or _BUSY), kind="unavailable")
 
     def _open(self, call: object, deadline: float) -> Connection:
         try:

@@ -39,9 +39,16 @@ class Calls:
         if pid not in self._executors_by_pid:
             self._executors_by_pid.setdefault(pid, ThreadPoolExecutor(_THREADS, "quorumlog-call"))
         future = self._executors_by_pid[pid].submit(contextvars.copy_context().run, run)
-        self._callers[future] = (pid, None)
-        future.add_done_callback(self._callers.pop)
+        self.begin(future)
+        future.add_done_callback(self.end)
         return future
+
+    def begin(self, call: object) -> None:
+        """Notes a call that does not need its caller's thread."""
+        self._callers[call] = (os.getpid(), None)
+
+    def end(self, call: object) -> None:
+        del self._callers[call]
 
     def wait(self, deadline: float) -> None:
         """Waits only for the calls that have begun, because a busy sender would never let it return."""

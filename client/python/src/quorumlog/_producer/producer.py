@@ -2,37 +2,27 @@
 
 import math
 import os
-import time
-import uuid
-from collections.abc import Sequence
+from collections.abc import Awaitable, Sequence
+from typing import Any, NamedTuple
 
 from .._connection.link import Link, checked
-from .._errors import JobsError, SendError, has_code
+from .._errors import JobsError, has_code, send_error
 from .._fields import Command, NewJob
 from .._queues.setup import Setup, missing
+from .awaited_sends import AwaitedSends
 from .calls import Calls
+from .producer_names import Name, ProducerNames, last_safe_repeat
+from .send_pipeline import Send
+from .shared_sends import SharedSends
 from .warnings import Warnings
 
 _BATCH_BYTES = 256 * 1024
-_LONGEST_REQUEST = 5
-
-
-class _Name:
-    """A name serves one call at a time, so the stream remembers all IDs that the call may repeat."""
-
-    def __init__(self, text: str) -> None:
-        self._text = text
-        self._last_id = 0
-
-    def command(self, job: NewJob) -> Command:
-        self._last_id += 1
-        return job.command("IDMP", self._text, self._last_id)
 
 
 class _Batch:
-    """As many jobs from a position as fit into one request."""
+    """As many jobs of `send_all` from a position as fit into one request."""
 
-    def __init__(self, link: Link, setup: Setup, name: _Name, jobs: Sequence[NewJob], start: int) -> None:
+    def __init__(self, link: Link, setup: Setup, name: Name, jobs: Sequence[NewJob], start: int) -> None:
         self.uncertain = 0  # The number of jobs that an attempt without a reply may have added.
         self._link = link
         self._setup = setup
@@ -40,26 +30,25 @@ class _Batch:
         self._jobs = jobs
         self._start = start
         self._commands: list[Command] = []
-        self._remembered_for = 0
+        self._config: dict[str, Any] = {}
         self._safe_until = math.inf
 
     def attempt(self) -> list[str]:
         if not self._commands:
             self._choose()
-        sent_at = time.monotonic()
+        safe_until = last_safe_repeat(self._config)
         try:
             return self._send()
         except JobsError as error:
             if has_code(error, "UNCERTAIN") and not self.uncertain:
                 self.uncertain = len(self._commands)
-                self._safe_until = sent_at + self._remembered_for - _LONGEST_REQUEST
+                self._safe_until = safe_until
             raise
 
     def _choose(self) -> None:
         first = self._jobs[0]
-        config = self._setup.checked(first.queue, first.time is not None)
-        self._remembered_for = config["idmp-duration"]
-        end = self._start + config["idmp-maxsize"]
+        self._config = self._setup.checked(first.queue, first.time is not None)
+        end = self._start + self._config["idmp-maxsize"]
         size = 0
         for job in self._jobs[self._start : end]:
             size += job.size()
@@ -77,49 +66,60 @@ class _Batch:
         return [checked(reply).decode() for reply in replies]
 
 
+class _ProcessState(NamedTuple):
+    """A forked child must neither send its parent's jobs, nor use names under which the stream would ignore its own."""
+
+    pid: int
+    names: ProducerNames
+    shared: SharedSends
+    awaited: AwaitedSends
+
+
 class Producer:
     def __init__(self, link: Link, setup: Setup) -> None:
         self._link = link
         self._setup = setup
         self.calls = Calls()
         self.warnings = Warnings(link, setup)
-        self._pid = os.getpid()
-        self._free_names: list[_Name] = []
+        self._state: _ProcessState | None = None
 
     def send(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         """The jobs all go to one stream. Only a single job can have a deduplication ID."""
-        ids = self.calls.track(lambda: self._send_batches(jobs, deduplication_id))
+        if len(jobs) == 1:
+            ids = [self.calls.track(lambda: self._send_one(Send(jobs[0], deduplication_id)))]
+        else:
+            ids = self.calls.track(lambda: self._send_batches(jobs))
         self.warnings.on_added(jobs)
         return ids
 
-    def _send_batches(self, jobs: Sequence[NewJob], deduplication_id: str | None) -> list[str]:
+    def asend(self, job: NewJob, deduplication_id: str | None) -> Awaitable[str]:
+        return self._own_state().awaited.start(Send(job, deduplication_id))
+
+    def _send_one(self, send: Send) -> str:
+        shared = self._own_state().shared
+        try:
+            return self._link.retry(lambda: shared.attempt(send))
+        except JobsError as error:
+            raise send_error(error, [], send.uncertain) from error
+
+    def _send_batches(self, jobs: Sequence[NewJob]) -> list[str]:
         ids: list[str] = []
         while len(ids) < len(jobs):
-            # As a producer of its own, a deduplication ID is not displaced by other jobs.
-            name = _Name(f"once:{deduplication_id}") if deduplication_id else self._take_name()
+            names = self._own_state().names
+            name = names.take()
             batch = _Batch(self._link, self._setup, name, jobs, len(ids))
             try:
                 ids += self._link.retry(batch.attempt)
             except JobsError as error:
                 raise send_error(error, ids, batch.uncertain) from error
-            # A silent node may run the old request later, and the stream must then still know its IDs.
-            if not batch.uncertain and not deduplication_id:
-                self._free_names.append(name)
+            if not batch.uncertain:
+                names.put(name)
         return ids
 
-    def _take_name(self) -> _Name:
-        # After a fork, the parent's names would make the stream ignore this process's jobs.
-        if self._pid != os.getpid():
-            self._free_names = []
-            self._pid = os.getpid()
-        try:
-            return self._free_names.pop()
-        except IndexError:
-            return _Name(uuid.uuid4().hex)
-
-
-def send_error(cause: JobsError, added: list[str], uncertain: int) -> SendError:
-    subject = "a job" if uncertain == 1 else f"{uncertain} jobs"
-    result = f"{subject} may or may not have been added" if uncertain else "nothing was added"
-    before = f"after the first {len(added)} jobs, " if added else ""
-    return SendError(f"{before}{result}: {cause}", added, uncertain, kind=cause.kind)
+    def _own_state(self) -> _ProcessState:
+        if self._state is None or self._state.pid != os.getpid():
+            names = ProducerNames()
+            shared = SharedSends(self._link, self._setup, names)
+            awaited = AwaitedSends(self._link, shared, self.calls, self.warnings)
+            self._state = _ProcessState(os.getpid(), names, shared, awaited)
+        return self._state

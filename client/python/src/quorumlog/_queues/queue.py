@@ -1,20 +1,20 @@
 """Sends the jobs of one queue."""
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Awaitable, Iterable, Sequence
 from datetime import datetime
 from functools import partial
 from typing import get_args
 
-from .._awaitables import awaitable
+from .._awaitables import awaitable, awaitable_send
 from .._connection.link import Link, checked
 from .._counts import JobCounts, read_counts
-from .._errors import JobsError, has_code
+from .._errors import JobsError, has_code, send_error
 from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
 from .._job import Job, ScheduledJob, utc
 from .._middleware import Chain
 from .._producer.outbox import Outbox
-from .._producer.producer import Producer, send_error
+from .._producer.producer import Producer
 from .setup import LEVEL_0_8, Overlap, Setup
 
 
@@ -64,9 +64,7 @@ class Queue:
 
     def send_at(self, time: datetime, fields: Fields) -> str:
         """Adds a job at a time, which needs a zone. It gets another ID then."""
-        if not isinstance(time, datetime):
-            raise TypeError("send_at needs a datetime; for a delay, use send_in")
-        return self._add(fields, time_text(time))
+        return self._add(fields, _absolute_time(time))
 
     def schedule(self, key: str, when: datetime | Duration, fields: Fields) -> None:
         """Adds a job at a time or after a delay, and replaces the job with this key if that still waits."""
@@ -148,12 +146,27 @@ class Queue:
         """Counts its jobs by state. That needs the right to read the queue, its scheduled jobs and its dead letters."""
         return self._link.retry(lambda: read_counts(self._link, self.name, self._setup.group(self.name, self._group)))
 
-    asend = awaitable(send)
+    async def _asend(self, fields: Fields) -> str:
+        return await self._aadd(fields)
+
+    async def _asend_once(self, deduplication_id: str, fields: Fields) -> str:
+        return await self._aadd(fields, deduplication_id=_required(deduplication_id))
+
+    async def _asend_in(self, delay: Duration, fields: Fields) -> str:
+        return await self._aadd(fields, time_text(delay))
+
+    async def _asend_at(self, time: datetime, fields: Fields) -> str:
+        return await self._aadd(fields, _absolute_time(time))
+
+    async def _aschedule(self, key: str, when: datetime | Duration, fields: Fields) -> None:
+        await self._aadd(fields, time_text(when), _required(key))
+
+    asend = awaitable_send(send, _asend)
+    asend_once = awaitable_send(send_once, _asend_once)
+    asend_in = awaitable_send(send_in, _asend_in)
+    asend_at = awaitable_send(send_at, _asend_at)
+    aschedule = awaitable_send(schedule, _aschedule)
     asend_all = awaitable(send_all)
-    asend_once = awaitable(send_once)
-    asend_in = awaitable(send_in)
-    asend_at = awaitable(send_at)
-    aschedule = awaitable(schedule)
     arepeat = awaitable(repeat)
     acancel = awaitable(cancel)
     ascheduled = awaitable(scheduled)
@@ -167,6 +180,14 @@ class Queue:
 
         return self._chain.send(self.name, fields, store)
 
+    def _aadd(
+        self, fields: Fields, time: str | None = None, key: str | None = None, deduplication_id: str | None = None
+    ) -> Awaitable[str]:
+        return self._producer.asend(NewJob(self.name, encode(fields), time, key), deduplication_id)
+
+    def _sends_need_thread(self) -> bool:
+        return self._chain.wraps_sends()
+
     def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         return self._producer.send(jobs, deduplication_id)
 
@@ -176,6 +197,12 @@ def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob
     if job._time.strip().lower().startswith(("cron", "every")):
         rule = re.sub(r" skip-if-\w+$", "", job._time)
     return ScheduledJob(job, None if time is None else utc(time), rule, skipped_runs)
+
+
+def _absolute_time(time: object) -> str:
+    if not isinstance(time, datetime):
+        raise TypeError("send_at needs a datetime; for a delay, use send_in")
+    return time_text(time)
 
 
 def _required(key: object) -> str:

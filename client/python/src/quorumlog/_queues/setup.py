@@ -125,6 +125,11 @@ class Setup:
         self._known[stream] = time.monotonic(), config
         return config
 
+    def known_idmp_max_size(self, stream: str) -> int:
+        """Returns how many of a producer's IDs the stream remembered at the last check, or else 1."""
+        _, config = self._known.get(stream, (0, {}))
+        return int(config.get("idmp-maxsize", 1))
+
     def group(self, queue: str, group: str | None) -> str:
         """Checks the queue, and returns the named group, or else its only one."""
         self.checked(queue, False)

@@ -1,0 +1,102 @@
+"""Sends for async code, without a thread for each job. Repeats need no event loop, because closing may block that."""
+
+import asyncio
+import threading
+import time
+from contextlib import suppress
+
+from .._connection.link import Link, back_off
+from .._errors import JobsError, is_retriable, send_error
+from .calls import Calls
+from .send_pipeline import Result, Send
+from .shared_sends import SharedSends
+from .warnings import Warnings
+
+
+class AwaitedSends:
+    """It is thread-safe, and serves one process."""
+
+    def __init__(self, link: Link, shared: SharedSends, calls: Calls, warnings: Warnings) -> None:
+        self.link = link
+        self.calls = calls
+        self.warnings = warnings
+        self._shared = shared
+        self._lock = threading.Lock()
+        self._paused: list[_WaitingTask] = []
+
+    def start(self, send: Send) -> "asyncio.Future[str]":
+        task = _WaitingTask(self, send)
+        self.calls.begin(task)
+        self._shared.enqueue(task)
+        return task.future
+
+    def repeat(self, task: "_WaitingTask") -> None:
+        """Failed sends share their pause, and its thread."""
+        with self._lock:
+            self._paused.append(task)
+            if len(self._paused) > 1:
+                return
+        try:
+            threading.Thread(target=self._resume, args=[task.failures], name="quorumlog-retry").start()
+        except RuntimeError:
+            for each in self._take_paused():
+                each.end(JobsError("no thread could be started to repeat the send", kind="unavailable"))
+
+    def _resume(self, failures: int) -> None:
+        back_off(failures - 1)
+        for task in self._take_paused():
+            self._shared.enqueue(task)
+
+    def _take_paused(self) -> "list[_WaitingTask]":
+        with self._lock:
+            paused, self._paused = self._paused, []
+        return paused
+
+
+class _WaitingTask:
+    def __init__(self, owner: AwaitedSends, send: Send) -> None:
+        self.send = send
+        self.future: asyncio.Future[str] = asyncio.get_running_loop().create_future()
+        self.failures = 0
+        self._owner = owner
+        self._called_at = time.monotonic()
+        self._last_failure: Result | None = None
+        self.deadline = self._called_at + owner.link.timeout
+
+    def begin_attempt(self) -> bool:
+        if self.future.cancelled():
+            self._owner.calls.end(self)
+            return False
+        # With a very short timeout, a send still gets its first attempt.
+        if time.monotonic() > max(self.deadline, self._called_at + 1):
+            self.end(self._last_failure or self._owner.link.busy_error())
+            return False
+        return True
+
+    def end_attempt(self, result: Result) -> None:
+        if is_retriable(result) and time.monotonic() < self.deadline:
+            self.failures += 1
+            self._last_failure = result
+            self._owner.repeat(self)
+            return
+        if isinstance(result, str):
+            with suppress(Exception):  # A failing log handler must not leave the request's other sends without an end.
+                self._owner.warnings.on_added([self.send.job])
+        self.end(result)
+
+    def end(self, result: Result) -> None:
+        with suppress(RuntimeError):  # The event loop is closed.
+            self.future.get_loop().call_soon_threadsafe(self._resolve, result)
+        self._owner.calls.end(self)
+
+    def _resolve(self, result: Result) -> None:
+        if self.future.cancelled():
+            return
+        if isinstance(result, str):
+            self.future.set_result(result)
+        elif isinstance(result, JobsError):
+            error = send_error(result, [], self.send.uncertain)
+            error.__cause__ = result
+            self.future.set_exception(error)
+        else:
+            self.future.set_exception(result)
