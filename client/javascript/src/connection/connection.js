@@ -115,13 +115,25 @@ class Connection {
     /** @param {Command} command */
     #sendOne(command) {
         const words = command.map(word => (word instanceof Buffer ? word : String(word)));
-        return this.#client.sendCommand(words, AS_BUFFERS).catch(error => {
-            if (error instanceof ErrorReply) {
-                return new JobsError(error.message);
-            }
-            return new JobsError(`UNCERTAIN no reply from ${this.address}: ${(this.failure ?? error).message}`);
-        });
+        return this.#client.sendCommand(words, AS_BUFFERS).then(this.#onReply, this.#onError);
     }
+
+    /**
+     * On a slow link, a long pipeline is no silence while its replies arrive.
+     * @param {unknown} reply
+     */
+    #onReply = reply => {
+        this.#silentMs = 0;
+        return reply;
+    };
+
+    /** @param {Error} error */
+    #onError = error => {
+        if (error instanceof ErrorReply) {
+            return this.#onReply(new JobsError(error.message));
+        }
+        return new JobsError(`UNCERTAIN no reply from ${this.address}: ${(this.failure ?? error).message}`);
+    };
 
     /** @template T @param {Promise<T>} request */
     async #watch(request) {

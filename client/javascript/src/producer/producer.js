@@ -9,21 +9,15 @@ const {Calls} = require('./calls.js');
 const {checked} = require('../connection/connection.js');
 const {hasCode, SendError} = require('../errors.js');
 const {addCommand, streamOf} = require('../fields.js');
-const {newName, ProducerNames} = require('./producer-names.js');
+const {REQUEST_BYTES, safeRepeatMs, sizeOf} = require('./limits.js');
+const {newName, nextId, ProducerNames} = require('./producer-names.js');
 const {missing} = require('../queues/setup.js');
+const {Send, SendPipeline} = require('./send-pipeline.js');
 const {Warnings} = require('./warnings.js');
 
-const BATCH_BYTES = 256 * 1024;
-const LONGEST_REQUEST_MS = 5000;
 const MAX_POOLS = 10_000;
 
-/**
- * An upper bound on the bytes of its command.
- * @param {NewJob} job
- */
-const sizeOf = job => job.fields.reduce((sum, [name, value]) => sum + 32 + 3 * name.length + value.length, 512);
-
-/** As many jobs from a position as fit into one request. */
+/** As many jobs of sendAll from a position as fit into one request. */
 class Batch {
     /** The number of jobs that an attempt without a reply may have added. */
     uncertain = 0;
@@ -32,7 +26,7 @@ class Batch {
     #start;
     /** @type {Command[]} */
     #commands = [];
-    #rememberedMs = 0;
+    #safeRepeatMs = 0;
     #safeUntil = Infinity;
 
     /** @param {import('./producer-names.js').ProducerName} name @param {NewJob[]} jobs @param {number} start */
@@ -59,7 +53,7 @@ class Batch {
         } catch (error) {
             if (hasCode(error, 'UNCERTAIN') && this.uncertain === 0) {
                 this.uncertain = this.#commands.length;
-                this.#safeUntil = sentAt + this.#rememberedMs - LONGEST_REQUEST_MS;
+                this.#safeUntil = sentAt + this.#safeRepeatMs;
             }
             throw error;
         }
@@ -67,15 +61,14 @@ class Batch {
 
     /** @param {Record<string, any>} config */
     #choose(config) {
-        this.#rememberedMs = 1000 * config['idmp-duration'];
+        this.#safeRepeatMs = safeRepeatMs(config);
         let size = 0;
         for (const job of this.#jobs.slice(this.#start, this.#start + config['idmp-maxsize'])) {
             size += sizeOf(job);
-            if (this.#commands.length > 0 && size > BATCH_BYTES) {
+            if (this.#commands.length > 0 && size > REQUEST_BYTES) {
                 return;
             }
-            this.#name.lastId++;
-            this.#commands.push(addCommand(job, 'IDMP', this.#name.text, this.#name.lastId));
+            this.#commands.push(addCommand(job, ...nextId(this.#name)));
         }
     }
 
@@ -90,17 +83,15 @@ class Batch {
 
 class Producer {
     calls = new Calls();
-    #link;
-    #setup;
     /** @type {Map<string, ProducerNames>} */
     #pools = new Map();
     /** The error of the last failed search for the leader, until a call succeeds. @type {Error | undefined} */
-    #outage;
+    outage;
 
     /** @param {Link} link @param {Setup} setup */
     constructor(link, setup) {
-        this.#link = link;
-        this.#setup = setup;
+        this.link = link;
+        this.setup = setup;
         this.warnings = new Warnings(link, setup);
     }
 
@@ -110,29 +101,40 @@ class Producer {
      * @param {string} [deduplicationId]
      */
     async send(jobs, deduplicationId) {
+        const ids = jobs.length === 1 ? [await this.#sendOne(jobs[0], deduplicationId)] : await this.#sendBatches(jobs);
+        await this.warnings.onAdded(jobs);
+        return ids;
+    }
+
+    /** @param {NewJob} job @param {string} [deduplicationId] */
+    #sendOne(job, deduplicationId) {
+        const send = new Send(job, deduplicationId, performance.now() + this.link.settings.timeout);
+        this.#pool(streamOf(job), deduplicationId !== undefined).share(send);
+        return send.result.promise;
+    }
+
+    /** @param {NewJob[]} jobs */
+    async #sendBatches(jobs) {
         /** @type {string[]} */
         const ids = [];
         while (ids.length < jobs.length) {
             const calledAt = performance.now();
-            const names = this.#pool(streamOf(jobs[0]), deduplicationId !== undefined);
-            const pooledName = await names.take();
+            const names = this.#pool(streamOf(jobs[0]), false);
+            const name = await names.take();
             // The wait for a name counts only while no other call succeeds.
-            const deadline = Math.max(calledAt, names.lastSuccess) + this.#link.settings.timeout;
-            // As a producer of its own, a deduplication ID is not displaced by other jobs.
-            const name = deduplicationId ? newName(`once:${deduplicationId}`) : pooledName;
+            const deadline = Math.max(calledAt, names.lastSuccess) + this.link.settings.timeout;
             const batch = new Batch(name, jobs, ids.length);
             try {
-                const added = await this.#link.retry(() => this.#attempt(batch, deadline), {deadline});
+                const added = await this.link.retry(() => this.#attempt(batch, deadline), {deadline});
                 ids.push(...added);
                 names.lastSuccess = performance.now();
             } catch (error) {
                 throw new SendError(error, ids, batch.uncertain);
             } finally {
                 // A silent node may run the old request later, and the stream must then still know its IDs.
-                names.put(batch.uncertain > 0 ? newName() : pooledName);
+                names.put(batch.uncertain > 0 ? newName() : name);
             }
         }
-        await this.warnings.onAdded(jobs);
         return ids;
     }
 
@@ -143,29 +145,32 @@ class Producer {
      */
     #pool(stream, isOnce) {
         const key = `${isOnce} ${stream}`;
-        let names = this.#pools.get(key);
-        if (!names) {
-            if (this.#pools.size >= MAX_POOLS) {
-                this.#pools.clear();
-            }
-            names = new ProducerNames();
-            this.#pools.set(key, names);
+        return this.#pools.get(key) ?? this.#newPool(key);
+    }
+
+    /** @param {string} key */
+    #newPool(key) {
+        if (this.#pools.size >= MAX_POOLS) {
+            this.#pools.clear();
         }
+        /** @type {ProducerNames} */
+        const names = new ProducerNames((name, sends) => void new SendPipeline(this, names, name, sends).run());
+        this.#pools.set(key, names);
         return names;
     }
 
     /** @param {Batch} batch @param {number} deadline */
     async #attempt(batch, deadline) {
-        if (this.#outage && performance.now() > deadline) {
-            throw this.#outage;
+        if (this.outage && performance.now() > deadline) {
+            throw this.outage;
         }
         try {
-            const ids = await batch.attempt(this.#link, this.#setup);
-            this.#outage = undefined;
+            const ids = await batch.attempt(this.link, this.setup);
+            this.outage = undefined;
             return ids;
         } catch (error) {
             if (hasCode(error, 'NOLEADER')) {
-                this.#outage = error;
+                this.outage = error;
             }
             throw error;
         }
