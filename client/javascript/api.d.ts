@@ -199,12 +199,13 @@ export interface TestJobs extends Jobs {}
 /**
  * Stands in for {@link Jobs} in a test, and records jobs instead of sending them. Its workers run nothing. It has no
  * rates or retries, and accepts what only a node refuses, such as a wrong cron rule or a missing queue.
+ * Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
  */
 export class TestJobs {
     constructor(options?: Pick<ConnectionOptions, 'middleware'>);
     /** Lists the jobs that have not been run, replaced or canceled, in the order of sending. */
     recorded(queue: string | Queue): RecordedJob[];
-    /** Makes one more send reject with a {@link SendError}, by default of the kind unavailable. */
+    /** Makes one more send reject with a {@link SendError}, by default of the kind unavailable. No outbox fails. */
     failNextSend(kind?: ErrorKind): void;
     /**
      * Removes and runs the jobs that are due now or by that time, including new follow-ups, and returns their number.
@@ -250,15 +251,26 @@ export interface Queue {
     scheduled(most: number): Promise<ScheduledJob[]>;
     /** Counts the jobs by state. It needs the right to read the queue, its scheduled jobs and its dead letters. */
     counts(): Promise<JobCounts>;
-    /** Returns a sender whose jobs are added only if this client's open transaction commits. */
-    outbox(client: PostgresClient): Outbox;
+    /** Returns a sender whose jobs are added only if the open transaction of this client or callback commits. */
+    outbox(target: PostgresClient | OutboxCallback, options?: OutboxOptions): Outbox;
+}
+
+/**
+ * Runs `SELECT quorumlog_send($1)` with its argument in the application's transaction, and returns the query's result.
+ * Each send calls it twice.
+ */
+export type OutboxCallback = (job: string) => PromiseLike<unknown>;
+
+export interface OutboxOptions {
+    /** The exact name of the table's schema. By default, the search path decides. A callback names it in its query. */
+    schema?: string;
 }
 
 /** A client of node-postgres, as from `pool.connect()`. A pool is not one. */
 export interface PostgresClient {
     query(text: string, values: unknown[]): Promise<unknown>;
     escapeLiteral(text: string): string;
-    /** Without it, as in older versions, a call outside a transaction is not refused. */
+    /** Without it, as before version 8.21, a second query checks that a transaction is open. */
     getTransactionStatus?(): string | null;
 }
 

@@ -39,6 +39,8 @@ export function refused(queue: Queue, nested: Nested) {
     queue.send(['a']);
     // @ts-expect-error Neither has a text.
     queue.send('a');
+    // @ts-expect-error The callback returns no query's result.
+    queue.outbox(job => ({job}));
     // @ts-expect-error The payload has another type.
     MAIL.job({to: 1});
     // @ts-expect-error The handler expects another payload.

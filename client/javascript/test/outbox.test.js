@@ -99,3 +99,21 @@ test('an invalid job does not reach the database', async t => {
     await assert.rejects(outbox.cancel('k'.repeat(1025)), /1,024 bytes/);
     assert.equal(client.queries, 0);
 });
+
+test('a client without a status gets both queries before a COMMIT that follows at once', async t => {
+    /** @type {string[]} */
+    const commands = [];
+    /** @type {api.PostgresClient} */
+    const client = {escapeLiteral: String, query: async text => void commands.push(text.trim().split(' ')[0])};
+    await Promise.all([scripted(t).mail.outbox(client).send(FIELDS), client.query('COMMIT', [])]);
+    assert.deepEqual(commands, ['SELECT', 'INSERT', 'COMMIT']);
+});
+
+test('a schema that would not apply as written is refused', t => {
+    const {mail} = scripted(t);
+    for (const schema of ['', 'é'.repeat(32), 'a\0']) {
+        assert.throws(() => mail.outbox(new RecordingClient(), {schema}), /1 to 63 bytes/);
+    }
+    assert.throws(() => mail.outbox(async () => {}, {schema: 'tenant'}), /tenant.quorumlog_send/);
+    assert.throws(() => mail.outbox(new RecordingClient(), Object({shema: 'tenant'})), /unknown option/);
+});

@@ -4,34 +4,48 @@
 
 /** @import * as api from '../../api.js' */
 const {isUtf8} = require('node:buffer');
-const {millis, refuseExtra, required} = require('../fields.js');
+const {checkOptions, millis, refuseExtra, required} = require('../fields.js');
+const {insertWithCallback, isCallback} = require('./outbox-callback.js');
+const {insertWithClient, isClient, tableIn} = require('./outbox-client.js');
 
 /** @typedef {{time?: string, delayMs?: number, key?: string}} Timing */
+/**
+ * A row without JSON cancels the job with its key.
+ * @typedef {{queue: string, json: string | null} & Timing} Row
+ */
 
-const INSERT = `
-INSERT INTO quorumlog_outbox (queue, fields, run_at, job_key, cancel)
-SELECT $1, $2::jsonb, coalesce($3::timestamptz, clock_timestamp() + $4::bigint * interval '1 millisecond'), $5, $6
-WHERE $7`;
 const MAX_BYTES = 999_999;
 const MAX_KEY_BYTES = 1024;
-const NO_TRANSACTION = 'the outbox needs a transaction, but the connection commits automatically; await BEGIN first';
+const WRONG_TARGET =
+    'the outbox needs a PostgreSQL client of node-postgres or a callback, and no pool or ORM; pass the client that ' +
+    "ran BEGIN, or query in the ORM's transaction, as in outbox(job => tx.query('SELECT quorumlog_send($1)', [job]))";
 const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, and schedule for a key';
 
 /** @implements {api.Outbox} */
 class Outbox {
     #queue;
     #middleware;
-    #client;
+    #target;
+    #table;
+    #onInserted;
 
     /**
      * @param {string} queue
      * @param {import('../middleware.js').MiddlewareChain} middleware
-     * @param {api.PostgresClient} client
+     * @param {api.PostgresClient | api.OutboxCallback} target
+     * @param {api.OutboxOptions} options
+     * @param {(row: Row) => void} onInserted
      */
-    constructor(queue, middleware, client) {
+    constructor(queue, middleware, target, options, onInserted) {
+        checkOptions(options, 'schema');
+        if (options.schema !== undefined && isCallback(target)) {
+            throw new TypeError('a callback takes no schema; name it in the query, as in tenant.quorumlog_send');
+        }
         this.#queue = queue;
         this.#middleware = middleware;
-        this.#client = client;
+        this.#target = target;
+        this.#table = tableIn(options.schema);
+        this.#onInserted = onInserted;
     }
 
     /** @param {api.Fields} fields @param {unknown[]} extra */
@@ -69,32 +83,16 @@ class Outbox {
     }
 
     /** @param {string | null} json @param {Timing} timing */
-    async #insert(json, {time, delayMs, key}) {
-        checkClient(this.#client);
-        const isCancellation = json === null;
-        // A ROLLBACK may be ahead in the client's queue. The client converts a parameter when its query's turn comes.
-        let isInTransaction = true;
-        const condition = {
-            toPostgres: () => {
-                isInTransaction = this.#client.getTransactionStatus?.() !== 'I';
-                return isInTransaction;
-            },
-        };
-        await this.#client.query(INSERT, [this.#queue, json, time, delayMs, key, isCancellation, condition]);
-        if (!isInTransaction) {
-            throw new Error(NO_TRANSACTION);
+    async #insert(json, timing) {
+        const row = {queue: this.#queue, json, ...timing};
+        if (isClient(this.#target)) {
+            await insertWithClient(this.#target, this.#table, row);
+        } else if (isCallback(this.#target)) {
+            await insertWithCallback(this.#target, row);
+        } else {
+            throw new TypeError(WRONG_TARGET);
         }
-    }
-}
-
-/** @param {api.PostgresClient} client */
-function checkClient(client) {
-    // Pools and ORMs also have a method query, but may run it outside the transaction.
-    if (typeof client?.escapeLiteral !== 'function') {
-        throw new TypeError('the outbox needs a PostgreSQL client of node-postgres, and no pool; use pool.connect()');
-    }
-    if (client.getTransactionStatus?.() === 'I') {
-        throw new Error(NO_TRANSACTION);
+        this.#onInserted(row);
     }
 }
 

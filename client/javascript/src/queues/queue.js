@@ -4,6 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from '../fields.js' */
+/** @import {Row} from '../producer/outbox.js' */
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../fields.js');
 const {Outbox} = require('../producer/outbox.js');
 
@@ -16,6 +17,7 @@ const {Outbox} = require('../producer/outbox.js');
  * @property {(queue: string, key: string) => Promise<boolean | null>} cancel
  * @property {(queue: string, most: number) => Promise<api.ScheduledJob[]>} scheduled
  * @property {(queue: string, group?: string) => Promise<api.JobCounts>} counts
+ * @property {(row: Row) => void} [recordRow] gets each row that an outbox has inserted
  */
 
 const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, sendOnce for an ID, and declare for attempts';
@@ -42,9 +44,9 @@ class Queue {
         this.#middleware = middleware;
     }
 
-    /** @param {api.PostgresClient} client */
-    outbox(client) {
-        return new Outbox(this.name, this.#middleware, client);
+    /** @param {api.PostgresClient | api.OutboxCallback} target @param {api.OutboxOptions} options */
+    outbox(target, options = {}) {
+        return new Outbox(this.name, this.#middleware, target, options, row => this.#backend.recordRow?.(row));
     }
 
     /** @param {api.Fields} fields @param {unknown[]} extra */

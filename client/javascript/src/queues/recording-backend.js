@@ -4,9 +4,10 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from '../fields.js' */
+/** @import {Row} from '../producer/outbox.js' */
 /** @import {Backend} from './queue.js' */
 const {JobsError, SendError} = require('../errors.js');
-const {KEY, required, TIME} = require('../fields.js');
+const {encode, KEY, required, TIME} = require('../fields.js');
 const {Job} = require('../job.js');
 
 /**
@@ -100,6 +101,24 @@ class RecordingBackend {
         return this.#store(job, job.time ? {dueAt: dueTime(job.time, this.#now())} : {});
     }
 
+    /**
+     * Does what a relay would. The outbox needs no cluster, so neither closing nor failNextSend affects it.
+     * @param {Row} row
+     */
+    recordRow({queue, json, time, delayMs, key}) {
+        if (json === null) {
+            this.#remove(queue, required(key));
+            return;
+        }
+        // A row with a recurring job's key fails in the relay, and its sender sees no error.
+        if (key !== undefined && this.#find(queue, key)?.rule !== undefined) {
+            return;
+        }
+        const afterDelay = delayMs === undefined ? undefined : this.#now() + delayMs;
+        const dueAt = time === undefined ? afterDelay : Date.parse(time);
+        this.#store({queue, fields: encode(JSON.parse(json)), key}, {dueAt});
+    }
+
     /** @param {NewJob} job @param {{dueAt?: number, rule?: string}} timing */
     #store({queue, fields, key}, timing) {
         const stored = Object.fromEntries(fields);
@@ -132,7 +151,12 @@ class RecordingBackend {
 
     /** @param {string} queue @param {string} key */
     async cancel(queue, key) {
-        const found = this.#find(queue, required(key));
+        return this.#remove(queue, required(key));
+    }
+
+    /** @param {string} queue @param {string} key */
+    #remove(queue, key) {
+        const found = this.#find(queue, key);
         return found !== undefined && this.#of(queue).delete(found);
     }
 
