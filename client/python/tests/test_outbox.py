@@ -11,7 +11,8 @@ from scripted_link import ScriptedTest
 FIELDS = {"to": "ada"}
 JSON = '{"to": "ada"}'
 TIME = datetime(2040, 1, 1, tzinfo=timezone.utc)
-IDLE, IN_TRANSACTION = 0, 2
+IDLE, ACTIVE, IN_TRANSACTION = 0, 1, 2
+PSYCOPG2_HAS_BEGUN = 2
 
 CALLS: list[tuple[str, list[object], list[object]]] = [
     ("send", [FIELDS], ["mail", JSON, None, None, None, False]),
@@ -112,3 +113,18 @@ class OutboxTest(ScriptedTest):
         self.assertRaises(ValueError, outbox.send, {"to": "x" * 1_000_000})
         self.assertRaises(ValueError, outbox.cancel, "k" * 1025)
         self.assertEqual([], connection.rows)
+
+    def test_the_database_decides_if_the_driver_cannot_tell(self) -> None:
+        django: Any = Django(autocommit=False)
+        django.connection = SimpleNamespace(info=SimpleNamespace(transaction_status=IDLE), status=PSYCOPG2_HAS_BEGUN)
+        for connection in (Psycopg(autocommit=True, status=ACTIVE), django):
+            self.call(connection, "send", FIELDS)
+            connection.rowcount = 0
+            self.assertRaisesRegex(RuntimeError, "needs a transaction", self.call, connection, "send", FIELDS)
+
+    def test_a_schema_that_would_not_apply_as_written_is_refused(self) -> None:
+        for schema in ("", "é" * 32, "a\0"):
+            outbox = self.mail.outbox(Psycopg(autocommit=False), schema=schema)
+            self.assertRaisesRegex(ValueError, "1 to 63 bytes", outbox.send, FIELDS)
+        outbox = self.mail.outbox(self.fail, schema="tenant")
+        self.assertRaisesRegex(TypeError, "tenant.quorumlog_send", outbox.send, FIELDS)

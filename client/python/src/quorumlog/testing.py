@@ -7,11 +7,13 @@ jobs.drain("mail", send_mail)
 """
 
 import asyncio
+import json
 import math
 import os
 import threading
 from collections import defaultdict, deque
 from collections.abc import Sequence
+from contextlib import suppress
 from contextvars import copy_context
 from datetime import datetime, timedelta, timezone
 from typing import Any, get_args
@@ -19,11 +21,12 @@ from typing import Any, get_args
 from ._awaitables import in_own_thread
 from ._connection.link import Link
 from ._counts import JobCounts
-from ._errors import ErrorKind, JobsError, send_error
-from ._fields import Command, Duration, NewJob, time_text
+from ._errors import ErrorKind, JobsError, SendError, send_error
+from ._fields import Command, Duration, NewJob, encode, time_text
 from ._job import Handler, Job, ScheduledJob, check_handler
 from ._jobs import Jobs
 from ._middleware import Middleware
+from ._producer.outbox_row import Row
 from ._queues.queue import Queue
 from ._queues.recording import RecordedJob, Recording, is_scheduled, parse_time
 from ._queues.setup import Options, Overlap, check_options
@@ -60,6 +63,8 @@ class FakeJobs(Jobs):
 
     It refuses what the library refuses, but not what only a cluster would, such as a wrong cron rule. Every queue
     exists, and has no limits or retries.
+
+    Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
     """
 
     _worker_class = _IdleWorker
@@ -80,7 +85,7 @@ class FakeJobs(Jobs):
             return list(self._recording(queue).jobs.values())
 
     def fail_next_send(self, kind: ErrorKind = "unavailable") -> None:
-        """Makes one call raise a SendError instead of adding its jobs."""
+        """Makes one call raise a SendError instead of adding its jobs. An outbox needs no cluster, so it is exempt."""
         if kind not in get_args(ErrorKind):
             raise ValueError(f"the kind must be one of {get_args(ErrorKind)}, not {kind!r}")
         self._failures.append(kind)
@@ -182,6 +187,16 @@ class _FakeQueue(Queue):
 
     def _store(self, jobs: Sequence[NewJob], deduplication_id: str | None = None) -> list[str]:
         return self._client._send(jobs, deduplication_id)
+
+    def _record_row(self, row: Row) -> None:
+        if row.fields is not None:
+            when = row.run_at if row.delay_ms is None else timedelta(milliseconds=row.delay_ms)
+            time = None if when is None else time_text(when)
+            # A row with a recurring job's key fails in the relay, and its sender sees no error.
+            with suppress(SendError):
+                self._client._record([NewJob(self.name, encode(json.loads(row.fields)), time, row.job_key)])
+        elif row.job_key is not None:
+            self._cancel(row.job_key)
 
     def _sends_need_thread(self) -> bool:
         return True

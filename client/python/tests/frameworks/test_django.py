@@ -19,6 +19,7 @@ from django.tasks.exceptions import InvalidTask
 from django.test import override_settings
 from django.utils import timezone, translation
 from scripted_link import ScriptedTest, until
+from test_outbox import Django
 
 from quorumlog import Job, Jobs
 from quorumlog.django import DatabaseConnections
@@ -70,6 +71,12 @@ class BackendTest(unittest.TestCase):
         self.assertEqual(0, self.jobs.drain("urgent", self.router, 3500))
         self.jobs.drain("urgent", self.router, 3600)
         self.assertEqual([(sent.id, 2)], [(result.id, result.return_value) for result in self.results])
+
+    def test_task_from_the_outbox_is_recorded_and_runs(self) -> None:
+        call = {"job-type": division.module_path, "data": '{"args": [6, 3]}'}
+        division.get_backend().queue().outbox(Django(autocommit=False)).send(call)
+        self.jobs.drain("default", self.router)
+        self.assertEqual([2], [result.return_value for result in self.results])
 
     def test_time_without_a_zone_is_local(self) -> None:
         with override_settings(USE_TZ=False, TIME_ZONE="Asia/Tokyo"):

@@ -1,23 +1,19 @@
 """Sends jobs as part of the application's PostgreSQL transaction."""
 
-import inspect
 import json
+from collections.abc import Callable
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
 from .._fields import Duration, Fields, millis, time_text
 from .._middleware import Chain
+from .outbox_callback import CallbackWriter, is_callback
+from .outbox_connection import ConnectionWriter, is_connection
+from .outbox_row import Row
 
-_INSERT = """
-INSERT INTO quorumlog_outbox (queue, fields, run_at, job_key, cancel)
-SELECT %s, %s::jsonb, coalesce(%s::timestamptz, clock_timestamp() + %s::bigint * interval '1 millisecond'), %s, %s
-"""
-_MARK_TRANSACTION = "SELECT set_config('quorumlog.outbox', 'on', true)"
-_INSERT_IF_MARKED = _INSERT + "WHERE current_setting('quorumlog.outbox', true) = 'on'"
 _MAX_BYTES = 999_999
 _MAX_KEY_BYTES = 1024
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
-_IDLE = 0  # The transaction status of libpq.
 
 
 class _Timing(NamedTuple):
@@ -30,13 +26,17 @@ class Outbox:
     """A queue's outbox, from `Queue.outbox`. Each call only inserts a row, and a relay adds the job after the commit.
 
     Fields are those of `Queue`, but must be UTF-8 without NUL. Methods such as `asend` are for psycopg's
-    AsyncConnection; their middleware ends before the row is inserted.
+    AsyncConnection and for async callbacks; their middleware ends before the row is inserted.
     """
 
-    def __init__(self, queue: str, chain: Chain, connection: Any) -> None:
+    def __init__(
+        self, queue: str, chain: Chain, target: Any, schema: str | None, on_inserted: Callable[[Row], None]
+    ) -> None:
         self._queue = queue
         self._chain = chain
-        self._connection = connection
+        self._target = target
+        self._schema = schema
+        self._on_inserted = on_inserted
 
     def send(self, fields: Fields) -> None:
         """Adds a job."""
@@ -81,46 +81,25 @@ class Outbox:
         await self._ainsert(self._chain.send(self._queue, fields, _to_json), timing)
 
     def _insert(self, text: str | None, timing: _Timing) -> None:
-        _check_connection(self._connection, is_async=False)
-        with self._connection.cursor() as cursor:
-            cursor.execute(_INSERT, self._parameters(text, timing))
+        row = self._row(text, timing)
+        self._writer().insert(row)
+        self._on_inserted(row)
 
     async def _ainsert(self, text: str | None, timing: _Timing) -> None:
-        _check_connection(self._connection, is_async=True)
-        async with self._connection.cursor() as cursor:
-            # Another task's rollback may be waiting for the connection. The mark ends with its transaction.
-            await cursor.execute(_MARK_TRANSACTION)
-            await cursor.execute(_INSERT_IF_MARKED, self._parameters(text, timing))
-            if cursor.rowcount == 0:
-                raise _no_transaction("connection.transaction()")
+        row = self._row(text, timing)
+        await self._writer().ainsert(row)
+        self._on_inserted(row)
 
-    def _parameters(self, text: str | None, timing: _Timing) -> list[object]:
-        is_cancellation = text is None
-        return [self._queue, text, timing.time, timing.delay_ms, timing.key, is_cancellation]
+    def _row(self, text: str | None, timing: _Timing) -> Row:
+        return Row(self._queue, text, timing.time, timing.delay_ms, timing.key, cancel=text is None)
 
-
-def _check_connection(connection: Any, is_async: bool) -> None:
-    is_django = hasattr(connection, "in_atomic_block")
-    status = getattr(getattr(connection, "info", None), "transaction_status", None)
-    if not is_django and status is None:
-        raise TypeError(
-            f"the outbox needs a PostgreSQL connection of psycopg or Django, and no pool, but got {type(connection)}"
-        )
-    if is_django and connection.vendor != "postgresql":
-        raise TypeError(
-            f"the outbox needs PostgreSQL, but the database is {connection.vendor}; "
-            "with other databases, send jobs after the commit"
-        )
-    if inspect.iscoroutinefunction(connection.commit) != is_async:
-        raise TypeError("use asend and the other async methods with an AsyncConnection, and only with that")
-    if is_django and connection.get_autocommit():
-        raise _no_transaction("transaction.atomic()")
-    if status == _IDLE and connection.autocommit:
-        raise _no_transaction("connection.transaction()")
-
-
-def _no_transaction(remedy: str) -> RuntimeError:
-    return RuntimeError(f"the outbox needs a transaction, but the connection commits automatically; use {remedy}")
+    def _writer(self) -> CallbackWriter | ConnectionWriter:
+        """Chooses for each call, because a proxy may have no connection before that."""
+        if is_connection(self._target) or not is_callback(self._target):
+            return ConnectionWriter(self._target, self._schema)
+        if self._schema is not None:
+            raise TypeError("a callback takes no schema; name it in the query, as in tenant.quorumlog_send")
+        return CallbackWriter(self._target)
 
 
 def _timing(when: datetime | Duration, key: str | None = None) -> _Timing:

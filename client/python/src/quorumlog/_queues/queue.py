@@ -14,6 +14,7 @@ from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream
 from .._job import Job, ScheduledJob, utc
 from .._middleware import Chain
 from .._producer.outbox import Outbox
+from .._producer.outbox_row import Row
 from .._producer.producer import Producer
 from .setup import LEVEL_0_8, Overlap, Setup
 
@@ -38,9 +39,18 @@ class Queue:
         self._producer = producer
         self._chain = chain
 
-    def outbox(self, connection: object) -> Outbox:
-        """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits."""
-        return Outbox(self.name, self._chain, connection)
+    def outbox(self, connection: object, *, schema: str | None = None) -> Outbox:
+        """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits.
+
+        `schema` is the exact name of the table's schema. By default, the connection's search path decides.
+
+        With another data layer, pass a callback instead. It runs `SELECT quorumlog_send($1)` with its argument in the
+        transaction, and returns the query's result. Each send calls it twice.
+        """
+        return Outbox(self.name, self._chain, connection, schema, self._record_row)
+
+    def _record_row(self, row: Row) -> None:
+        """Lets the test client see what an outbox has inserted."""
 
     def send(self, fields: Fields) -> str:
         """Adds a job, and returns its ID."""
