@@ -1,10 +1,11 @@
-// Makes the calls that OutboxSendersIT expects. Its arguments are the database's URL and the path of node-postgres.
+// Makes the calls that OutboxSendersIT expects.
+// Its arguments are the database's URL, the path of node-postgres and the kind of connection.
 
 import {rejects} from 'node:assert/strict';
 import {createRequire} from 'node:module';
 import {Jobs, JobType} from 'quorumlog';
 
-const [connectionString, driver] = process.argv.slice(2);
+const [connectionString, driver, kind] = process.argv.slice(2);
 const {Pool} = createRequire(import.meta.url)(driver);
 const time = new Date('2040-01-01T00:00:00Z');
 const fields = {
@@ -22,12 +23,13 @@ const tenant = {
 };
 
 const jobs = new Jobs({middleware: [tenant]});
-const mail = jobs.queue('javascript');
+const mail = jobs.queue(kind);
 await mail.send(fields);
 
-const pool = new Pool({connectionString});
+const pool = new Pool({connectionString, pipeline: kind === 'pg-pipeline'});
 const client = await pool.connect();
-const outbox = mail.outbox(client);
+const callback = job => client.query('SELECT quorumlog_send($1)', [job]);
+const outbox = mail.outbox(kind === 'pg-callback' ? callback : client);
 await rejects(mail.outbox(pool).send({}), /no pool/);
 await rejects(outbox.send({}), /commits automatically/);
 
@@ -37,6 +39,16 @@ await outbox.send({a: 'x'.repeat(999_975)});
 const rollback = client.query('ROLLBACK');
 await rejects(outbox.send({to: 'nobody'}), /commits automatically/);
 await rollback;
+
+if (kind === 'pg-callback') {
+    // Another transaction takes the connection between the two calls.
+    await client.query('BEGIN');
+    const interrupted = job => callback(job).finally(() => client.query('ROLLBACK; BEGIN'));
+    await rejects(mail.outbox(interrupted).send({to: 'nobody'}), /transaction has ended/);
+    await rejects(outbox.sendIn(Infinity, {to: 'nobody'}), /bigint/);
+    await client.query('ROLLBACK');
+    await rejects(callback('{"version": 2}'), /outbox schema --function/);
+}
 
 await client.query('BEGIN');
 await rejects(outbox.send({a: Buffer.of(255)}), /UTF-8/);

@@ -66,6 +66,14 @@ def use_psycopg(mail):
             send_all(mail.outbox(connection))
 
 
+def use_callback(mail):
+    with psycopg.connect(URL) as connection:
+        outbox = mail.outbox(lambda job: connection.execute("SELECT quorumlog_send(%s)", [job]))
+        outbox.send({"a": "x" * 999_975})
+        connection.rollback()
+        send_all(outbox)
+
+
 def use_django(mail):
     server = {"NAME": "postgres", "USER": "postgres", "HOST": "127.0.0.1", "PORT": PORT}
     sqlite = {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}
@@ -105,6 +113,8 @@ with Jobs(middleware=[Tenant()]) as jobs:
     queue.send(FIELDS)
     if KIND == "psycopg":
         use_psycopg(queue)
+    elif KIND == "callback":
+        use_callback(queue)
     elif KIND == "django":
         use_django(queue)
     else:

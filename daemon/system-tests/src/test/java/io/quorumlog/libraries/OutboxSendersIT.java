@@ -117,24 +117,27 @@ final class OutboxSendersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"psycopg", "async", "django"})
+    @ValueSource(strings = {"psycopg", "async", "django", "callback"})
     void python(final String kind) {
         run(kind, Language.PYTHON.installed("python-apps/bin/python", "outbox_sender.py"), postgres.port(), kind);
     }
 
-    @Test
-    void javaScript() {
+    @ParameterizedTest
+    @ValueSource(strings = {"pg", "pg-older", "pg-pipeline", "pg-callback"})
+    void javaScript(final String kind) {
+        final String version = kind.equals("pg-older") ? "node-postgres-older" : "node-postgres";
         final Path driver = Version.ROOT
-                .resolve("target/libraries/node-postgres/node_modules/pg")
+                .resolve("target/libraries/" + version + "/node_modules/pg")
                 .toAbsolutePath();
-        run(
-                "javascript",
-                Language.JAVASCRIPT.installed("nodejs/bin/node", "outbox-sender.mjs"),
-                postgres.url(),
-                driver);
+        run(kind, Language.JAVASCRIPT.installed("nodejs/bin/node", "outbox-sender.mjs"), postgres.url(), driver, kind);
     }
 
     private static void run(final String queue, final ProcessBuilder program, final Object... arguments) {
+        // Only a callback may need the function, which older databases lack.
+        postgres.sql("DROP TABLE quorumlog_outbox, quorumlog_outbox_position;\n" + OutboxAdmin.schema());
+        if (!queue.endsWith("callback")) {
+            postgres.sql("DROP FUNCTION quorumlog_send");
+        }
         final JobQueue mail = jobs.declare(queue);
         Stream.of(arguments).map(Object::toString).forEach(program.command()::add);
         program.environment().put("QUORUMLOG_SERVERS", CLUSTER.servers());
