@@ -14,10 +14,21 @@ import javax.sql.DataSource;
 /** Inspects and repairs an {@link Outbox}. It is thread-safe, and throws a {@link JobsException} also for the database's errors. */
 public final class OutboxAdmin {
     private final DataSource source;
+    private final OutboxSchema schema;
 
     /** Its calls commit at once, so the source must not hand out the connection of an open transaction. */
     public OutboxAdmin(final DataSource source) {
+        this(source, OutboxSchema.DEFAULT);
+    }
+
+    /** Uses the outbox in the schema with exactly this name, whatever the connection's search path is. */
+    public OutboxAdmin(final DataSource source, final String schema) {
+        this(source, OutboxSchema.named(schema));
+    }
+
+    private OutboxAdmin(final DataSource source, final OutboxSchema schema) {
         this.source = Objects.requireNonNull(source, "source");
+        this.schema = schema;
     }
 
     /** Returns the SQL that creates the tables. */
@@ -31,14 +42,14 @@ public final class OutboxAdmin {
 
     /** Asks only the database, so it also notices that no relay is running. */
     public OutboxStatus status() {
-        try (OutboxDatabase database = new OutboxDatabase(source)) {
+        try (OutboxDatabase database = new OutboxDatabase(source, schema)) {
             return database.query(OutboxStatus.QUERY, OutboxStatus::new);
         }
     }
 
     /** Lets the relays try all failed rows again, and returns their number. A row with a key may undo a later cancellation. */
     public int retry() {
-        try (OutboxDatabase database = new OutboxDatabase(source)) {
+        try (OutboxDatabase database = new OutboxDatabase(source, schema)) {
             new OutboxTables(database).position();
             return database.update("UPDATE quorumlog_outbox SET error = NULL WHERE error IS NOT NULL");
         }
@@ -53,7 +64,7 @@ public final class OutboxAdmin {
      */
     public boolean resume(final Jobs jobs, final BooleanSupplier confirmation) {
         final OutboxReceipts receipts = new OutboxReceipts(jobs.link);
-        try (OutboxDatabase database = new OutboxDatabase(source)) {
+        try (OutboxDatabase database = new OutboxDatabase(source, schema)) {
             final OutboxTables tables = new OutboxTables(database);
             final Optional<OutboxPosition> position = tables.findPosition();
             if (position.isPresent() && jobs.link.retry(() -> isIntact(receipts, position.get()))) {

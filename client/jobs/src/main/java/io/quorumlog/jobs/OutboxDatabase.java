@@ -28,10 +28,12 @@ final class OutboxDatabase implements AutoCloseable {
     }
 
     private final DataSource source;
+    private final OutboxSchema schema;
     private @Nullable Connection connection;
 
-    OutboxDatabase(final DataSource source) {
+    OutboxDatabase(final DataSource source, final OutboxSchema schema) {
         this.source = source;
+        this.schema = schema;
     }
 
     static void requirePostgres(final Connection connection) throws SQLException {
@@ -65,7 +67,7 @@ final class OutboxDatabase implements AutoCloseable {
         boolean keepsConnection = false;
         try {
             final Connection current = connect();
-            final T result = execute(current, sql, action, parameters);
+            final T result = execute(current, schema.qualify(sql), action, parameters);
             // A pool gets its connection back, because the relay may next wait for the cluster.
             keepsConnection = current.getClass().getName().equals("org.postgresql.jdbc.PgConnection");
             return result;

@@ -44,7 +44,7 @@ public final class OutboxRelay implements AutoCloseable {
     OutboxRelay(final Builder builder, final LongSupplier clockNs) {
         this.clockNs = clockNs;
         jobs = builder.jobs;
-        database = new OutboxDatabase(builder.source);
+        database = new OutboxDatabase(builder.source, builder.schema);
         tables = new OutboxTables(database);
         holds = new OutboxHolds(clockNs);
         transfer = new OutboxTransfer(jobs, tables, holds, builder.retention);
@@ -62,11 +62,18 @@ public final class OutboxRelay implements AutoCloseable {
 
         private final Jobs jobs;
         private final DataSource source;
+        private OutboxSchema schema = OutboxSchema.DEFAULT;
         private OutboxReceipts.Retention retention = new OutboxReceipts.Retention(Duration.ofDays(7), 1L << 30);
 
         private Builder(final Jobs jobs, final DataSource source) {
             this.jobs = Objects.requireNonNull(jobs, "jobs");
             this.source = Objects.requireNonNull(source, "source");
+        }
+
+        /** Sets the exact name of the tables' schema. By default, the connection's search path decides. */
+        public Builder schema(final String name) {
+            schema = OutboxSchema.named(name);
+            return this;
         }
 
         /** Sets for how long the cluster keeps receipts. The default is seven days. */

@@ -20,7 +20,14 @@ public final class OutboxStatus {
               (extract(epoch FROM clock_timestamp() - oldest) * 1000)::bigint AS oldest_ms,
               (extract(epoch FROM clock_timestamp() - relay_seen_at) * 1000)::bigint AS silence_ms,
               ARRAY(SELECT ARRAY[key, value] FROM jsonb_each_text(held)) AS held_streams,
-              (SELECT 'row ' || id || ': ' || error FROM quorumlog_outbox WHERE id = first_failed) AS first_error
+              (SELECT 'row ' || id || ': ' || error FROM quorumlog_outbox WHERE id = first_failed) AS first_error,
+              pg_stat_get_dead_tuples('quorumlog_outbox'::regclass) AS dead_rows,
+              ARRAY(SELECT nspname::text FROM pg_class own
+                      JOIN pg_class other ON other.relname = own.relname AND other.oid <> own.oid
+                      JOIN pg_namespace ON pg_namespace.oid = other.relnamespace
+                    WHERE own.oid = 'quorumlog_outbox'::regclass
+                      AND other.relkind IN ('r', 'p') AND other.relpersistence <> 't'
+                    ORDER BY nspname) AS other_schemas
             FROM
               (SELECT count(*) - count(error) AS waiting, count(error) AS failed,
                  min(created_at) FILTER (WHERE error IS NULL) AS oldest,
@@ -31,6 +38,11 @@ public final class OutboxStatus {
     /** A relay reports every five seconds, so a shorter silence means nothing. */
     private static final Duration NORMAL_SILENCE = Duration.ofSeconds(15);
 
+    /** From about here, an empty poll reads over a thousand pages. */
+    private static final long MANY_DEAD_ROWS = 100_000;
+
+    private static final int MAX_NAMED_SCHEMAS = 100;
+
     private final long waiting;
     private final long failed;
     private final Duration oldestAge;
@@ -38,6 +50,8 @@ public final class OutboxStatus {
     private final @Nullable Duration relaySilence;
     private final @Nullable String relayProblem;
     private final @Nullable String firstError;
+    private final long deadRows;
+    private final List<String> otherSchemas;
 
     OutboxStatus(final ResultSet row) throws SQLException {
         row.next();
@@ -50,6 +64,8 @@ public final class OutboxStatus {
         relaySilence = row.wasNull() ? null : Duration.ofMillis(silenceMs);
         relayProblem = hasPosition ? row.getString("problem") : OutboxTables.NO_POSITION;
         firstError = row.getString("first_error");
+        deadRows = row.getLong("dead_rows");
+        otherSchemas = List.of((String[]) row.getArray("other_schemas").getArray());
     }
 
     /** Returns the number of rows that have yet to be sent, including those of held streams. */
@@ -99,5 +115,25 @@ public final class OutboxStatus {
             problems.add("failed rows wait for outbox retry; the first is " + firstError);
         }
         return List.copyOf(problems);
+    }
+
+    /** Describes what may need attention although this outbox works: the outboxes of other schemas, and many dead rows. */
+    public List<String> warnings() {
+        final List<String> warnings = new ArrayList<>();
+        if (!otherSchemas.isEmpty()) {
+            warnings.add("this status omits the outboxes of other schemas, each of which needs its own relay: "
+                    + listOf(otherSchemas));
+        }
+        if (deadRows >= MANY_DEAD_ROWS) {
+            warnings.add("the outbox has about " + deadRows + " dead rows, which can slow every poll; if that lasts,"
+                    + " look for a long transaction or a replication slot that keeps VACUUM from removing them");
+        }
+        return List.copyOf(warnings);
+    }
+
+    private static String listOf(final List<String> schemas) {
+        final int named = Math.min(schemas.size(), MAX_NAMED_SCHEMAS);
+        final String names = "'" + String.join("', '", schemas.subList(0, named)) + "'";
+        return named == schemas.size() ? names : names + " and " + (schemas.size() - named) + " more";
     }
 }
