@@ -18,6 +18,13 @@ final class OutboxDatabase implements AutoCloseable {
     private static final int NETWORK_TIMEOUT_MS = 40_000;
 
     private static final String UNDEFINED_TABLE = "42P01";
+    private static final String READ_ONLY_TRANSACTION = "25006";
+
+    /**
+     * Serializable reads would abort the application's transactions. The driver sends this together with the statement, in one implicit
+     * transaction, at whose end the setting expires. BEGIN would stay open after an error, and SET TRANSACTION would log a warning.
+     */
+    private static final String READ_COMMITTED = "SET transaction_isolation = 'read committed';";
 
     /** Drivers and pools quote their URL, and nothing marks where a password in it ends. */
     private static final Pattern SECRET = Pattern.compile("(?is)(jdbc:|postgres(ql)?://|(password|pwd)\\s*=).*");
@@ -55,11 +62,11 @@ final class OutboxDatabase implements AutoCloseable {
     }
 
     <T> T query(final String sql, final SqlFunction<ResultSet, T> reader, final @Nullable Object... parameters) {
-        return run(sql, statement -> reader.apply(statement.executeQuery()), parameters);
+        return run(sql, statement -> reader.apply(statement.getResultSet()), parameters);
     }
 
     int update(final String sql, final @Nullable Object... parameters) {
-        return run(sql, PreparedStatement::executeUpdate, parameters);
+        return run(sql, PreparedStatement::getUpdateCount, parameters);
     }
 
     private <T> T run(
@@ -72,11 +79,28 @@ final class OutboxDatabase implements AutoCloseable {
             keepsConnection = current.getClass().getName().equals("org.postgresql.jdbc.PgConnection");
             return result;
         } catch (SQLException e) {
+            if (READ_ONLY_TRANSACTION.equals(e.getSQLState())) {
+                discard();
+            }
             throw withoutSecrets(e);
         } finally {
             if (!keepsConnection) {
                 close();
             }
+        }
+    }
+
+    /** After a failover, a pool would keep handing out its connection to the former primary, which passes validation. */
+    private void discard() {
+        try {
+            if (connection != null) {
+                // c3p0 never takes back a connection whose wrapper was aborted.
+                connection.unwrap(Connection.class).abort(Runnable::run);
+                // This fails, and so tells the pool before the application gets the connection.
+                connection.getAutoCommit();
+            }
+        } catch (SQLException e) {
+            // The statement's error is the one to report.
         }
     }
 
@@ -102,12 +126,15 @@ final class OutboxDatabase implements AutoCloseable {
         final int oldTimeoutMs = connection.getNetworkTimeout();
         connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
         connection.setAutoCommit(true);
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = connection.prepareStatement(READ_COMMITTED + sql)) {
             disableServerPreparation(statement);
             statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
             for (int i = 0; i < parameters.length; i++) {
                 statement.setObject(i + 1, parameters[i]);
             }
+            statement.execute();
+            // The first result is that of the SET.
+            statement.getMoreResults();
             return action.apply(statement);
         } finally {
             // Not every pool resets a connection before the application gets it.

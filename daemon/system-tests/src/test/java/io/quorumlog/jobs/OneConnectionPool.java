@@ -39,6 +39,9 @@ final class OneConnectionPool extends PGSimpleDataSource implements AutoCloseabl
                 onReturned();
                 return null;
             }
+            if (method.getName().equals("abort")) {
+                throw new AssertionError("c3p0 would lose this connection's place in the pool");
+            }
             try {
                 return method.invoke(connection, arguments);
             } catch (InvocationTargetException e) {
