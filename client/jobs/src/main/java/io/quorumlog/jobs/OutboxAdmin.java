@@ -31,9 +31,28 @@ public final class OutboxAdmin {
         this.schema = schema;
     }
 
-    /** Returns the SQL that creates the tables. */
+    /** Returns the SQL that creates the tables and the function. */
     public static String schema() {
-        try (InputStream in = Objects.requireNonNull(OutboxAdmin.class.getResourceAsStream("outbox.sql"))) {
+        return resource("outbox.sql") + "\n" + function();
+    }
+
+    /** Returns the SQL that creates the tables and the function in an existing schema. */
+    public static String schemaIn(final String schema) {
+        return OutboxSchema.named(schema).qualify(schema());
+    }
+
+    /** Returns the SQL that creates or replaces only the function {@code quorumlog_send}, for a database that has the tables. */
+    public static String function() {
+        return resource("outbox-function.sql");
+    }
+
+    /** Returns the SQL that creates or replaces only the function, in a schema that has the tables. */
+    public static String functionIn(final String schema) {
+        return OutboxSchema.named(schema).qualify(function());
+    }
+
+    private static String resource(final String name) {
+        try (InputStream in = Objects.requireNonNull(OutboxAdmin.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -43,7 +62,7 @@ public final class OutboxAdmin {
     /** Asks only the database, so it also notices that no relay is running. */
     public OutboxStatus status() {
         try (OutboxDatabase database = new OutboxDatabase(source, schema)) {
-            return database.query(OutboxStatus.QUERY, OutboxStatus::new);
+            return OutboxStatus.read(database);
         }
     }
 

@@ -15,25 +15,27 @@ public final class OutboxStatus {
     /** By default, a row that waits for longer is a problem. */
     public static final Duration DEFAULT_MAX_AGE = Duration.ofMinutes(1);
 
-    static final String QUERY = """
+    private static final String QUERY = """
             SELECT *,
               (extract(epoch FROM clock_timestamp() - oldest) * 1000)::bigint AS oldest_ms,
               (extract(epoch FROM clock_timestamp() - relay_seen_at) * 1000)::bigint AS silence_ms,
               ARRAY(SELECT ARRAY[key, value] FROM jsonb_each_text(held)) AS held_streams,
               (SELECT 'row ' || id || ': ' || error FROM quorumlog_outbox WHERE id = first_failed) AS first_error,
-              pg_stat_get_dead_tuples('quorumlog_outbox'::regclass) AS dead_rows,
-              ARRAY(SELECT nspname::text FROM pg_class own
-                      JOIN pg_class other ON other.relname = own.relname AND other.oid <> own.oid
-                      JOIN pg_namespace ON pg_namespace.oid = other.relnamespace
-                    WHERE own.oid = 'quorumlog_outbox'::regclass
-                      AND other.relkind IN ('r', 'p') AND other.relpersistence <> 't'
-                    ORDER BY nspname) AS other_schemas
+              pg_stat_get_dead_tuples('quorumlog_outbox'::regclass) AS dead_rows
             FROM
               (SELECT count(*) - count(error) AS waiting, count(error) AS failed,
                  min(created_at) FILTER (WHERE error IS NULL) AS oldest,
                  min(id) FILTER (WHERE error IS NOT NULL) AS first_failed
                FROM quorumlog_outbox) counts,
             """ + OutboxTables.STATE;
+
+    /** It reads only the catalog, and so needs no right in those schemas. */
+    private static final String OTHER_SCHEMAS = """
+            SELECT nspname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+            WHERE relname = ?::name AND relkind IN ('r', 'p') AND relpersistence <> 't'
+              AND pg_class.oid IS DISTINCT FROM to_regclass('quorumlog_outbox')
+            ORDER BY nspname
+            """;
 
     /** A relay reports every five seconds, so a shorter silence means nothing. */
     private static final Duration NORMAL_SILENCE = Duration.ofSeconds(15);
@@ -53,7 +55,7 @@ public final class OutboxStatus {
     private final long deadRows;
     private final List<String> otherSchemas;
 
-    OutboxStatus(final ResultSet row) throws SQLException {
+    private OutboxStatus(final ResultSet row, final List<String> otherSchemas) throws SQLException {
         row.next();
         final boolean hasPosition = OutboxTables.positionOf(row).isPresent();
         waiting = row.getLong("waiting");
@@ -65,7 +67,27 @@ public final class OutboxStatus {
         relayProblem = hasPosition ? row.getString("problem") : OutboxTables.NO_POSITION;
         firstError = row.getString("first_error");
         deadRows = row.getLong("dead_rows");
-        otherSchemas = List.of((String[]) row.getArray("other_schemas").getArray());
+        this.otherSchemas = otherSchemas;
+    }
+
+    static OutboxStatus read(final OutboxDatabase database) {
+        final List<String> others = database.query(OTHER_SCHEMAS, OutboxStatus::namesOf, "quorumlog_outbox");
+        try {
+            return database.query(QUERY, row -> new OutboxStatus(row, others));
+        } catch (JobsException e) {
+            if (e.kind() != JobsException.Kind.MISSING || others.isEmpty()) {
+                throw e;
+            }
+            throw new JobsException(e.kind(), e.getMessage() + "; or choose a schema that has them: " + listOf(others));
+        }
+    }
+
+    private static List<String> namesOf(final ResultSet rows) throws SQLException {
+        final List<String> names = new ArrayList<>();
+        while (rows.next()) {
+            names.add(rows.getString(1));
+        }
+        return names;
     }
 
     /** Returns the number of rows that have yet to be sent, including those of held streams. */

@@ -45,6 +45,15 @@ final class OutboxTest {
     }
 
     @Test
+    void schemaNameThatPostgresWouldNotKeepIsRefused() {
+        for (final String name : List.of("", "ü".repeat(32), "a\0b")) {
+            assertThrows(IllegalArgumentException.class, () -> OutboxAdmin.schemaIn(name));
+        }
+        final String longest = "a".repeat(63);
+        assertTrue(OutboxAdmin.functionIn(longest).contains(longest + "\".quorumlog_send("));
+    }
+
+    @Test
     void errorsHaveNoPassword() {
         final List<Exception> errors = List.of(
                 new SQLException("No suitable driver for jdbc:postgresql://ada:a secret@db/shop"),
