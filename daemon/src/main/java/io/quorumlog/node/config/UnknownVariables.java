@@ -27,6 +27,7 @@ public final class UnknownVariables {
             Setting.VARIABLE_PREFIX + "PASSWORD",
             Setting.VARIABLE_PREFIX + "TLS",
             Setting.VARIABLE_PREFIX + "OUTBOX_URL",
+            Setting.VARIABLE_PREFIX + "OUTBOX_SCHEMA",
             Setting.VARIABLE_PREFIX + "SERVERS");
 
     private UnknownVariables() {}

@@ -25,6 +25,7 @@ record Environment(Map<String, String> variables) {
             "QUORUMLOG_USER",
             "QUORUMLOG_TLS",
             "QUORUMLOG_OUTBOX_URL",
+            "QUORUMLOG_OUTBOX_SCHEMA",
             "QUORUMLOG_SERVERS");
 
     static Environment ofThisProcess() {

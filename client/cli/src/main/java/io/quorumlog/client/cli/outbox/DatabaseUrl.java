@@ -5,15 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Reads the database's URL, in the form of JDBC or of libpq. No error quotes it, because it may have a password. */
 final class DatabaseUrl {
-    private static final String VARIABLE = "QUORUMLOG_OUTBOX_URL";
+    static final String VARIABLE = "QUORUMLOG_OUTBOX_URL";
     private static final String EXPECTED = "set it to postgresql://HOST:PORT/DATABASE?user=NAME, or to a JDBC URL";
 
     private static final Pattern SCHEME = Pattern.compile("(?:jdbc:)?(\\w+)[\\w+:]*://|jdbc:(\\w+):");
@@ -21,7 +26,10 @@ final class DatabaseUrl {
     /** It is strict, so that no part of a password with special characters is taken for a host or a database, which errors name. */
     private static final Pattern URL = Pattern.compile("(?:jdbc:)?postgres(?:ql)?(?:\\+\\w+)?://"
             + "(?:(?<user>[^:/?]*)(?::(?<password>[^/?]*))?@)?"
-            + "(?<address>[\\w.,:\\[\\]-]+/[^?@=]*(?:\\?\\w+=.*)?)");
+            + "(?<address>(?<hosts>[\\w.,:\\[\\]-]+)/(?<database>[^?@=]*)(?<query>\\?\\w+=.*|))");
+
+    /** What looks like the first parameter is the end of a password with / and ?, and then the real address. */
+    private static final Pattern PASSWORD_AS_QUERY = Pattern.compile("\\?(\\w+)=[^&]*@[\\w.,:\\[\\]-]+/");
 
     /** The driver logs a URL that it can't parse. This reference keeps the logger's level. */
     private static final Logger DRIVER_LOG = Logger.getLogger("org.postgresql");
@@ -30,16 +38,22 @@ final class DatabaseUrl {
 
     private DatabaseUrl() {}
 
-    static PGSimpleDataSource dataSource(final Map<String, String> environment) {
+    static PGSimpleDataSource dataSource(final Map<String, String> environment, final Consumer<String> warnings) {
         DRIVER_LOG.setLevel(Level.OFF);
         final String url = environment.getOrDefault(VARIABLE, "").strip();
         if (url.isEmpty()) {
             throw new IllegalArgumentException(VARIABLE + " is not set; " + EXPECTED);
         }
         requirePostgres(url);
-        final PGSimpleDataSource source = parse(url);
-        if (source.getPassword() == null) {
-            source.setPassword(environment.get("PGPASSWORD"));
+        final Matcher parts = URL.matcher(url);
+        if (!parts.matches() || hasPasswordAsQuery(parts)) {
+            throw invalid();
+        }
+        final Properties driver = parse(parts);
+        addLibpqSettings(driver, parts, new LibpqSources(environment, warnings));
+        final PGSimpleDataSource source = new PGSimpleDataSource();
+        for (final PGProperty property : PGProperty.values()) {
+            source.setProperty(property, property.getOrDefault(driver));
         }
         if (source.getSocketTimeout() == 0) {
             source.setSocketTimeout(LOGIN_TIMEOUT_SECONDS);
@@ -59,24 +73,64 @@ final class DatabaseUrl {
         }
     }
 
-    private static PGSimpleDataSource parse(final String url) {
-        final Matcher parts = URL.matcher(url);
-        if (!parts.matches()) {
+    private static boolean hasPasswordAsQuery(final Matcher parts) {
+        final Matcher query = PASSWORD_AS_QUERY.matcher(parts.group("query"));
+        return query.lookingAt() && PGProperty.forName(query.group(1)) == null;
+    }
+
+    private static boolean hasParameter(final Matcher parts, final String name) {
+        return parts.group("query").matches("(\\?|.*&)" + name + "=.*");
+    }
+
+    private static Properties parse(final Matcher parts) {
+        final Properties driver = Driver.parseURL("jdbc:postgresql://" + parts.group("address"), null);
+        if (driver == null && hasParameter(parts, "service")) {
+            throw new IllegalArgumentException("the JDBC driver can't read " + VARIABLE
+                    + " or its service; name the service in PGSERVICE instead");
+        }
+        if (driver == null) {
             throw invalid();
         }
-        final PGSimpleDataSource source = new PGSimpleDataSource();
         try {
-            source.setUrl("jdbc:postgresql://" + parts.group("address"));
             if (parts.group("user") != null) {
-                source.setUser(decode(parts.group("user")));
+                PGProperty.USER.set(driver, decode(parts.group("user")));
             }
             if (parts.group("password") != null) {
-                source.setPassword(decode(parts.group("password")));
+                PGProperty.PASSWORD.set(driver, decode(parts.group("password")));
             }
         } catch (IllegalArgumentException e) {
             throw invalid();
         }
-        return source;
+        return driver;
+    }
+
+    private static void addLibpqSettings(final Properties driver, final Matcher parts, final LibpqSources sources) {
+        final Map<String, LibpqSetting> settings = sources.read(driver, hasParameter(parts, "service"));
+        removeOverriddenAddress(settings, parts);
+        new DatabaseTls(settings, sources, driver).apply(parts.group().startsWith("jdbc:"));
+        settings.keySet().removeAll(DatabaseTls.KEYWORDS);
+        new DriverSettings(driver, sources.warnings()).apply(settings.values());
+
+        final String password = sources.variable("PGPASSWORD");
+        if (!password.isEmpty() && parts.group("password") == null && !hasParameter(parts, "password")) {
+            final Object fromFile = driver.putIfAbsent(PGProperty.PASSWORD.getName(), password);
+            if (fromFile != null && !fromFile.equals(password)) {
+                sources.warnings().accept("PGPASSWORD is ignored; the password file or the service has another one");
+            }
+        }
+    }
+
+    /** Where libpq too would follow the URL, a variable needs no warning. */
+    private static void removeOverriddenAddress(final Map<String, LibpqSetting> settings, final Matcher parts) {
+        if (!parts.group("hosts").startsWith(":")) {
+            settings.remove("host");
+        }
+        if (parts.group("hosts").matches(".*:\\d+(,.*)?") || hasParameter(parts, "port")) {
+            settings.remove("port");
+        }
+        if (!parts.group("database").isEmpty() || hasParameter(parts, "dbname")) {
+            settings.remove("dbname");
+        }
     }
 
     private static String decode(final String text) {
@@ -89,7 +143,10 @@ final class DatabaseUrl {
     }
 
     static String describe(final PGSimpleDataSource source) {
-        return "the database '" + source.getDatabaseName() + "' on " + source.getServerNames()[0] + ":"
-                + source.getPortNumbers()[0];
+        final StringJoiner servers = new StringJoiner(",");
+        for (int i = 0; i < source.getServerNames().length; i++) {
+            servers.add(source.getServerNames()[i] + ":" + source.getPortNumbers()[i]);
+        }
+        return "the database '" + source.getDatabaseName() + "' on " + servers;
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.client.cli.outbox;
 import io.quorumlog.codec.text.TimeText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,11 +13,12 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The options after a subcommand. A wrong one causes an {@link IllegalArgumentException}. */
 record OutboxArguments(CommandLine.ParseResult parsed) {
+    private static final String SCHEMA = "--schema";
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})(" + String.join("|", UNITS) + ")");
 
     static OutboxArguments parse(final List<String> words, final List<String> flags, final List<String> valued) {
-        final CommandSpec spec = CommandSpec.create();
+        final CommandSpec spec = CommandSpec.create().addOption(option(SCHEMA, String.class));
         flags.forEach(name -> spec.addOption(option(name, boolean.class)));
         valued.forEach(name -> spec.addOption(option(name, String.class)));
         final CommandLine parser = new CommandLine(spec).setExpandAtFiles(false);
@@ -32,16 +34,20 @@ record OutboxArguments(CommandLine.ParseResult parsed) {
         }
     }
 
-    static void requireNone(final List<String> words) {
-        parse(words, List.of(), List.of());
-    }
-
     private static OptionSpec option(final String name, final Class<?> type) {
         return OptionSpec.builder(name).type(type).build();
     }
 
     boolean has(final String name) {
         return parsed.hasMatchedOption(name);
+    }
+
+    /** Every subcommand has this option. */
+    Optional<String> schema(final Map<String, String> environment) {
+        if (has(SCHEMA)) {
+            return Optional.of(parsed.matchedOptionValue(SCHEMA, ""));
+        }
+        return Optional.ofNullable(environment.get("QUORUMLOG_OUTBOX_SCHEMA")).filter(name -> !name.isEmpty());
     }
 
     /** A unit is required, because 7 in place of 7d would delete the receipts. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Runs, inspects and repairs the relay of a database's outbox. */
@@ -36,16 +37,17 @@ public record OutboxCommand(
     private static final String RECEIPTS_SIZE = "--receipts-size";
     private static final String MAX_AGE = "--max-age";
     private static final String JSON = "--json";
+    private static final String FUNCTION = "--function";
 
     /** Returns the exit status. */
     public int run(final List<String> words) throws Options.Ends {
         final String subcommand = words.size() < 2 ? "" : words.get(1).toLowerCase(Locale.ROOT);
         try {
             return switch (subcommand) {
-                case "schema" -> schema(words);
+                case "schema" -> schema(OutboxArguments.parse(words, List.of(FUNCTION), List.of()));
                 case "run" -> relay(OutboxArguments.parse(words, List.of(), List.of(RECEIPTS_AGE, RECEIPTS_SIZE)));
                 case "status" -> status(OutboxArguments.parse(words, List.of(JSON), List.of(MAX_AGE)));
-                case "retry" -> retry(words);
+                case "retry" -> retry(OutboxArguments.parse(words, List.of(), List.of()));
                 case "resume" -> resume(OutboxArguments.parse(words, List.of(Confirmation.YES), List.of()));
                 default -> throw Options.wrong("outbox needs one of schema, run, status, retry and resume");
             };
@@ -56,20 +58,25 @@ public record OutboxCommand(
         }
     }
 
-    private int schema(final List<String> words) {
-        OutboxArguments.requireNone(words);
-        output.text(OutboxAdmin.schema());
+    private int schema(final OutboxArguments arguments) {
+        final Optional<String> schema = arguments.schema(environment);
+        if (arguments.has(FUNCTION)) {
+            output.text(schema.map(OutboxAdmin::functionIn).orElseGet(OutboxAdmin::function));
+        } else {
+            output.text(schema.map(OutboxAdmin::schemaIn).orElseGet(OutboxAdmin::schema));
+        }
         return 0;
     }
 
     /** It runs until a signal ends the process, so returning is a failure. */
     private int relay(final OutboxArguments arguments) {
-        final PGSimpleDataSource source = DatabaseUrl.dataSource(environment);
+        final PGSimpleDataSource source = dataSource();
         try (Jobs jobs = connect()) {
             final OutboxRelay.Builder builder = OutboxRelay.builder(jobs, source);
+            arguments.schema(environment).ifPresent(builder::schema);
             arguments.duration(RECEIPTS_AGE).ifPresent(builder::receiptsAge);
             arguments.size(RECEIPTS_SIZE).ifPresent(builder::receiptsSize);
-            errors.line("relaying jobs " + route(source));
+            errors.line("relaying jobs " + route(source, arguments));
             final OutboxRelay relay = builder.start();
             Runtime.getRuntime().addShutdownHook(new Thread(relay::close));
             relay.await();
@@ -81,15 +88,19 @@ public record OutboxCommand(
 
     private int status(final OutboxArguments arguments) {
         final Duration maxAge = arguments.duration(MAX_AGE).orElse(OutboxStatus.DEFAULT_MAX_AGE);
-        final OutboxStatus status = new OutboxAdmin(DatabaseUrl.dataSource(environment)).status();
+        final OutboxStatus status = admin(dataSource(), arguments).status();
         final List<String> problems = status.problems(maxAge);
-        if (arguments.has(JSON) || options.format() == Format.JSON) {
+        final boolean isJson = arguments.has(JSON) || options.format() == Format.JSON;
+        if (isJson) {
             output.bytes(JsonText.object(json -> write(json, status, problems))).endLine();
         } else {
             print(status);
         }
         output.flush();
         problems.forEach(errors::line);
+        if (!isJson) {
+            status.warnings().forEach(this::warn);
+        }
         return problems.isEmpty() ? 0 : 1;
     }
 
@@ -114,13 +125,20 @@ public record OutboxCommand(
         json.writeObjectField(
                 "relay_silence_ms",
                 status.relaySilence().map(Duration::toMillis).orElse(null));
-        json.writeFieldName("problems");
-        json.writeArray(problems.toArray(String[]::new), 0, problems.size());
+        writeArray(json, "problems", problems);
+        if (!status.warnings().isEmpty()) {
+            writeArray(json, "warnings", status.warnings());
+        }
     }
 
-    private int retry(final List<String> words) {
-        OutboxArguments.requireNone(words);
-        final int count = new OutboxAdmin(DatabaseUrl.dataSource(environment)).retry();
+    private static void writeArray(final JsonGenerator json, final String name, final List<String> texts)
+            throws IOException {
+        json.writeFieldName(name);
+        json.writeArray(texts.toArray(String[]::new), 0, texts.size());
+    }
+
+    private int retry(final OutboxArguments arguments) {
+        final int count = admin(dataSource(), arguments).retry();
         output.line("failed rows that will be tried again: " + count);
         if (count > 0) {
             errors.line(
@@ -130,9 +148,9 @@ public record OutboxCommand(
     }
 
     private int resume(final OutboxArguments arguments) {
-        final PGSimpleDataSource source = DatabaseUrl.dataSource(environment);
+        final PGSimpleDataSource source = dataSource();
         try (Jobs jobs = connect()) {
-            if (!new OutboxAdmin(source).resume(jobs, () -> confirmResume(source, arguments))) {
+            if (!admin(source, arguments).resume(jobs, () -> confirmResume(source, arguments))) {
                 throw new CommandFailure("nothing was changed; to resume, add " + Confirmation.YES);
             }
         }
@@ -141,15 +159,29 @@ public record OutboxCommand(
     }
 
     private boolean confirmResume(final PGSimpleDataSource source, final OutboxArguments arguments) {
-        output.line("Relays will send jobs " + route(source) + ".");
-        output.line("Waiting rows: " + new OutboxAdmin(source).status().waiting());
+        output.line("Relays will send jobs " + route(source, arguments) + ".");
+        output.line("Waiting rows: " + admin(source, arguments).status().waiting());
         output.line("A row that was sent before, and whose receipt is gone, will be sent again.");
         output.line("If this database is a copy, do not resume: its rows would become the original's jobs.");
         return arguments.has(Confirmation.YES) || confirmation.ask("Resume?");
     }
 
-    private String route(final PGSimpleDataSource source) {
-        return "from " + DatabaseUrl.describe(source) + " to the cluster at " + options.servers();
+    private PGSimpleDataSource dataSource() {
+        return DatabaseUrl.dataSource(environment, this::warn);
+    }
+
+    private OutboxAdmin admin(final PGSimpleDataSource source, final OutboxArguments arguments) {
+        final Optional<String> schema = arguments.schema(environment);
+        return schema.isPresent() ? new OutboxAdmin(source, schema.get()) : new OutboxAdmin(source);
+    }
+
+    private void warn(final String warning) {
+        errors.line("warning: " + warning);
+    }
+
+    private String route(final PGSimpleDataSource source, final OutboxArguments arguments) {
+        final Optional<String> schema = arguments.schema(environment).map(name -> "the schema '" + name + "' of ");
+        return "from " + schema.orElse("") + DatabaseUrl.describe(source) + " to the cluster at " + options.servers();
     }
 
     private Jobs connect() {

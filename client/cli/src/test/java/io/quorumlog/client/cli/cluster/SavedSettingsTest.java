@@ -70,6 +70,7 @@ final class SavedSettingsTest {
                         "QUORUMLOG_PASSWORD",
                         "QUORUMLOG_PASSWD",
                         "QUORUMLOG_OUTBOX_URL",
+                        "QUORUMLOG_OUTBOX_SCHEMA",
                         "QUORUMLOG_NODE_ID",
                         "JAVA_OPTS",
                         "PATH")

@@ -16,7 +16,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 final class OutboxSettingsTest {
     private static PGSimpleDataSource parse(final String url) {
-        return DatabaseUrl.dataSource(Map.of("QUORUMLOG_OUTBOX_URL", url, "PGPASSWORD", "variable"));
+        return DatabaseUrl.dataSource(Map.of("QUORUMLOG_OUTBOX_URL", url, "PGPASSWORD", "variable"), warning -> {});
     }
 
     @ParameterizedTest
@@ -39,6 +39,7 @@ final class OutboxSettingsTest {
         "jdbc:mysql://db/shop?password=secret, is for mysql",
         "jdbc:oracle:thin:ada/secret@db, is for oracle",
         "postgresql://ada:1/secret@db/shop, not a valid URL",
+        "postgresql://ada:1/secret?a=b@db/shop, not a valid URL",
         "postgresql://ada:secret%@db/shop, not a valid URL",
         "jdbc:postgresql://db:x/shop?password=secret, not a valid URL",
         "jdbc:postgresql://db/shop;password=secret, not a valid URL",
@@ -55,7 +56,8 @@ final class OutboxSettingsTest {
     @CsvSource({"postgresql://ada:secret@db/shop", "--url=jdbc:postgresql://db/shop?password=secret", "--pass=secret"})
     void unknownArgumentIsNotQuoted(final String argument) {
         final List<String> words = List.of("outbox", "retry", argument);
-        final Exception error = assertThrows(IllegalArgumentException.class, () -> OutboxArguments.requireNone(words));
+        final Exception error =
+                assertThrows(IllegalArgumentException.class, () -> OutboxArguments.parse(words, List.of(), List.of()));
         assertFalse(error.toString().contains("secret"), error::toString);
         assertTrue(error.toString().contains("QUORUMLOG_OUTBOX_URL"), error::toString);
     }
