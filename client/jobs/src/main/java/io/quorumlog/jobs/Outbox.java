@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,23 @@ public final class Outbox {
     private static final int MAX_KEY_BYTES = 1024;
 
     /** At most one part is set. */
-    private record Time(@Nullable String instant, @Nullable Long delayMs) {
+    private record Time(@Nullable Instant instant, @Nullable Long delayMs) {
         static final Time NONE = new Time(null, null);
 
         static Time at(final Instant time) {
-            return new Time((time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time).toString(), null);
+            return new Time(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time, null);
         }
 
         static Time after(final Duration delay) {
             return new Time(null, Fields.millis(delay));
+        }
+
+        @Nullable
+        String asField() {
+            if (instant != null) {
+                return Fields.time(instant);
+            }
+            return delayMs == null ? null : Fields.time(Duration.ofMillis(delayMs));
         }
     }
 
@@ -52,6 +61,7 @@ public final class Outbox {
     private final Jobs jobs;
     private final String queue;
     private final Connection connection;
+    private Consumer<Runnable> undoListener = undo -> {};
 
     Outbox(final Jobs jobs, final String queue, final Connection connection) {
         this.jobs = jobs;
@@ -87,6 +97,21 @@ public final class Outbox {
     /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
     public void cancel(final String key) throws SQLException {
         insert(null, Time.NONE, checked(key));
+        record(key, null);
+    }
+
+    /**
+     * Lets a transaction manager tell {@link TestJobs} of a rollback. For each later call that a test client records, the listener gets
+     * an action that undoes the recording. A real client never calls the listener.
+     */
+    public void onRecorded(final Consumer<Runnable> listener) {
+        undoListener = Objects.requireNonNull(listener, "listener");
+    }
+
+    private void record(final @Nullable String key, final @Nullable NewJob job) {
+        if (jobs.backend instanceof Recorder recorder) {
+            undoListener.accept(recorder.recordRow(queue, key, job));
+        }
     }
 
     private static String checked(final String key) {
@@ -101,7 +126,9 @@ public final class Outbox {
         try {
             jobs.middleware.send(queue, fields, encoded -> {
                 try {
-                    return insert(OutboxJson.of(encoded), time, key);
+                    final int rows = insert(OutboxJson.of(encoded), time, key);
+                    record(key, new NewJob(queue, encoded, time.asField(), key));
+                    return rows;
                 } catch (SQLException e) {
                     throw new InsertException(e);
                 }
@@ -121,7 +148,8 @@ public final class Outbox {
         try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
             statement.setString(1, queue);
             statement.setString(2, json);
-            statement.setString(3, time.instant());
+            statement.setString(
+                    3, time.instant() == null ? null : time.instant().toString());
             statement.setObject(4, time.delayMs(), Types.BIGINT);
             statement.setString(5, key);
             statement.setBoolean(6, json == null);

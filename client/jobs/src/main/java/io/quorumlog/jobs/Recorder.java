@@ -3,29 +3,16 @@ package io.quorumlog.jobs;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the jobs of {@link TestJobs} in memory. */
 final class Recorder implements Backend {
-    private static final Comparator<RecordedJob> BY_NUMBER = Comparator.comparingLong(job -> job.number);
-    private static final Comparator<RecordedJob> BY_TIME =
-            Comparator.<RecordedJob, Instant>comparing(job -> job.readyAt).thenComparing(BY_NUMBER);
-
-    private static final class Contents {
-        final NavigableSet<RecordedJob> jobs = new TreeSet<>(BY_TIME);
-        final Map<String, RecordedJob> byKey = new HashMap<>();
-        final Map<String, String> idsByDeduplicationId = new HashMap<>();
-    }
-
-    private final Map<String, Contents> queues = new HashMap<>();
+    private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
     private long lastNumber;
     private boolean isClosed;
@@ -38,8 +25,8 @@ final class Recorder implements Backend {
         return real.isAfter(runningAt) ? real : runningAt;
     }
 
-    private Contents contents(final String queue) {
-        return queues.computeIfAbsent(queue, name -> new Contents());
+    private RecordedQueue contents(final String queue) {
+        return queues.computeIfAbsent(queue, name -> new RecordedQueue());
     }
 
     @Override
@@ -72,26 +59,40 @@ final class Recorder implements Backend {
     }
 
     synchronized String record(final NewJob job) {
-        lastNumber++;
-        final RecordedJob recorded = new RecordedJob(job, lastNumber, now());
-        final Contents contents = contents(job.queue());
-        if (job.key() != null) {
-            checkReplacement(contents.byKey.get(job.key()), recorded);
-            cancel(job.queue(), job.key());
-            contents.byKey.put(job.key(), recorded);
-        }
-        contents.jobs.add(recorded);
-        return recorded.id();
-    }
-
-    private void checkReplacement(final @Nullable RecordedJob old, final RecordedJob next) {
-        if (old != null
-                && old.isScheduledAfter(now())
-                && old.rule().isPresent() != next.rule().isPresent()) {
+        final RecordedJob recorded = numbered(job);
+        final RecordedQueue contents = contents(job.queue());
+        if (contents.refuses(recorded, now())) {
             final JobsException refusal = new JobsException(
                     "a recurring and a one-time job can't replace each other; use another key, or cancel it first");
             throw new SendException(refusal, List.of(), 0);
         }
+        contents.replace(job.key(), recorded, now());
+        return recorded.id();
+    }
+
+    /**
+     * Does what a relay would do with an outbox's row, and returns the action that undoes it. It never throws, because the cluster's
+     * errors don't reach an outbox's sender.
+     *
+     * @param job null for a cancellation
+     */
+    synchronized Runnable recordRow(final String queue, final @Nullable String key, final @Nullable NewJob job) {
+        final RecordedJob recorded = job == null ? null : numbered(job);
+        final RecordedQueue contents = contents(queue);
+        if (recorded != null && contents.refuses(recorded, now())) {
+            return () -> {};
+        }
+        final RecordedQueue.Change change = contents.replace(key, recorded, now());
+        return () -> {
+            synchronized (this) {
+                contents.undo(change);
+            }
+        };
+    }
+
+    private RecordedJob numbered(final NewJob job) {
+        lastNumber++;
+        return new RecordedJob(job, lastNumber, now());
     }
 
     /** Recurring jobs never run here, so their rules need no suffix. */
@@ -103,13 +104,10 @@ final class Recorder implements Backend {
     @Override
     public synchronized Cancellation cancel(final String queue, final String key) {
         ping();
-        final Contents contents = contents(queue);
-        final RecordedJob job = contents.byKey.remove(key);
-        if (job == null || !job.isScheduledAfter(now())) {
-            return Cancellation.NOT_FOUND;
-        }
-        contents.jobs.remove(job);
-        return Cancellation.CANCELED;
+        final Instant now = now();
+        final boolean isFound = contents(queue).scheduled(key, now) != null;
+        contents(queue).replace(key, null, now);
+        return isFound ? Cancellation.CANCELED : Cancellation.NOT_FOUND;
     }
 
     @Override
@@ -130,20 +128,18 @@ final class Recorder implements Backend {
     }
 
     synchronized List<RecordedJob> recorded(final String queue) {
-        return contents(queue).jobs.stream().sorted(BY_NUMBER).toList();
+        return contents(queue).jobs.stream().sorted(RecordedQueue.BY_NUMBER).toList();
     }
 
     /** Removes the first job that is due now or by the given time. Its run lasts until {@link #endRun}. */
     synchronized Optional<RecordedJob> beginRun(final String queue, final Instant until) {
         final Instant now = now();
-        final NavigableSet<RecordedJob> jobs = contents(queue).jobs;
-        final Optional<RecordedJob> first = jobs.stream()
+        final Optional<RecordedJob> first = contents(queue).jobs.stream()
                 .filter(job -> !job.isScheduledAfter(now) || !job.isScheduledAfter(until))
                 .findFirst();
         if (first.isPresent()) {
             final RecordedJob job = first.get();
-            jobs.remove(job);
-            job.key().ifPresent(key -> contents(queue).byKey.remove(key, job));
+            contents(queue).remove(job);
             runningAt = job.readyAt;
         }
         return first;

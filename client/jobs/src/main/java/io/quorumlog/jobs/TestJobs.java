@@ -18,6 +18,9 @@ import java.util.Optional;
  *
  * <p>Middleware and validation are the real ones. It does not imitate retries, rates or limits, nor the cluster's own checks: whether a
  * queue exists, a job is too large, or a rule is valid. Workers start and close, but run nothing.
+ *
+ * <p>An {@link Outbox} inserts its real row, which the test client never deletes, and the job is recorded at once. It remains recorded
+ * after a rollback, unless it was sent through Spring's {@code JobOutbox}.
  */
 public final class TestJobs {
     private static final int MAX_ADDED_RUNS = 100_000;
@@ -48,7 +51,7 @@ public final class TestJobs {
         return recorder.recorded(queue);
     }
 
-    /** Makes one further call that sends throw a {@link SendException} of this kind, and record nothing. */
+    /** Makes one further call that sends throw a {@link SendException} of this kind, and record nothing. An outbox ignores it. */
     public void failNextSend(final JobsException.Kind kind) {
         recorder.failNextSend(kind);
     }

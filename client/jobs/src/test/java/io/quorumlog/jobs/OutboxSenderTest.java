@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,11 @@ final class OutboxSenderTest {
             () -> outbox.schedule("k", Duration.ofSeconds(90), FIELDS),
             () -> outbox.schedule("k", TIME, FIELDS),
             () -> outbox.cancel("k"));
+
+    private final TestJobs test = new TestJobs();
+    private final JobQueue testQueue = test.jobs().queue("mail");
+    private final Outbox testOutbox = testQueue.outbox(recording(Connection.class));
+    private final List<Runnable> undoActions = new ArrayList<>();
 
     private final Map<Object, Object> parameters = new TreeMap<>();
     private final List<String> rows = new ArrayList<>();
@@ -105,6 +111,90 @@ final class OutboxSenderTest {
     void eachCallThrowsTheDatabasesError() {
         failure = new SQLException("permission denied");
         calls.forEach(call -> assertSame(failure, assertThrows(SQLException.class, call)));
+    }
+
+    private List<String> recorded() {
+        return test.recorded("mail").stream().map(job -> job.job().text("to")).toList();
+    }
+
+    @Test
+    void testClientRecordsTimesKeysAndCancellations() throws Exception {
+        final Instant start = Instant.now();
+        testOutbox.send(Map.of("to", "now"));
+        testOutbox.sendIn(Duration.ofHours(1), Map.of("to", "later"));
+        testQueue.schedule("k", TIME, Map.of("to", "replaced"));
+        testOutbox.schedule("k", TIME, Map.of("to", "last"));
+        testOutbox.schedule("c", TIME, Map.of("to", "canceled"));
+        testOutbox.cancel("c");
+        assertEquals(List.of("now", "later", "last"), recorded());
+        assertEquals(Optional.of(TIME), test.recorded("mail").get(2).dueAt());
+        assertEquals(1, test.drain("mail", start.plus(Duration.ofMinutes(59)), job -> {}));
+        assertEquals(2, test.drain("mail", TIME, job -> {}));
+        assertEquals(5, rows.size());
+    }
+
+    @Test
+    void testClientRecordsTheFieldsOfMiddleware() throws SQLException {
+        final TestJobs traced = new TestJobs(List.of(new Middleware() {
+            @Override
+            public void send(final OutgoingJob job, final Runnable next) {
+                job.fields().put("trace", "7");
+                next.run();
+            }
+        }));
+        traced.jobs().queue("mail").outbox(recording(Connection.class)).send(FIELDS);
+        assertEquals(
+                Map.of("to", "ada", "trace", "7"),
+                traced.recorded("mail").get(0).fields());
+    }
+
+    @Test
+    void testClientIgnoresAFailedInsert() {
+        testQueue.schedule("k", TIME, Map.of("to", "kept"));
+        failure = new SQLException("permission denied");
+        assertThrows(SQLException.class, () -> testOutbox.send(FIELDS));
+        assertThrows(SQLException.class, () -> testOutbox.cancel("k"));
+        assertEquals(List.of("kept"), recorded());
+    }
+
+    @Test
+    void errorsOfTheClusterDoNotReachATestClientsOutbox() throws SQLException {
+        testQueue.repeat("k", Rule.every(Duration.ofHours(1)), Map.of("to", "recurring"));
+        test.failNextSend(JobsException.Kind.UNAVAILABLE);
+        testOutbox.schedule("k", TIME, Map.of("to", "refused"));
+        testOutbox.send(FIELDS);
+        assertThrows(SendException.class, () -> testQueue.send(FIELDS));
+        test.jobs().close();
+        testOutbox.cancel("other");
+        assertEquals(List.of("recurring", "ada"), recorded());
+    }
+
+    @Test
+    void recordingsCanBeUndoneInAnyOrder() throws SQLException {
+        testOutbox.onRecorded(undoActions::add);
+        testQueue.schedule("k", TIME, Map.of("to", "original"));
+        testOutbox.schedule("k", TIME, Map.of("to", "first"));
+        testOutbox.schedule("k", TIME, Map.of("to", "second"));
+        testOutbox.cancel("k");
+        undoActions.get(0).run();
+        assertEquals(List.of(), recorded());
+        undoActions.get(2).run();
+        assertEquals(List.of("second"), recorded());
+        undoActions.forEach(Runnable::run);
+        assertEquals(List.of("original"), recorded());
+        assertEquals(JobQueue.Cancellation.CANCELED, testQueue.cancel("k"));
+    }
+
+    @Test
+    void undoingRestoresNothingThatWasCanceledOrClearedSince() throws SQLException {
+        testOutbox.onRecorded(undoActions::add);
+        for (final Runnable removal : List.<Runnable>of(() -> testQueue.cancel("k"), test::clear)) {
+            testQueue.schedule("k", TIME, FIELDS);
+            testOutbox.cancel("k");
+            removal.run();
+            undoActions.remove(0).run();
+            assertEquals(List.of(), recorded());
+        }
     }
 
     @Test
