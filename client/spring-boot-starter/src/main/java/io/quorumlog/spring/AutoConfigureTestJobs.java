@@ -13,6 +13,8 @@ import org.springframework.context.annotation.Import;
 /**
  * On a test class, replaces the application's {@code Jobs} with a client that only records. Inject {@link TestJobs} to see the jobs, and
  * {@link JobListeners} to run them. It also works in a slice such as {@code @WebMvcTest}.
+ *
+ * <p>{@link JobOutbox} inserts real rows, but no relay runs. Its jobs are recorded at once, and forgotten on a rollback.
  */
 @Documented
 @Inherited

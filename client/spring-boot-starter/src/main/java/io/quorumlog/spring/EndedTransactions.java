@@ -19,6 +19,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * methods join it, but never commits it again.
  */
 final class EndedTransactions implements BeanPostProcessor {
+    private final boolean hasTestClient;
+
+    EndedTransactions(final boolean hasTestClient) {
+        this.hasTestClient = hasTestClient;
+    }
+
     static boolean contains(final ConnectionHolder connection) {
         return TransactionSynchronizationManager.hasResource(new Mark(connection));
     }
@@ -54,11 +60,19 @@ final class EndedTransactions implements BeanPostProcessor {
     }
 
     /** It hears of a transaction's end after all synchronizations. */
-    private static final class Listener implements TransactionExecutionListener {
+    private final class Listener implements TransactionExecutionListener {
         @Override
         public void afterBegin(final TransactionExecution transaction, final @Nullable Throwable failure) {
             if (failure == null) {
-                markOf(transaction).ifPresent(TransactionSynchronizationManager::registerSynchronization);
+                markOf(transaction).ifPresent(this::watch);
+            }
+        }
+
+        private void watch(final Mark mark) {
+            TransactionSynchronizationManager.registerSynchronization(mark);
+            if (hasTestClient) {
+                // At the first send, another database's transaction may be the innermost one.
+                RecordedSends.of(mark.connection());
             }
         }
 

@@ -20,6 +20,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Sends jobs as part of the current JDBC or JPA transaction, through an {@link Outbox}. It is thread-safe. Outside a transaction of its
  * database, a call throws an {@link IllegalTransactionStateException}.
+ *
+ * <p>To send a job for an application event, use a plain {@code @EventListener}, which runs inside the publisher's transaction.
  */
 public final class JobOutbox {
     @FunctionalInterface
@@ -74,21 +76,24 @@ public final class JobOutbox {
     }
 
     private void run(final String queue, final Call call) {
-        if (!isInTransaction()) {
-            throw new IllegalTransactionStateException("the outbox needs an open transaction on its DataSource;"
-                    + " call it from a @Transactional method, and not from a listener that runs after the commit");
+        if (!(TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder)
+                || !isInTransaction(holder)) {
+            throw new IllegalTransactionStateException(
+                    "the outbox needs an open transaction on its DataSource;"
+                            + " call it from a @Transactional method, or from a plain @EventListener for an event that such a"
+                            + " method publishes; by default, a @TransactionalEventListener runs after the commit, which is too late");
         }
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            call.run(jobs.queue(queue).outbox(connection));
+            final Outbox outbox = jobs.queue(queue).outbox(connection);
+            outbox.onRecorded(undo -> RecordedSends.of(holder).add(undo));
+            call.run(outbox);
             return true;
         });
     }
 
     /** Spring also keeps connections that it will never commit: after a commit, and during another database's transaction. */
-    private boolean isInTransaction() {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || !(TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder)
-                || EndedTransactions.contains(holder)) {
+    private boolean isInTransaction(final ConnectionHolder holder) {
+        if (!TransactionSynchronizationManager.isSynchronizationActive() || EndedTransactions.contains(holder)) {
             return false;
         }
         final boolean belongsToJpa = !holder.isSynchronizedWithTransaction();

@@ -8,6 +8,7 @@ import io.quorumlog.jobs.OutboxStatus;
 import io.quorumlog.jobs.TestJobs;
 import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -30,8 +31,9 @@ public final class OutboxAutoConfiguration {
     @ConditionalOnClass(JdbcTemplate.class)
     static final class SenderConfiguration {
         @Bean
-        static EndedTransactions quorumlogEndedTransactions() {
-            return new EndedTransactions();
+        static EndedTransactions quorumlogEndedTransactions(final ListableBeanFactory beans) {
+            final boolean hasTestClient = beans.getBeanNamesForType(TestJobs.class, false, false).length > 0;
+            return new EndedTransactions(hasTestClient);
         }
 
         @Bean
