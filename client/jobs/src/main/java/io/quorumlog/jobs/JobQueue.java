@@ -44,7 +44,12 @@ public final class JobQueue {
 
     /** Returns a sender whose jobs are added only if this PostgreSQL connection's transaction commits. */
     public Outbox outbox(final Connection connection) {
-        return new Outbox(jobs, name, connection);
+        return new Outbox(jobs, name, connection, OutboxSchema.DEFAULT);
+    }
+
+    /** Does the same with the outbox in the schema with exactly this name, whatever the connection's search path is. */
+    public Outbox outbox(final Connection connection, final String schema) {
+        return new Outbox(jobs, name, connection, OutboxSchema.named(schema));
     }
 
     /** Adds a job. */

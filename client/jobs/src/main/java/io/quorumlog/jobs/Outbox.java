@@ -61,12 +61,14 @@ public final class Outbox {
     private final Jobs jobs;
     private final String queue;
     private final Connection connection;
+    private final String insertSql;
     private Consumer<Runnable> undoListener = undo -> {};
 
-    Outbox(final Jobs jobs, final String queue, final Connection connection) {
+    Outbox(final Jobs jobs, final String queue, final Connection connection, final OutboxSchema schema) {
         this.jobs = jobs;
         this.queue = queue;
         this.connection = Objects.requireNonNull(connection, "connection");
+        insertSql = schema.qualify(INSERT);
     }
 
     /** Adds a job. */
@@ -145,7 +147,7 @@ public final class Outbox {
             throw new IllegalStateException("the outbox needs a transaction, but the connection commits automatically;"
                     + " call setAutoCommit(false) first");
         }
-        try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+        try (PreparedStatement statement = connection.prepareStatement(insertSql)) {
             statement.setString(1, queue);
             statement.setString(2, json);
             statement.setString(

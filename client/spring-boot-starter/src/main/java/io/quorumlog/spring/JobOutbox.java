@@ -1,5 +1,6 @@
 package io.quorumlog.spring;
 
+import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.Outbox;
 import java.sql.SQLException;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -29,15 +31,23 @@ public final class JobOutbox {
         void run(Outbox outbox) throws SQLException;
     }
 
+    final DataSource source;
+    final @Nullable String schema;
+
     private final Jobs jobs;
-    private final DataSource source;
     private final JdbcTemplate jdbc;
     private final TransactionTemplate mandatory;
 
     /** The starter provides one for the primary {@code DataSource}. */
     public JobOutbox(final Jobs jobs, final DataSource source) {
+        this(jobs, source, null);
+    }
+
+    /** Uses the outbox in the schema with exactly this name. With null, the connection's search path decides. */
+    public JobOutbox(final Jobs jobs, final DataSource source, final @Nullable String schema) {
         final DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
         this.jobs = jobs;
+        this.schema = schema;
         // The manager has removed any TransactionAwareDataSourceProxy.
         this.source = Objects.requireNonNull(manager.getDataSource());
         jdbc = new JdbcTemplate(this.source);
@@ -84,7 +94,8 @@ public final class JobOutbox {
                             + " method publishes; by default, a @TransactionalEventListener runs after the commit, which is too late");
         }
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            final Outbox outbox = jobs.queue(queue).outbox(connection);
+            final JobQueue target = jobs.queue(queue);
+            final Outbox outbox = schema == null ? target.outbox(connection) : target.outbox(connection, schema);
             outbox.onRecorded(undo -> RecordedSends.of(holder).add(undo));
             call.run(outbox);
             return true;

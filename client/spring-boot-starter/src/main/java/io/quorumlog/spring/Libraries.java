@@ -8,6 +8,7 @@ final class Libraries {
     static final boolean USES_JACKSON_2 = has("org.springframework.boot.autoconfigure.jackson.JacksonAutoConfiguration")
             || !has("tools.jackson.databind.json.JsonMapper");
 
+    static final boolean HAS_JDBC = has("org.springframework.jdbc.core.JdbcTemplate");
     static final boolean HAS_MDC = has("org.slf4j.MDC");
     static final boolean HAS_TRANSACTIONS = has("org.springframework.transaction.TransactionDefinition");
 

@@ -3,9 +3,10 @@ package io.quorumlog.spring;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.quorumlog.jobs.Jobs;
-import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxStatus;
 import io.quorumlog.jobs.TestJobs;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -39,8 +40,8 @@ public final class OutboxAutoConfiguration {
         @Bean
         @ConditionalOnSingleCandidate(DataSource.class)
         @ConditionalOnMissingBean
-        JobOutbox quorumlogOutbox(final Jobs jobs, final DataSource source) {
-            return new JobOutbox(jobs, source);
+        JobOutbox quorumlogOutbox(final Jobs jobs, final DataSource source, final QuorumLogProperties properties) {
+            return new JobOutbox(jobs, source, properties.outbox().schema());
         }
     }
 
@@ -50,7 +51,7 @@ public final class OutboxAutoConfiguration {
         @Bean
         OutboxMonitor quorumlogOutboxMonitor(final DataSource source, final QuorumLogProperties properties) {
             return new OutboxMonitor(
-                    new OutboxAdmin(source), properties.outbox().maxAge());
+                    properties.outbox().admin(source), properties.outbox().maxAge());
         }
 
         @Bean
@@ -59,13 +60,16 @@ public final class OutboxAutoConfiguration {
                 final DataSource source,
                 final QuorumLogProperties properties,
                 final OutboxMonitor monitor,
-                final ObjectProvider<TestJobs> testJobs) {
+                final ObjectProvider<TestJobs> testJobs,
+                final ListableBeanFactory beans) {
             final OutboxProperties outbox = properties.outbox();
             final boolean hasCluster = testJobs.getIfAvailable() == null && !JobWorkers.isMock(jobs);
+            final Supplier<List<String>> senderCheck =
+                    Libraries.HAS_JDBC ? new UnmonitoredOutboxes(beans, source, outbox.schema())::warnings : List::of;
             if (outbox.relay() && hasCluster) {
-                return new OutboxLifecycle(() -> outbox.startRelay(jobs, source), monitor);
+                return new OutboxLifecycle(() -> outbox.startRelay(jobs, source), monitor, senderCheck);
             }
-            return new OutboxLifecycle(null, monitor);
+            return new OutboxLifecycle(null, monitor, senderCheck);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlog.spring;
 
 import io.quorumlog.jobs.OutboxRelay;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,26 +15,33 @@ final class OutboxLifecycle implements SmartLifecycle {
 
     private final @Nullable Supplier<OutboxRelay> relayStarter;
     private final OutboxMonitor monitor;
+    private final Supplier<List<String>> senderCheck;
     private @Nullable OutboxRelay relay;
     private @Nullable ScheduledExecutorService timer;
 
-    OutboxLifecycle(final @Nullable Supplier<OutboxRelay> relayStarter, final OutboxMonitor monitor) {
+    OutboxLifecycle(
+            final @Nullable Supplier<OutboxRelay> relayStarter,
+            final OutboxMonitor monitor,
+            final Supplier<List<String>> senderCheck) {
         this.relayStarter = relayStarter;
         this.monitor = monitor;
+        this.senderCheck = senderCheck;
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own errors.
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks handle their own errors.
     public synchronized void start() {
         if (relayStarter != null) {
             relay = relayStarter.get();
         }
-        timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        // With a thread for each task, another database's outage does not delay the status.
+        timer = Executors.newScheduledThreadPool(2, task -> {
             final Thread thread = new Thread(task, "quorumlog-outbox-status");
             thread.setDaemon(true);
             return thread;
         });
         timer.scheduleWithFixedDelay(monitor::refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(() -> monitor.setSenderWarnings(senderCheck.get()), 0, 1, TimeUnit.MINUTES);
     }
 
     @Override

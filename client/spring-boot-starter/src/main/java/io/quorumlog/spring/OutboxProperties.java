@@ -1,12 +1,14 @@
 package io.quorumlog.spring;
 
 import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxRelay;
 import io.quorumlog.jobs.OutboxStatus;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DataSizeUnit;
 import org.springframework.boot.convert.DurationUnit;
@@ -21,6 +23,7 @@ import org.springframework.util.unit.DataUnit;
  * @param maxAge for how long a row may wait before that counts as a problem
  * @param receiptsAge for how long the cluster keeps receipts, by default seven days
  * @param receiptsSize how much the receipts may take on each node, by default 1 GB
+ * @param schema the exact name of the outbox's schema; by default, the connection's search path decides
  */
 public record OutboxProperties(
         boolean enabled,
@@ -30,12 +33,38 @@ public record OutboxProperties(
         Duration maxAge,
 
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receiptsAge,
-        @DataSizeUnit(DataUnit.MEGABYTES) @Nullable DataSize receiptsSize) {
+        @DataSizeUnit(DataUnit.MEGABYTES) @Nullable DataSize receiptsSize,
+        @Nullable String schema) {
     static final OutboxProperties DISABLED =
             new OutboxProperties(false, true, OutboxStatus.DEFAULT_MAX_AGE, null, null);
 
+    /** Binds the properties. An empty schema, as from an unset variable, counts as none. */
+    @ConstructorBinding
+    public OutboxProperties {
+        if (schema != null && schema.isEmpty()) {
+            schema = null;
+        }
+    }
+
+    /** Creates the properties without a schema. */
+    public OutboxProperties(
+            final boolean enabled,
+            final boolean relay,
+            final Duration maxAge,
+            final @Nullable Duration receiptsAge,
+            final @Nullable DataSize receiptsSize) {
+        this(enabled, relay, maxAge, receiptsAge, receiptsSize, null);
+    }
+
+    OutboxAdmin admin(final DataSource source) {
+        return schema == null ? new OutboxAdmin(source) : new OutboxAdmin(source, schema);
+    }
+
     OutboxRelay startRelay(final Jobs jobs, final DataSource source) {
         final OutboxRelay.Builder builder = OutboxRelay.builder(jobs, source);
+        if (schema != null) {
+            builder.schema(schema);
+        }
         if (receiptsAge != null) {
             builder.receiptsAge(receiptsAge);
         }

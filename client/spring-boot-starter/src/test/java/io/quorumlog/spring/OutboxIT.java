@@ -1,5 +1,6 @@
 package io.quorumlog.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.jobs.TestJobs;
 import io.quorumlog.processes.PostgresServer;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -16,18 +19,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -74,7 +87,21 @@ final class OutboxIT extends Applications {
 
     @BeforeEach
     void createTables() {
-        postgres.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public;" + OutboxAdmin.schema());
+        postgres.sql("DROP SCHEMA IF EXISTS public, \"Shop\" CASCADE; CREATE SCHEMA public; CREATE SCHEMA \"Shop\"");
+        runScript(OutboxAdmin.schema());
+    }
+
+    private static void createSecondOutbox() {
+        runScript("SET search_path TO \"Shop\";" + OutboxAdmin.schema());
+    }
+
+    /** Spring Boot loads schema.sql in this way, which splits it at semicolons, even between dollar quotes. */
+    private static void runScript(final String script) {
+        new ResourceDatabasePopulator(new ByteArrayResource(script.getBytes(UTF_8))).execute(database("postgres", ""));
+    }
+
+    private static DataSource database(final String name, final String parameters) {
+        return new DriverManagerDataSource(postgres.jdbcUrl(name, "postgres") + parameters);
     }
 
     private void send(final String name) {
@@ -96,7 +123,7 @@ final class OutboxIT extends Applications {
 
     @Test
     void onlyCommittedJobsOfJdbcAndJpaTransactionsRun() throws InterruptedException {
-        context = start(Shop.class, "quorumlog.outbox.enabled=true");
+        context = start(Shop.class, "quorumlog.outbox.enabled=true", "quorumlog.outbox.schema=");
         try (EntityManagerFactory entities = hibernate()) {
             final TransactionTemplate jpaTransaction = new TransactionTemplate(new JpaTransactionManager(entities));
             for (final TransactionTemplate transaction : List.of(jdbcTransaction(), jpaTransaction)) {
@@ -210,6 +237,89 @@ final class OutboxIT extends Applications {
         awaitUpWith("outbox schema");
         assertEquals(1, gauge("problems"));
         assertEquals(Double.NaN, gauge("waiting"));
+    }
+
+    @Test
+    void theSchemaAppliesToTheSenderTheRelayAndTheMonitor() throws InterruptedException {
+        createSecondOutbox();
+        context = start(Shop.class, "quorumlog.outbox.enabled=true", "quorumlog.outbox.schema=Shop");
+        jdbcTransaction().executeWithoutResult(status -> send("ada"));
+        assertEvents("ada");
+        awaitUpWith("'public'");
+        assertEquals("f", postgres.sql("SELECT is_called FROM public.quorumlog_outbox_id_seq"));
+    }
+
+    static class ShopWithArchive extends Shop {
+        @Bean
+        JobOutbox archive(final Jobs jobs) {
+            return new JobOutbox(jobs, database("template1", ""));
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warningsAreLoggedOnceAndAreNoProblems(final CapturedOutput output) {
+        createSecondOutbox();
+        context = start(
+                ShopWithArchive.class,
+                "quorumlog.outbox.enabled=true",
+                "quorumlog.outbox.relay=false",
+                "logging.level.root=warn");
+        for (final String name : List.of("'Shop'", "'archive'")) {
+            awaitUpWith(name);
+            context.getBean(OutboxMonitor.class).refresh();
+            assertEquals(
+                    1,
+                    output.getAll().lines().filter(line -> line.contains(name)).count(),
+                    name);
+        }
+        assertEquals(0, gauge("problems"));
+    }
+
+    @Test
+    void onlyASenderWithAnotherTableGetsAWarning() {
+        createSecondOutbox();
+        final DataSource main = database("postgres", "");
+        assertEquals("", warnings(main, main, null));
+        assertEquals("", warnings(main, main, "public"));
+        assertEquals("", warnings(main, database("postgres", ""), null));
+        assertEquals("", warnings(new TransactionAwareDataSourceProxy(main), main, null));
+        assertHas(warnings(main, main, "Shop"), "neither relays nor monitors");
+        assertHas(warnings(main, database("postgres", "&currentSchema=%22Shop%22"), null), "neither relays");
+    }
+
+    @Test
+    void aWrappedRouterGetsAWarningUnlessAllWritesReachTheMonitoredTable() {
+        final DataSource main = database("postgres", "");
+        final DataSource readOnly = database("template1", "&options=-c%20default_transaction_read_only=on");
+        final DataSource splitting = router(main, Map.of("write", main, "read", readOnly));
+        assertEquals("", warnings(splitting, splitting, null));
+
+        final Map<Object, Object> tenants = Map.of("a", main, "b", database("template1", ""));
+        for (final DataSource source : List.of(router(main, tenants), router(null, tenants), router(main, Map.of()))) {
+            assertHas(warnings(source, source, null), "routing DataSource");
+        }
+    }
+
+    private static DataSource router(final @Nullable DataSource defaultTarget, final Map<Object, Object> targets) {
+        final AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "none";
+            }
+        };
+        router.setTargetDataSources(targets);
+        if (defaultTarget != null) {
+            router.setDefaultTargetDataSource(defaultTarget);
+        }
+        router.afterPropertiesSet();
+        return new LazyConnectionDataSourceProxy(router);
+    }
+
+    private static String warnings(final DataSource monitored, final DataSource source, final @Nullable String schema) {
+        final StaticListableBeanFactory beans = new StaticListableBeanFactory();
+        beans.addBean("outbox", new JobOutbox(new TestJobs().jobs(), source, schema));
+        return String.join("\n", new UnmonitoredOutboxes(beans, monitored, null).warnings());
     }
 
     private void awaitUpWith(final String detail) {
