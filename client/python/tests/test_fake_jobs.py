@@ -17,6 +17,11 @@ class FakeJobsTest(unittest.TestCase):
             self.jobs = FakeJobs(middleware=[Tenant()])
         self.mail = self.jobs.declare("mail")
 
+    def test_awaited_send_is_recorded_without_middleware(self) -> None:
+        jobs = FakeJobs()
+        asyncio.run(jobs.queue("mail").asend(FIELDS))
+        self.assertEqual(1, len(jobs.recorded("mail")))
+
     def test_keys_replace_and_cancel(self) -> None:
         noon = datetime(2130, 1, 1, 12, tzinfo=timezone.utc)
         self.mail.repeat("digest", FIELDS, cron="0 9 * * *", zone="UTC")
