@@ -61,15 +61,15 @@ final class OutboxTransactionsIT {
     private static PostgresServer postgres;
     private static AnnotationConfigApplicationContext context;
 
-    private final HikariDataSource pool = context.getBean(HikariDataSource.class);
+    private final HikariDataSource pool = bean(HikariDataSource.class);
     private final JdbcTemplate sql = new JdbcTemplate(pool);
-    private final TestJobs test = context.getBean(TestJobs.class);
-    private final JobOutbox outbox = context.getBean(JobOutbox.class);
-    private final List<String> seenBeforeCommit = context.getBean(JpaShop.Mailer.class).seenBeforeCommit;
-    private final PlatformTransactionManager jpa = context.getBean(PlatformTransactionManager.class);
+    private final TestJobs test = bean(TestJobs.class);
+    private final JobOutbox outbox = bean(JobOutbox.class);
+    private final List<String> seenBeforeCommit = bean(JpaShop.Mailer.class).seenBeforeCommit;
+    private final PlatformTransactionManager jpa = bean(PlatformTransactionManager.class);
     private final PlatformTransactionManager jdbc = new DataSourceTransactionManager(pool);
     private final EntityManager entities =
-            SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+            SharedEntityManagerCreator.createSharedEntityManager(bean(EntityManagerFactory.class));
 
     @AutoConfigureTestJobs
     static class Database {
@@ -80,6 +80,10 @@ final class OutboxTransactionsIT {
             pool.setMaximumPoolSize(CONNECTIONS);
             return pool;
         }
+    }
+
+    private static <T> T bean(final Class<T> type) {
+        return context.getBean(type);
     }
 
     @BeforeAll
