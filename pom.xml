@@ -78,6 +78,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <postgresql.version>42.7.14</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
