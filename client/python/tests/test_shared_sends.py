@@ -183,6 +183,16 @@ class AwaitedSendsTest(OneConnectionTest, unittest.IsolatedAsyncioTestCase):
         await self.mail.asend(FIELDS)
         self.assertEqual(["m"], self.pipelines)
 
+    async def test_blocking_send_takes_a_connection_unless_waiting_sends_need_it(self) -> None:
+        tasks = await self.tasks("a")
+        self.link._timeout = 0
+        with patch("quorumlog._producer.shared_sends.SharedSends._start_thread"):
+            with patch("quorumlog._producer.shared_sends.SEND_CONNECTIONS", 2):
+                self.assertRaises(SendError, self.mail.send, {"n": "b"})
+            with patch("quorumlog._producer.shared_sends.SEND_CONNECTIONS", 3):
+                self.mail.send({"n": "c"})
+        self.assertEqual((["1-0"], ["c", "a"]), (await self.results(tasks), self.pipelines))
+
     async def test_canceled_send_is_left_out(self) -> None:
         tasks = await self.tasks("abc")
         tasks.pop(1).cancel()

@@ -90,7 +90,8 @@ class SharedSends:
 
     def _acquire(self, turn: object) -> bool:
         with self._lock:
-            if self._waiting or len(self._turns) >= SEND_CONNECTIONS:
+            # Each stream with waiting sends has the first claim to one connection.
+            if len(self._turns) + len(self._waiting) >= SEND_CONNECTIONS:
                 return False
             self._turns.add(turn)
             return True
