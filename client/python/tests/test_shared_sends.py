@@ -133,11 +133,6 @@ class SharedSendsTest(OneConnectionTest):
         self.mail.send({"n": "b"})
         self.assertEqual(([("other", 1)], ["b"]), (self.finish([inherited]), self.pipelines))
 
-    def test_sends_are_shared_after_the_main_thread_has_ended(self) -> None:
-        self.jobs._producer._own_state().shared._threads.shutdown()
-        self.finish([*map(self.begin, "ab")])
-        self.assertEqual(["ab"], self.pipelines)
-
     def test_sends_succeed_if_no_thread_can_be_started(self) -> None:
         sends = [*map(self.begin, "ab")]
         with patch("threading.Thread.start", side_effect=RuntimeError("can't start new thread")):

@@ -1,6 +1,8 @@
 """Sends for async code, without a thread for each job. Repeats need no event loop, because closing may block that."""
 
 import asyncio
+import atexit
+import os
 import threading
 import time
 from contextlib import suppress
@@ -11,6 +13,17 @@ from .calls import Calls
 from .send_pipeline import Result, Send
 from .shared_sends import SharedSends
 from .warnings import Warnings
+
+# The sends of all clients, each with the ID of its process.
+_unfinished: "dict[_WaitingTask, int]" = {}
+
+
+@atexit.register
+def _finish_sends() -> None:
+    """Waits only for the sends that have begun, because a busy event loop would never let it return."""
+    for task, pid in _unfinished.copy().items():
+        while pid == os.getpid() and task in _unfinished and time.monotonic() < task.last_start:
+            time.sleep(0.005)
 
 
 class AwaitedSends:
@@ -27,6 +40,7 @@ class AwaitedSends:
     def start(self, send: Send) -> "asyncio.Future[str]":
         task = _WaitingTask(self, send)
         self.calls.begin(task)
+        _unfinished[task] = os.getpid()
         self._shared.enqueue(task)
         return task.future
 
@@ -59,16 +73,13 @@ class _WaitingTask:
         self.future: asyncio.Future[str] = asyncio.get_running_loop().create_future()
         self.failures = 0
         self._owner = owner
-        self._called_at = time.monotonic()
         self._last_failure: Result | None = None
-        self.deadline = self._called_at + owner.link.timeout
+        now = time.monotonic()
+        self.deadline = now + owner.link.timeout
+        self.last_start = max(self.deadline, now + 1)  # With a very short timeout, a send still gets its first attempt.
 
     def begin_attempt(self) -> bool:
-        if self.future.cancelled():
-            self._owner.calls.end(self)
-            return False
-        # With a very short timeout, a send still gets its first attempt.
-        if time.monotonic() > max(self.deadline, self._called_at + 1):
+        if self.future.cancelled() or time.monotonic() > self.last_start:
             self.end(self._last_failure or self._owner.link.busy_error())
             return False
         return True
@@ -88,6 +99,7 @@ class _WaitingTask:
         with suppress(RuntimeError):  # The event loop is closed.
             self.future.get_loop().call_soon_threadsafe(self._resolve, result)
         self._owner.calls.end(self)
+        del _unfinished[self]
 
     def _resolve(self, result: Result) -> None:
         if self.future.cancelled():

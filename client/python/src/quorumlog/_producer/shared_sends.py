@@ -7,8 +7,6 @@ import copy
 import threading
 import time
 from collections import OrderedDict
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Protocol
 
@@ -16,6 +14,7 @@ from .._connection.link import Link, connection_deadline, with_deadline
 from .._connection.pool import SEND_CONNECTIONS
 from .._errors import JobsError
 from .._queues.setup import Setup
+from .daemon_threads import DaemonThreads
 from .producer_names import ProducerNames
 from .send_pipeline import Result, Send, SendPipeline
 
@@ -58,7 +57,7 @@ class SharedSends:
         self._link = link
         self._setup = setup
         self._pipeline = SendPipeline(link, setup, names)
-        self._threads = ThreadPoolExecutor(SEND_CONNECTIONS, "quorumlog-send")
+        self._threads = DaemonThreads("quorumlog-send", self._drain)
         self._lock = threading.RLock()
         # One token for each connection in use. Unlike a count, a set stays right if a signal handler raises.
         self._turns: set[object] = set()
@@ -128,19 +127,12 @@ class SharedSends:
                 if not self._waiting or self._is_thread_starting or len(self._turns) >= SEND_CONNECTIONS:
                     return
                 self._is_thread_starting = True
-            self._run_in_thread(self._drain)
+            self._threads.start_task()
         except RuntimeError as error:
             self._fail_waiters(JobsError(f"no thread is left for waiting sends: {error}", kind="unavailable"))
         except BaseException:
             self._is_thread_starting = False
             raise
-
-    def _run_in_thread(self, task: Callable[[], None]) -> None:
-        try:
-            self._threads.submit(task)
-        except RuntimeError:
-            # Executors stop with the main thread, although other threads may still send.
-            threading.Thread(target=task, name="quorumlog-send").start()
 
     def _fail_waiters(self, error: JobsError) -> None:
         """Callers with a thread then try again in their own."""
