@@ -210,6 +210,14 @@ class AwaitedSendsTest(OneConnectionTest, unittest.IsolatedAsyncioTestCase):
         tasks += await self.tasks("b")
         self.assertEqual(([("unavailable", 0), "1-0"], ["b"]), (await self.results(tasks), self.pipelines))
 
+    async def test_send_ends_at_its_timeout_although_no_connection_becomes_free(self) -> None:
+        others = await self.tasks("a")
+        self.link._timeout = 0
+        with self.assertRaises(SendError) as caught:
+            await asyncio.wait_for(self.mail.asend({"n": "b"}), 10)
+        self.assertEqual(("unavailable", 0), describe(caught.exception))
+        self.assertEqual((["1-0"], ["a"]), (await self.results(others), self.pipelines))
+
     async def test_closing_waits_for_repeats_even_if_it_blocks_the_loop(self) -> None:
         self.link.always("XADD", lambda: "too late" if self.link._is_closed else "7-0")
         for _ in range(6):

@@ -33,7 +33,7 @@ class AwaitedSends:
         self.link = link
         self.calls = calls
         self.warnings = warnings
-        self._shared = shared
+        self.shared = shared
         self._lock = threading.Lock()
         self._paused: list[_WaitingTask] = []
 
@@ -41,7 +41,7 @@ class AwaitedSends:
         task = _WaitingTask(self, send)
         self.calls.begin(task)
         _unfinished[task] = os.getpid()
-        self._shared.enqueue(task)
+        self.shared.enqueue(task)
         return task.future
 
     def repeat(self, task: "_WaitingTask") -> None:
@@ -59,7 +59,7 @@ class AwaitedSends:
     def _resume(self, failures: int) -> None:
         back_off(failures - 1)
         for task in self._take_paused():
-            self._shared.enqueue(task)
+            self.shared.enqueue(task)
 
     def _take_paused(self) -> "list[_WaitingTask]":
         with self._lock:
@@ -77,6 +77,11 @@ class _WaitingTask:
         now = time.monotonic()
         self.deadline = now + owner.link.timeout
         self.last_start = max(self.deadline, now + 1)  # With a very short timeout, a send still gets its first attempt.
+        self._timer = self.future.get_loop().call_later(self.last_start - now, self._stop_waiting)
+
+    def _stop_waiting(self) -> None:
+        if self._owner.shared.withdraw(self):
+            self.end(self._last_failure or self._owner.link.busy_error())
 
     def begin_attempt(self) -> bool:
         if self.future.cancelled() or time.monotonic() > self.last_start:
@@ -102,6 +107,7 @@ class _WaitingTask:
         del _unfinished[self]
 
     def _resolve(self, result: Result) -> None:
+        self._timer.cancel()
         if self.future.cancelled():
             return
         if isinstance(result, str):

@@ -100,15 +100,15 @@ class SharedSends:
         try:
             self.enqueue(waiter)
             if not waiter.unanswered.acquire(timeout=max(0, waiter.deadline - time.monotonic())):
-                if self._withdraw(waiter):
+                if self.withdraw(waiter):
                     return self._link.busy_error()
                 waiter.unanswered.acquire()
         except BaseException:
-            self._withdraw(waiter)
+            self.withdraw(waiter)
             raise
         return waiter.result
 
-    def _withdraw(self, waiter: Waiter) -> bool:
+    def withdraw(self, waiter: Waiter) -> bool:
         """Returns False if a request has taken the job."""
         stream = waiter.send.job.stream
         with self._lock:
