@@ -1,11 +1,16 @@
+import math
+import os
 import socket
 import unittest
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import redis
 
+from quorumlog import JobsError
+from quorumlog._connection.cluster import Cluster
 from quorumlog._connection.connection import Connection, pack
+from quorumlog._connection.pool import Pool
 from quorumlog._connection.settings import Address, Settings
 from quorumlog._fields import Command
 
@@ -22,6 +27,52 @@ class ConnectionTest(unittest.TestCase):
                 reply, *errors = connection.exchange([["PING"]] * (1 + len(kinds)), 20)
         self.assertEqual([1, None], reply)
         self.assertEqual(list(kinds.values()), [error.kind for error in errors])
+
+
+class ForkTest(unittest.TestCase):
+    """Under gevent, a call in flight continues in the child."""
+
+    def setUp(self) -> None:
+        self.server = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(self.server.close)
+        self.address = Address(*self.server.getsockname())
+        self.settings = Settings(str(self.address))
+        self.addCleanup(patch.stopall)
+        patch.object(Connection, "_greet").start()
+
+    def test_child_neither_writes_to_nor_reads_from_a_connection_of_its_parent(self) -> None:
+        connection = Connection(self.address, self.settings, 20)
+        self.addCleanup(connection.close)
+        with self.server.accept()[0] as node:
+            node.sendall(b":1\r\n")
+            child = os.fork()
+            if child == 0:
+                try:
+                    list(connection.exchange([["CHILD"]], 20))
+                finally:
+                    os._exit(0)
+            os.waitpid(child, 0)
+            node.sendall(b":2\r\n")
+            self.assertEqual([1], list(connection.exchange([["PARENT"]], 20)))
+            self.assertEqual(pack([["PARENT"]]), node.recv(100))
+
+    def test_child_drops_a_connection_that_its_parent_was_opening(self) -> None:
+        opened = socket.create_connection(self.address)
+
+        def connect(*_: object) -> socket.socket:
+            patch("os.getpid", return_value=os.getpid() + 1).start()
+            return opened
+
+        patch("socket.create_connection", connect).start()
+        self.assertRaisesRegex(OSError, "forked", Connection, self.address, self.settings, 20)
+
+    def test_child_sends_no_request_that_was_waiting_for_a_connection(self) -> None:
+        pool = Pool(self.settings, Cluster([self.address]))
+        connection = Mock()
+        patch.object(pool, "_open", return_value=connection).start()
+        patch("os.getpid", return_value=os.getpid() + 1).start()
+        self.assertRaisesRegex(JobsError, "forked", pool.send, [["XADD"]], math.inf, math.inf)
+        connection.exchange.assert_not_called()
 
 
 class PackTest(unittest.TestCase):

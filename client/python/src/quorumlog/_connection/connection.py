@@ -1,9 +1,11 @@
 """One connection to a node, which neither reconnects nor repeats a command."""
 
 import contextlib
+import os
 import socket
 import ssl
 import time
+import weakref
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
@@ -32,6 +34,19 @@ _CODES = {
     exceptions.NoPermissionError: "NOPERM ",
     exceptions.AuthenticationError: "NOAUTH ",
 }
+
+_sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
+
+
+def _close_inherited_sockets() -> None:
+    """gevent's greenlets continue in a forked child, where they would take the parent's replies."""
+    for inherited in list(_sockets):
+        with contextlib.suppress(OSError):
+            inherited.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_close_inherited_sockets)
 
 
 def translate(reply: Any) -> Any:
@@ -90,6 +105,8 @@ class _WatchedSocket:
         raise exceptions.TimeoutError("does not answer")
 
     def is_quiet(self) -> bool:
+        if self._raw.fileno() < 0:
+            return False
         self._raw.settimeout(0)
         try:
             self._raw.recv(1)
@@ -119,11 +136,15 @@ class Connection:
 
     def __init__(self, node: Address, settings: Settings, patience: float) -> None:
         self.address = node
+        pid = os.getpid()
         with contextlib.ExitStack() as cleanup:
             raw = cleanup.enter_context(socket.create_connection(node, patience))
             raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if settings.tls:
                 raw = cleanup.enter_context(settings.tls.context().wrap_socket(raw, server_hostname=node.host))
+            if pid != os.getpid():
+                raise ConnectionError("was being opened when the process forked")
+            _sockets.add(raw)
             self._socket = _WatchedSocket(raw, patience)
             self._protocol: redis.Connection = _Protocol(node, self._socket)
             redis.Connection.connect(self._protocol)

@@ -2,6 +2,7 @@
 
 import contextlib
 import math
+import os
 import time
 from collections import defaultdict
 from collections.abc import Sequence
@@ -40,6 +41,7 @@ def _block_time(command: Command) -> float:
 class Pool:
     def __init__(self, settings: Settings, cluster: Cluster) -> None:
         self.answers = 0
+        self._pid = os.getpid()
         self._cluster = cluster
         self._finder = LeaderFinder(settings, cluster)
         self._watch = LeaderWatch(cluster, self._finder)
@@ -87,6 +89,8 @@ class Pool:
     def _exchange(
         self, connection: Connection, commands: Sequence[Command], patience: Patience, not_after: float
     ) -> list[Any]:
+        if self._pid != os.getpid():
+            raise JobsError("the process has forked while this call waited for a connection", kind="unavailable")
         granted = patience.current()
         require_before(not_after - (granted - USUAL))
         block = _block_time(commands[0])
