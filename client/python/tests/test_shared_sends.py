@@ -194,6 +194,14 @@ class AwaitedSendsTest(OneConnectionTest, unittest.IsolatedAsyncioTestCase):
         self.assertEqual((["1-0", "1-0"], ["ac"]), (await self.results(tasks), self.pipelines))
         until(lambda: not self.jobs._producer.calls._callers)
 
+    async def test_interrupted_start_leaves_nothing_to_send_or_to_wait_for(self) -> None:
+        shared = self.jobs._producer._own_state().shared
+        for step in ("enqueue", "_start_thread"):
+            with patch.object(shared, step, side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
+                await self.mail.asend({"n": "a"})
+        self.assertEqual(1, len(self.jobs._producer.calls._callers))
+        self.assertEqual((["1-0"], ["b"]), (await self.results(await self.tasks("b")), self.pipelines))
+
     async def test_each_send_has_its_own_deadline_and_uncertainty(self) -> None:
         self.link.always("XADD .* b$", JobsError("OOM no room"))
         self.link.once("XADD .* b$", LOST_REPLY)

@@ -39,9 +39,14 @@ class AwaitedSends:
 
     def start(self, send: Send) -> "asyncio.Future[str]":
         task = _WaitingTask(self, send)
-        self.calls.begin(task)
-        _unfinished[task] = os.getpid()
-        self.shared.enqueue(task)
+        try:
+            self.calls.begin(task)
+            _unfinished[task] = os.getpid()
+            self.shared.enqueue(task)
+        except BaseException:  # A signal handler has raised, perhaps before any thread knew of the job.
+            task.future.cancel()
+            task.forget()
+            raise
         return task.future
 
     def repeat(self, task: "_WaitingTask") -> None:
@@ -103,8 +108,12 @@ class _WaitingTask:
     def end(self, result: Result) -> None:
         with suppress(RuntimeError):  # The event loop is closed.
             self.future.get_loop().call_soon_threadsafe(self._resolve, result)
+        self.forget()
+
+    def forget(self) -> None:
+        """Neither closing nor the exit waits for it any longer."""
         self._owner.calls.end(self)
-        del _unfinished[self]
+        _unfinished.pop(self, None)
 
     def _resolve(self, result: Result) -> None:
         self._timer.cancel()

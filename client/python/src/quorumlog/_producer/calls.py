@@ -48,7 +48,7 @@ class Calls:
         self._callers[call] = (os.getpid(), None)
 
     def end(self, call: object) -> None:
-        del self._callers[call]
+        self._callers.pop(call, None)
 
     def wait(self, deadline: float) -> None:
         """Waits only for the calls that have begun, because a busy sender would never let it return."""
