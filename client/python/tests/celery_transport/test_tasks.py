@@ -113,7 +113,7 @@ class TasksTest(CeleryTest):
         self.assertEqual(2, len(set(self.link.requests("XADD celery"))))
 
     def test_a_successor_outlasts_the_time_in_which_a_repeat_is_safe(self) -> None:
-        patch("quorumlog._producer.producer._LONGEST_REQUEST", 99.9).start()
+        patch("quorumlog._producer.producer_names._LONGEST_REQUEST", 99.9).start()
         self.start_chain(LOST_REPLY)
         until(lambda: self.warnings("may run twice"))
         self.link.recover()
