@@ -34,12 +34,10 @@ class Link {
 
     private static final long LONGEST_PAUSE_MS = 500;
 
-    /** This also limits an attempt's wait for a connection. */
-    final Duration idleTimeout;
-
     private final JobConnections connections;
     private final ConnectionLimit limit = new ConnectionLimit();
     private final Map<String, Patience> patienceByCommand = new ConcurrentHashMap<>();
+    private final Duration idleTimeout;
     private final Duration timeout;
     private final AtomicLong answers = new AtomicLong();
 
@@ -111,6 +109,11 @@ class Link {
         if (Thread.currentThread().isInterrupted()) {
             throw new JobsException("the thread is interrupted");
         }
+    }
+
+    /** Returns how long an attempt may wait for a connection, if its call has taken this long. It is negative after the timeout. */
+    Duration connectionWait(final Duration elapsed) {
+        return Collections.min(List.of(idleTimeout, timeout.minus(elapsed)));
     }
 
     /** Returns the error of a call that gets no connection. */

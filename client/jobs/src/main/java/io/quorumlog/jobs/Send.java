@@ -11,6 +11,7 @@ final class Send {
     private record Unanswered(List<Object> command, long sentNs, Duration remembered) {}
 
     final NewJob job;
+    final long calledNs = System.nanoTime();
 
     private final @Nullable String deduplicationId;
     private volatile @Nullable Unanswered unanswered;

@@ -76,9 +76,11 @@ final class SharedSends {
     }
 
     private Reply await(final Waiter waiter) {
+        final long waitNs =
+                link.connectionWait(Link.since(waiter.send.calledNs)).toNanos();
         try {
             try {
-                return waiter.reply.get(link.idleTimeout.toNanos(), TimeUnit.NANOSECONDS);
+                return waiter.reply.get(waitNs, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 if (withdraw(waiter)) {
                     throw link.busy();

@@ -155,6 +155,12 @@ class SharedSendsTest {
     }
 
     @Test
+    void theWaitForAConnectionEndsWithTheTimeout() {
+        assertEquals(Patience.USUAL, link.connectionWait(Duration.ZERO));
+        assertEquals(Duration.ofSeconds(1), link.connectionWait(Duration.ofSeconds(19)));
+    }
+
+    @Test
     void anUnexpectedErrorEndsItsRequestsSendsAndFreesTheConnection() {
         occupyAllConnections();
         link.once("XADD .* b$", (Supplier<String>) () -> {
