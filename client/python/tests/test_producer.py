@@ -1,3 +1,6 @@
+import os
+from unittest.mock import patch
+
 import shared_cases
 from redis.connection import DefaultParser
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest
@@ -60,6 +63,13 @@ class ProducerTest(ScriptedTest):
         self.link.once("MULTI", ["1-0", "2-0"])
         error = self.failure(5)
         self.assertEqual((["1-0", "2-0"], 2), (error.added, error.uncertain))
+
+    def test_greenlet_in_a_forked_child_leaves_the_remaining_jobs_to_the_parent(self) -> None:
+        fork = patch("os.getpid", return_value=os.getpid() + 1)
+        self.addCleanup(fork.stop)
+        self.link.once("MULTI", lambda: fork.start() and ["1-0", "2-0"])
+        self.assertEqual(3, self.failure(5).uncertain)
+        self.assertEqual(1, len(self.link.requests("MULTI|XADD")))
 
     def test_deleted_queue_is_missing(self) -> None:
         self.link.always("XADD", None)

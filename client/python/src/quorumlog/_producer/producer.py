@@ -12,7 +12,7 @@ from .._queues.setup import Setup, missing
 from .awaited_sends import AwaitedSends
 from .calls import Calls
 from .producer_names import Name, ProducerNames, last_safe_repeat
-from .send_pipeline import Send
+from .send_pipeline import FORKED, Send
 from .shared_sends import SharedSends
 from .warnings import Warnings
 
@@ -22,13 +22,14 @@ _BATCH_BYTES = 256 * 1024
 class _Batch:
     """As many jobs of `send_all` from a position as fit into one request."""
 
-    def __init__(self, link: Link, setup: Setup, name: Name, jobs: Sequence[NewJob], start: int) -> None:
+    def __init__(self, link: Link, setup: Setup, name: Name, jobs: Sequence[NewJob], start: int, pid: int) -> None:
         self.uncertain = 0  # The number of jobs that an attempt without a reply may have added.
         self._link = link
         self._setup = setup
         self._name = name
         self._jobs = jobs
         self._start = start
+        self._pid = pid
         self._commands: list[Command] = []
         self._config: dict[str, Any] = {}
         self._safe_until = math.inf
@@ -36,6 +37,9 @@ class _Batch:
     def attempt(self) -> list[str]:
         if not self._commands:
             self._choose()
+        if self._pid != os.getpid():
+            self.uncertain = len(self._jobs) - self._start
+            raise JobsError(FORKED)
         safe_until = last_safe_repeat(self._config)
         try:
             return self._send()
@@ -104,16 +108,16 @@ class Producer:
 
     def _send_batches(self, jobs: Sequence[NewJob]) -> list[str]:
         ids: list[str] = []
+        state = self._own_state()
         while len(ids) < len(jobs):
-            names = self._own_state().names
-            name = names.take()
-            batch = _Batch(self._link, self._setup, name, jobs, len(ids))
+            name = state.names.take()
+            batch = _Batch(self._link, self._setup, name, jobs, len(ids), state.pid)
             try:
                 ids += self._link.retry(batch.attempt)
             except JobsError as error:
                 raise send_error(error, ids, batch.uncertain) from error
             if not batch.uncertain:
-                names.put(name)
+                state.names.put(name)
         return ids
 
     def _own_state(self) -> _ProcessState:

@@ -11,6 +11,8 @@ from .._fields import Command, NewJob
 from .._queues.setup import Setup, missing
 from .producer_names import Name, ProducerNames, last_safe_repeat
 
+FORKED = "the process has forked, and only the parent continues this send"
+
 # A job's ID, or why the attempt has failed.
 Result = str | Exception
 
@@ -93,7 +95,7 @@ class SendPipeline:
         if self._pid != os.getpid():
             for send in sends:
                 send.uncertain = 1
-            raise JobsError("the process has forked, and only the parent continues this send")
+            raise JobsError(FORKED)
 
 
 def _result(job: NewJob, reply: Any) -> Result:
