@@ -1,4 +1,4 @@
-// The JavaScript part of scripts/bench libraries. It reads a row's name per line, and prints that row's figures.
+// The JavaScript part of scripts/bench libraries. It reads a load per line, and prints that load's figures.
 // Usage: node loads.mjs SERVERS CLONE, or node loads.mjs redis://HOST:PORT for BullMQ.
 
 import {randomUUID} from 'node:crypto';
@@ -14,6 +14,8 @@ import {pathToFileURL} from 'node:url';
  * @property {() => Promise<void>} close
  */
 
+/** @typedef {{name: string, senders: number, ms: number}} Turn */
+
 const [servers, clone] = process.argv.slice(2);
 const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
 
@@ -21,10 +23,10 @@ const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
 const payload = n => ({n, text: 'x'.repeat(230)});
 
 /** @param {string} name @returns {Promise<Queue>} */
-async function openQuorumLog(name) {
+async function openQuorumLog(name, route = servers) {
     /** @type {typeof import('../api.js')} */
     const {asJson, Jobs} = await import(pathToFileURL(`${clone}/client/javascript/src/index.js`).href);
-    const jobs = new Jobs({servers, logger: new console.Console(process.stderr)});
+    const jobs = new Jobs({servers: route, logger: new console.Console(process.stderr)});
     const queue = await jobs.declare(name);
     return {
         send: n => queue.send(asJson(payload(n))),
@@ -56,23 +58,28 @@ const perSecond = (count, start) => (count * 1000) / (performance.now() - start)
 
 /** @param {Queue} queue @param {number} count */
 async function sendAll(queue, count) {
-    const start = performance.now();
     for (let from = 0; from < count; from += 1000) {
         await queue.sendAll(Array.from({length: Math.min(1000, count - from)}, (_, i) => from + i));
     }
-    return perSecond(count, start);
 }
 
-/** @param {Queue} queue @param {number} count @param {number} callers */
-async function send(queue, count, callers) {
+/**
+ * Repeats the call in each sender, and returns the jobs per second and their number.
+ * @param {() => Promise<unknown>} call
+ * @param {number} jobsPerCall
+ * @param {Turn} turn
+ */
+async function repeat(call, jobsPerCall, {senders, ms}) {
     const start = performance.now();
-    const caller = async () => {
-        for (let n = 0; n < count / callers; n++) {
-            await queue.send(n);
+    let count = 0;
+    const sender = async () => {
+        while (performance.now() - start < ms) {
+            await call();
+            count += jobsPerCall;
         }
     };
-    await Promise.all(Array.from({length: callers}, caller));
-    return perSecond(count, start);
+    await Promise.all(Array.from({length: senders}, sender));
+    return `${perSecond(count, start)} ${count}`;
 }
 
 /** @param {Queue} queue @param {number} count @param {number} concurrency */
@@ -101,9 +108,9 @@ const longestGap = times => Math.max(...times.slice(1).map((time, i) => time - t
 /**
  * Sends until the next line, and returns the longest pause of the producer and of a worker with its own client.
  * @param {Queue} queue
- * @param {string} name
+ * @param {Turn} turn
  */
-async function pause(queue, name) {
+async function pause(queue, {name}) {
     const other = await openQuorumLog(name);
     const [sent, ran] = [[performance.now()], [performance.now()]];
     await other.work(4, async () => void ran.push(performance.now()));
@@ -124,12 +131,10 @@ async function pause(queue, name) {
     return `${longestGap(sent)} ${longestGap(ran)}`;
 }
 
-/** @type {Record<string, (queue: Queue, name: string) => Promise<unknown>>} */
-const rows = {
-    'send-1': queue => send(queue, 1500, 1),
-    'send-16': queue => send(queue, 8000, 16),
-    'send-1000': queue => send(queue, 20_000, 1000),
-    'send-all': queue => sendAll(queue, 30_000),
+/** @type {Record<string, (queue: Queue, turn: Turn) => Promise<unknown>>} */
+const loads = {
+    send: (queue, turn) => repeat(() => queue.send(0), 1, turn),
+    'send-all': (queue, turn) => repeat(() => sendAll(queue, 1000), 1000, turn),
     'work-1': queue => work(queue, 1200, 1),
     'work-16': queue => work(queue, 10_000, 16),
     'work-100': queue => work(queue, 25_000, 100),
@@ -137,10 +142,11 @@ const rows = {
     pause,
 };
 
-for await (const row of lines) {
+for await (const line of lines) {
+    const [load, senders, ms, route] = line.split(' ');
     const name = randomUUID();
-    const queue = await (clone ? openQuorumLog(name) : openBullMq(name));
-    const figures = await rows[row](queue, name);
+    const queue = await (clone ? openQuorumLog(name, route) : openBullMq(name));
+    const figures = await loads[load](queue, {name, senders: Number(senders), ms: Number(ms)});
     await queue.close();
     console.log(String(figures));
 }

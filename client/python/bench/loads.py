@@ -1,8 +1,9 @@
-"""The Python part of scripts/bench libraries. It reads a row's name per line, and prints that row's figures.
+"""The Python part of scripts/bench libraries. It reads a load per line, and prints that load's figures.
 
 The variable BROKER has quorumlog's servers, or the URL of Redis.
 """
 
+import asyncio
 import itertools
 import os
 import select
@@ -12,6 +13,8 @@ import tempfile
 import threading
 import time
 import uuid
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from celery import Celery
@@ -20,6 +23,7 @@ from quorumlog import Job, Jobs
 
 BROKER = os.environ["BROKER"]
 TEXT = "x" * 230
+JOB = {"text": TEXT}
 PATIENCE = 120
 
 
@@ -81,6 +85,57 @@ def python(name: str, count: int = 4000) -> tuple[float, float]:
         return count / (middle - start), count / (time.monotonic() - middle)
 
 
+def repeat(call: Callable[[], object], jobs_per_call: int, senders: int, seconds: float) -> tuple[float, int]:
+    """Repeats the call in each sender's thread, and returns the jobs per second and their number."""
+    started = threading.Event()
+
+    def sender() -> int:
+        started.wait()
+        count = 0
+        while count == 0 or time.monotonic() - start < seconds:
+            call()
+            count += jobs_per_call
+        return count
+
+    with ThreadPoolExecutor(senders) as threads:
+        counts = [threads.submit(sender) for _ in range(senders)]
+        start = time.monotonic()
+        started.set()
+        total = sum(count.result() for count in counts)
+        return total / (time.monotonic() - start), total
+
+
+def send(name: str, senders: str, ms: str, servers: str = BROKER) -> tuple[float, int]:
+    with Jobs(servers) as jobs:
+        queue = jobs.declare(name)
+        return repeat(lambda: queue.send(JOB), 1, int(senders), int(ms) / 1000)
+
+
+def send_all(name: str, senders: str, ms: str) -> tuple[float, int]:
+    with Jobs(BROKER) as jobs:
+        queue = jobs.declare(name)
+        return repeat(lambda: queue.send_all([JOB] * 1000), 1000, int(senders), int(ms) / 1000)
+
+
+def asend(name: str, senders: str, ms: str, servers: str = BROKER) -> tuple[float, int]:
+    async def sender(end: float) -> int:
+        count = 0
+        while count == 0 or time.monotonic() < end:
+            await queue.asend(JOB)
+            count += 1
+        return count
+
+    async def measure() -> tuple[float, int]:
+        start = time.monotonic()
+        end = start + int(ms) / 1000
+        total = sum(await asyncio.gather(*(sender(end) for _ in range(int(senders)))))
+        return total / (time.monotonic() - start), total
+
+    with Jobs(servers) as jobs:
+        queue = jobs.declare(name)
+        return asyncio.run(measure())
+
+
 def longest_gap(times: list[float]) -> float:
     return max(later - earlier for earlier, later in itertools.pairwise(times))
 
@@ -93,7 +148,7 @@ def pause(name: str) -> tuple[float, float]:
         consumer.worker(consumer.queue(name), concurrency=4).start(lambda job: ran.append(time.monotonic()))
         print(0, flush=True)
         while not select.select([sys.stdin], [], [], 0.01)[0]:
-            queue.send({"text": TEXT})
+            queue.send(JOB)
             sent.append(time.monotonic())
         sys.stdin.readline()
         while len(ran) < len(sent):
@@ -102,5 +157,6 @@ def pause(name: str) -> tuple[float, float]:
 
 
 if __name__ == "__main__":
-    for row in sys.stdin:
-        print(*globals()[row.strip()](str(uuid.uuid4())), flush=True)
+    for line in sys.stdin:
+        load, *words = line.split()
+        print(*globals()[load.replace("-", "_")](str(uuid.uuid4()), *words), flush=True)

@@ -48,11 +48,18 @@ final class BenchProgramsIT extends BenchScript {
 
     @Test
     void librariesAreComparedAndTheirPausesMeasured() {
-        final Outcome outcome = run("libraries", "--rows=work-16-5ms,silent", "--rounds=1", "--warm-up=0");
+        final Outcome outcome = run(
+                "libraries",
+                "--rows=send-far,java-send-far,python-asend-far,work-16-5ms,silent",
+                "--seconds=0.2",
+                "--rounds=1",
+                "--warm-up=0");
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
-                outcome.output().matches("(?s).*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"),
+                outcome.output()
+                        .matches("(?s)(.*send-far, jobs per second\\s+quorumlog +[1-9]){3}"
+                                + ".*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }

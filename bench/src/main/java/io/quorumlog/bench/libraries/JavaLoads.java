@@ -7,11 +7,21 @@ import io.quorumlog.jobs.Jobs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.ToIntFunction;
 
-/** Java's {@link LoadProgram}, which has only the row {@code pause}. Its argument is the list of servers. */
+/** Java's {@link LoadProgram}. Its argument is the list of servers. */
 public final class JavaLoads {
+    private static final Map<String, String> JOB = Map.of("text", "x".repeat(230));
+
     private static final class Gaps {
         private long lastNs = System.nanoTime();
         private long longestNs;
@@ -35,10 +45,56 @@ public final class JavaLoads {
 
     private JavaLoads() {}
 
-    public static void main(final String[] arguments) throws IOException, InterruptedException {
+    public static void main(final String[] arguments) throws IOException, InterruptedException, ExecutionException {
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        while (input.readLine() != null) {
-            System.out.println(pause(arguments[0], input));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            final String[] words = line.split(" ", -1);
+            final String servers = words.length > 3 ? words[3] : arguments[0];
+            if (words[0].equals("pause")) {
+                System.out.println(pause(servers, input));
+            } else {
+                final ToIntFunction<JobQueue> call = words[0].equals("send") ? JavaLoads::send : JavaLoads::sendAll;
+                final Duration time = Duration.ofMillis(Long.parseLong(words[2]));
+                System.out.println(repeat(servers, call, Integer.parseInt(words[1]), time));
+            }
+        }
+    }
+
+    private static int send(final JobQueue queue) {
+        queue.send(JOB);
+        return 1;
+    }
+
+    private static int sendAll(final JobQueue queue) {
+        return queue.sendAll(Collections.nCopies(1000, JOB)).size();
+    }
+
+    /** Repeats the call in each sender's thread, and returns the jobs per second and their number. */
+    private static String repeat(
+            final String servers, final ToIntFunction<JobQueue> call, final int senders, final Duration time)
+            throws InterruptedException, ExecutionException {
+        try (Jobs jobs = Jobs.connect(servers)) {
+            final JobQueue queue = jobs.declare(UUID.randomUUID().toString());
+            final CompletableFuture<Long> startNs = new CompletableFuture<>();
+            final List<FutureTask<Integer>> counts = new ArrayList<>();
+            for (int i = 0; i < senders; i++) {
+                final FutureTask<Integer> sender = new FutureTask<>(() -> {
+                    final long endNs = startNs.get() + time.toNanos();
+                    int count = 0;
+                    while (count == 0 || endNs - System.nanoTime() > 0) {
+                        count += call.applyAsInt(queue);
+                    }
+                    return count;
+                });
+                counts.add(sender);
+                new Thread(sender).start();
+            }
+            startNs.complete(System.nanoTime());
+            int total = 0;
+            for (final FutureTask<Integer> count : counts) {
+                total += count.get();
+            }
+            return total * 1e9 / (System.nanoTime() - startNs.get()) + " " + total;
         }
     }
 
@@ -53,7 +109,7 @@ public final class JavaLoads {
             consumer.worker(consumer.queue(queue.name())).concurrency(4).start(job -> ran.note());
             System.out.println(0);
             while (!input.ready()) {
-                queue.send(Map.of("text", "x".repeat(230)));
+                queue.send(JOB);
                 sent.note();
                 Thread.sleep(10);
             }

@@ -10,6 +10,7 @@ import io.quorumlog.bench.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,27 +24,36 @@ import picocli.CommandLine.Mixin;
         name = "scripts/bench libraries",
         description = {
             "Measures the JavaScript library beside BullMQ, Celery on both brokers, and each library's pause after a killed"
-                    + " and a silent leader. A turn has a fixed number of jobs, so --seconds affects only the warm-up.",
+                    + " and a silent leader.",
+            "The send rows last for --seconds, and the others have a fixed number of jobs. Rows without a language are JavaScript's."
+                    + " A far row has 1,000 senders and a delay of 20 ms each way. The row sends selects all send rows.",
             "It needs the programs of .ci/install. Another clone runs its own libraries, and needs npm ci in client/javascript."
         },
         sortOptions = false)
 public final class LibrariesMain implements Callable<Integer> {
     private static final Path ROOT = LocalCluster.root();
     private static final Path TOOLS = ROOT.resolve("target/libraries");
-    private static final List<String> JAVASCRIPT_ROWS =
-            List.of("send-1", "send-16", "send-1000", "send-all", "work-1", "work-16", "work-100", "work-16-5ms");
-    private static final List<String> ROWS = Stream.concat(
-                    JAVASCRIPT_ROWS.stream(), Stream.of("celery", "python", "killed", "silent"))
+    private static final Duration DELAY = Duration.ofMillis(20);
+    private static final List<String> WORK_ROWS = List.of("work-1", "work-16", "work-100", "work-16-5ms");
+    private static final List<String> SEND_ROWS = Stream.of(
+                    SendRow.JAVASCRIPT, SendRow.JAVA, SendRow.PYTHON, SendRow.ASYNCIO)
+            .flatMap(List::stream)
+            .map(SendRow::name)
+            .toList();
+    private static final List<String> ROWS = Stream.of(
+                    List.of("sends"), SEND_ROWS, WORK_ROWS, List.of("celery", "python", "killed", "silent"))
+            .flatMap(List::stream)
             .toList();
 
     @Mixin
     private final ExperimentOptions options = new ExperimentOptions(
             ROWS, 5, 1, TOOLS.resolve("redis8/bin/redis-server").toString());
 
-    // Each list starts with this build, and ends with Redis.
+    // Each list starts with this build, and the first two end with Redis.
     private final List<LoadProgram> javaScript = new ArrayList<>();
     private final List<LoadProgram> python = new ArrayList<>();
-    private int clusters;
+    private final List<LoadProgram> java = new ArrayList<>();
+    private final List<LocalCluster> clusters = new ArrayList<>();
 
     public static void main(final String[] arguments) {
         System.exit(Program.run("libraries", new LibrariesMain(), arguments));
@@ -55,22 +65,27 @@ public final class LibrariesMain implements Callable<Integer> {
             throw new IOException("Node.js or Python is missing in " + TOOLS + "; run .ci/install");
         }
         try (options) {
-            final List<Contender> systems = options.launch(ROWS);
-            for (final Contender system : systems) {
+            for (final Contender system : options.launch(ROWS)) {
                 startPrograms(system);
             }
-            for (final String row : JAVASCRIPT_ROWS) {
+            final List<LoadProgram> pythonLibraries = python.subList(0, clusters.size());
+            measureSends(SendRow.JAVASCRIPT, javaScript);
+            measureSends(SendRow.JAVA, java);
+            measureSends(SendRow.PYTHON, pythonLibraries);
+            measureSends(SendRow.ASYNCIO, pythonLibraries);
+            for (final String row : WORK_ROWS) {
                 measureRates(row, javaScript, "jobs");
             }
             measureRates("celery", python, "sends", "runs");
-            measureRates("python", python.subList(0, clusters), "sends", "runs");
-            final LocalCluster cluster = ((ClusterContender) systems.get(0)).cluster();
+            measureRates("python", pythonLibraries, "sends", "runs");
+            final LocalCluster cluster = clusters.get(0);
             measurePauses("killed", cluster);
             measurePauses("silent", cluster);
             return 0;
         } finally {
             javaScript.forEach(LoadProgram::close);
             python.forEach(LoadProgram::close);
+            java.forEach(LoadProgram::close);
         }
     }
 
@@ -87,8 +102,9 @@ public final class LibrariesMain implements Callable<Integer> {
                 new ProcessBuilder(TOOLS + "/nodejs/bin/node", ROOT + "/client/javascript/bench/loads.mjs");
         if (system instanceof ClusterContender nodes) {
             broker = servers(nodes.cluster());
-            clone = clusters == 0 ? ROOT : Path.of(nodes.name());
-            clusters++;
+            clone = clusters.isEmpty() ? ROOT : Path.of(nodes.name());
+            clusters.add(nodes.cluster());
+            java.add(new LoadProgram(system.name(), javaLoads(clone, broker)));
             node.command().addAll(List.of(broker, clone.toString()));
             javaScript.add(new LoadProgram(system.name(), node));
         } else {
@@ -103,6 +119,58 @@ public final class LibrariesMain implements Callable<Integer> {
         python.add(new LoadProgram(system.name(), interpreter));
     }
 
+    /** The clone's classes come first, and so hide the library in this program's jar. */
+    private static ProcessBuilder javaLoads(final Path clone, final String servers) throws IOException {
+        final List<String> library = Stream.of("client/jobs", "client", "codec", "codec/tls")
+                .map(module -> clone.resolve(module + "/target/classes").toString())
+                .toList();
+        if (library.stream().noneMatch(classes -> Files.exists(Path.of(classes, "io/quorumlog/jobs/Jobs.class")))) {
+            throw new IOException("the Java library is not built in " + clone + "; run mvn package -DskipTests there");
+        }
+        return new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-cp",
+                String.join(":", library) + ":" + System.getProperty("java.class.path"),
+                JavaLoads.class.getName(),
+                servers);
+    }
+
+    private void measureSends(final List<SendRow> rows, final List<LoadProgram> all)
+            throws IOException, InterruptedException {
+        for (final SendRow row : rows) {
+            if (options.hasRow(row.name()) || options.hasRow("sends")) {
+                final List<LoadProgram> programs = row.isFar() ? all.subList(0, clusters.size()) : all;
+                final List<Experiment.Turn> turns = new ArrayList<>();
+                for (int i = 0; i < programs.size(); i++) {
+                    final LoadProgram program = programs.get(i);
+                    turns.add(row.isFar() ? farTurn(row, program, clusters.get(i)) : nearTurn(row, program));
+                }
+                options.run(turns);
+                printRates(row.name(), programs, "jobs");
+            }
+        }
+    }
+
+    private static Experiment.Turn nearTurn(final SendRow row, final LoadProgram program) {
+        return (turnNs, isCounted) -> {
+            program.send(row.line(turnNs));
+            program.receive(isCounted);
+        };
+    }
+
+    private static Experiment.Turn farTurn(final SendRow row, final LoadProgram program, final LocalCluster cluster) {
+        return (turnNs, isCounted) -> {
+            try (DelayingProxy proxy = new DelayingProxy(cluster.addresses(), DELAY)) {
+                program.send(row.line(turnNs) + " " + proxy.servers());
+                final long undelayed = program.receive(isCounted).get(1).longValue() - proxy.jobs();
+                if (undelayed > 0) {
+                    throw new IOException(
+                            row.name() + ": " + program.name + " sent " + undelayed + " jobs without the delay");
+                }
+            }
+        };
+    }
+
     private void measureRates(final String row, final List<LoadProgram> programs, final String... columns)
             throws IOException, InterruptedException {
         if (!options.hasRow(row)) {
@@ -114,6 +182,10 @@ public final class LibrariesMain implements Callable<Integer> {
                     program.receive(isCounted);
                 })
                 .toList());
+        printRates(row, programs, columns);
+    }
+
+    private static void printRates(final String row, final List<LoadProgram> programs, final String... columns) {
         for (int column = 0; column < columns.length; column++) {
             System.out.println(row + ", " + columns[column] + " per second");
             final List<Double> own = programs.get(0).figures(column);
@@ -136,23 +208,15 @@ public final class LibrariesMain implements Callable<Integer> {
         if (!options.hasRow(row)) {
             return;
         }
-        final ProcessBuilder jvm = new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-cp",
-                System.getProperty("java.class.path"),
-                JavaLoads.class.getName(),
-                servers(cluster));
-        try (LoadProgram java = new LoadProgram("Java", jvm)) {
-            final List<LoadProgram> programs = List.of(java, python.get(0), javaScript.get(0));
-            final Experiment.Turn turn =
-                    (turnNs, isCounted) -> loseLeader(cluster, row.equals("silent"), programs, isCounted);
-            options.run(List.of(turn));
-            System.out.println("The longest pause after a " + row + " leader, in seconds");
-            printPauses("Java", java);
-            printPauses("Python", python.get(0));
-            printPauses("JavaScript", javaScript.get(0));
-            programs.forEach(LoadProgram::reset);
-        }
+        final List<LoadProgram> programs = List.of(java.get(0), python.get(0), javaScript.get(0));
+        final Experiment.Turn turn =
+                (turnNs, isCounted) -> loseLeader(cluster, row.equals("silent"), programs, isCounted);
+        options.run(List.of(turn));
+        System.out.println("The longest pause after a " + row + " leader, in seconds");
+        printPauses("Java", java.get(0));
+        printPauses("Python", python.get(0));
+        printPauses("JavaScript", javaScript.get(0));
+        programs.forEach(LoadProgram::reset);
     }
 
     private static void printPauses(final String language, final LoadProgram program) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A process that uses one library. It reads a row's name per line, and prints that row's figures. */
+/** A process that uses one library. It reads a load's name and arguments per line, and prints that load's figures. */
 final class LoadProgram implements AutoCloseable {
     final String name;
 
@@ -38,14 +38,17 @@ final class LoadProgram implements AutoCloseable {
         }
     }
 
-    void receive(final boolean isCounted) throws IOException {
+    List<Double> receive(final boolean isCounted) throws IOException {
         final String line = process.inputReader(UTF_8).readLine();
         if (line == null) {
             throw ended();
         }
+        final List<Double> figures =
+                Stream.of(line.split(" ", -1)).map(Double::valueOf).toList();
         if (isCounted) {
-            rounds.add(Stream.of(line.split(" ", -1)).map(Double::valueOf).toList());
+            rounds.add(figures);
         }
+        return figures;
     }
 
     private IOException ended() throws IOException {
