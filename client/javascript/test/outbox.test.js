@@ -109,6 +109,11 @@ test('a client without a status gets both queries before a COMMIT that follows a
     assert.deepEqual(commands, ['SELECT', 'INSERT', 'COMMIT']);
 });
 
+test('a mock without a status may answer every query with an empty result', async t => {
+    const client = {escapeLiteral: String, query: async () => ({rows: [], rowCount: 0})};
+    await assert.doesNotReject(scripted(t).mail.outbox(client).send(FIELDS));
+});
+
 test('a schema that would not apply as written is refused', t => {
     const {mail} = scripted(t);
     for (const schema of ['', 'é'.repeat(32), 'a\0']) {

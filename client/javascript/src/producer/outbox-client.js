@@ -6,7 +6,9 @@
 /** @import {Row} from './outbox.js' */
 
 const MARK_TRANSACTION = "SELECT set_config('quorumlog.outbox', 'on', true)";
-const IS_MARKED = "current_setting('quorumlog.outbox', true) = 'on'";
+const NO_MARK = 'quorumlog: no transaction';
+// Without the mark, the cast fails. A row count would not do, because a wrapper or a mock may not report the real one.
+const REQUIRE_MARK = `coalesce(nullif(current_setting('quorumlog.outbox', true), ''), '${NO_MARK}')::boolean`;
 const MAX_SCHEMA_BYTES = 63;
 const NO_TRANSACTION = 'the outbox needs a transaction, but the connection commits automatically; await BEGIN first';
 
@@ -78,9 +80,16 @@ async function insertCheckedByClient(client, table, values) {
  */
 async function insertCheckedByDatabase(client, table, values) {
     const mark = client.query(MARK_TRANSACTION, []);
-    const insert = client.query(insertIf(table, IS_MARKED), values);
-    const [, result] = await Promise.all([mark, insert]);
-    return Object(result).rowCount !== 0;
+    const insert = client.query(insertIf(table, REQUIRE_MARK), values);
+    try {
+        await Promise.all([mark, insert]);
+        return true;
+    } catch (error) {
+        if (String(error).includes(NO_MARK)) {
+            return false;
+        }
+        throw error;
+    }
 }
 
 exports.insertWithClient = insertWithClient;
