@@ -17,8 +17,8 @@ LANGUAGE sql VOLATILE SECURITY INVOKER SET search_path FROM CURRENT AS $quorumlo
   SELECT CASE version
     WHEN 1 THEN 'quorumlog:1:' || nonce || ':' || coalesce((SELECT reply FROM inserted), pg_current_xact_id()::text)
     -- A function in SQL has no RAISE, so a failing cast reports the error.
-    ELSE format('the request has version %L, not 1: pass the argument of the callback unchanged, '
-      || 'or update this function with outbox schema --function', version)::int::text
+    ELSE concat('the request has version ', quote_nullable(version), ', not 1: pass the argument of the callback unchanged, ',
+      'or update this function with outbox schema --function')::int::text
   END
   FROM request
 $quorumlog$;

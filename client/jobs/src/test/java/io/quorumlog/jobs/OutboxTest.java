@@ -54,6 +54,13 @@ final class OutboxTest {
     }
 
     @Test
+    void schemaHasNothingThatADriverTakesForAPlaceholder() {
+        for (final String placeholder : List.of("%", "?")) {
+            assertEquals(-1, OutboxAdmin.schema().indexOf(placeholder), placeholder);
+        }
+    }
+
+    @Test
     void errorsHaveNoPassword() {
         final List<Exception> errors = List.of(
                 new SQLException("No suitable driver for jdbc:postgresql://ada:a secret@db/shop"),
