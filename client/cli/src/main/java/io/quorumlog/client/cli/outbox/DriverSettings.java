@@ -108,8 +108,11 @@ final class DriverSettings {
     }
 
     private void chooseServer(final LibpqSetting setting) {
-        if (setting.is("read-write", "primary")) {
+        if (setting.is("read-write")) {
             offer(setting, PGProperty.TARGET_SERVER_TYPE, "primary");
+        } else if (setting.is("primary")) {
+            // Unlike libpq, the driver takes a read-only user's session on the primary for a standby.
+            offer(setting, PGProperty.TARGET_SERVER_TYPE, "preferPrimary");
         } else if (!setting.is("any")) {
             ignore(setting, "the outbox needs the primary");
         }

@@ -66,6 +66,7 @@ final class LibpqSettingsTest {
             PGREQUIREAUTH=scram-sha-256,oauth               | requireAuth      | scram-sha-256
             require_auth=!none,!password,!md5               | requireAuth      | gss,sspi,scram-sha-256
             target_session_attrs=read-write                 | targetServerType | primary
+            target_session_attrs=primary                    | targetServerType | preferPrimary
             pgbouncer=true                                  | targetServerType | any
             PGCONNECT_TIMEOUT=3                             | connectTimeout   | 3
             PGAPPNAME=relay fallback_application_name=other | ApplicationName  | relay
