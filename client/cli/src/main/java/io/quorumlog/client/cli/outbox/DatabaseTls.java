@@ -32,6 +32,8 @@ record DatabaseTls(Map<String, LibpqSetting> settings, LibpqSources sources, Pro
         PGProperty.SSL_MODE.set(driver, requestedMode());
         checkDirectNegotiation();
         if (mode().equals("disable")) {
+            refuseWeakenedUrl("sslrootcert", "system");
+            refuseWeakenedUrl("sslaccept", "strict");
             return;
         }
         final Path defaultRoot = sources.inHome(".postgresql/root.crt");
@@ -74,6 +76,15 @@ record DatabaseTls(Map<String, LibpqSetting> settings, LibpqSources sources, Pro
             return modeOf(mode);
         }
         return find("sslrootcert").filter(root -> root.is("system")).isPresent() ? VERIFY_FULL : "prefer";
+    }
+
+    /** Such a parameter asks for a verified server, so only the URL itself may turn TLS off. */
+    private void refuseWeakenedUrl(final String keyword, final String value) {
+        final LibpqSetting setting = settings.get(keyword);
+        final LibpqSetting mode = settings.get("sslmode");
+        if (setting != null && setting.isInUrl() && setting.is(value) && mode != null && !mode.isInUrl()) {
+            throw setting.refusal("needs TLS, which " + mode.origin() + " disables; add sslmode=verify-full");
+        }
     }
 
     /** Heroku recommends node-postgres's value no-verify. */

@@ -88,6 +88,8 @@ final class LibpqSettingsTest {
             sslcertmode=require
             sslnegotiation=direct
             sslaccept=strict
+            sslaccept=strict PGSSLMODE=disable
+            sslrootcert=system PGSSLMODE=disable
             PGSSLMINPROTOCOLVERSION=TLSv1.3
             require_auth=oauth
             require_auth=md5,!none
