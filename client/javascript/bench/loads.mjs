@@ -70,6 +70,7 @@ async function sendAll(queue, count) {
  * @param {Turn} turn
  */
 async function repeat(call, jobsPerCall, {senders, ms}) {
+    await call(); // The first call reads the queue's settings, which would dominate a short turn.
     const start = performance.now();
     let count = 0;
     const sender = async () => {

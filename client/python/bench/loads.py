@@ -87,6 +87,7 @@ def python(name: str, count: int = 4000) -> tuple[float, float]:
 
 def repeat(call: Callable[[], object], jobs_per_call: int, senders: int, seconds: float) -> tuple[float, int]:
     """Repeats the call in each sender's thread, and returns the jobs per second and their number."""
+    call()  # The first call reads the queue's settings, which would dominate a short turn.
     started = threading.Event()
 
     def sender() -> int:
@@ -133,6 +134,7 @@ def asend(name: str, senders: str, ms: str, servers: str = BROKER) -> tuple[floa
 
     with Jobs(servers) as jobs:
         queue = jobs.declare(name)
+        queue.send(JOB)
         return asyncio.run(measure())
 
 
