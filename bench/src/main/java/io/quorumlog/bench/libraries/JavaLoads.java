@@ -76,7 +76,7 @@ public final class JavaLoads {
         try (Jobs jobs = Jobs.connect(servers)) {
             final JobQueue queue = jobs.declare(UUID.randomUUID().toString());
             // The first call reads the queue's settings, which would dominate a short turn.
-            call.applyAsInt(queue);
+            send(queue);
             final CompletableFuture<Long> startNs = new CompletableFuture<>();
             final List<FutureTask<Integer>> counts = new ArrayList<>();
             for (int i = 0; i < senders; i++) {
