@@ -23,6 +23,10 @@ final class ProducerRulesIT extends WiredScenarios {
                 .toList();
     }
 
+    private boolean hasTwoSends() {
+        return Set.copyOf(wire.requests("XADD")).size() > 1;
+    }
+
     private String settings(final String name) {
         return List.of(
                         redis("XINFO CONFIG", name),
@@ -121,8 +125,14 @@ final class ProducerRulesIT extends WiredScenarios {
     @Test
     void aProducerNameServesOneCallAtATimeAndIsReused() {
         declare("");
-        wire.always(
-                "XADD", node -> Set.copyOf(wire.requests("XADD")).size() > 1 ? node.call() : "-TRYAGAIN not alone\r\n");
+        wire.always("XADD", node -> {
+            // JavaScript's second send is on the same connection, so a withheld reply would hide it.
+            if (language == Language.JAVASCRIPT && !hasTwoSends()) {
+                return "-TRYAGAIN not alone\r\n";
+            }
+            ProcessCluster.untilTrue("a second send in flight", this::hasTwoSends);
+            return node.call();
+        });
         app.call("sendTogether", queue);
         assertEquals(2, producers().size());
         numbers(10).forEach(n -> app.call("send", queue, "n=" + n));
