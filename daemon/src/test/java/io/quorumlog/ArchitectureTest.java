@@ -39,6 +39,7 @@ final class ArchitectureTest {
         "io.quorumlog.table..",
         "io.quorumlog.writer..",
         "io.quorumlog.stream..",
+        "io.quorumlog.job..",
         "io.quorumlog.session..",
         "io.quorumlog.request..",
         "io.quorumlog.connection..",
@@ -64,13 +65,14 @@ final class ArchitectureTest {
             store: log metrics platform raft state
             clock: membership replica
             warmup: auth connection log membership raft replica request session state status table
-            replica: auth connection forward log membership metrics raft request session space state status stream table writer
+            replica: auth connection forward job log membership metrics raft request session space state status stream table writer
             forward: auth connection log membership raft request session status stream table transaction
-            session: auth command command.stream connection log raft request status stream table transaction
-            command: auth connection log membership raft request state status stream table writer
+            session: auth command command.stream connection job log raft request status stream table transaction
+            command: auth connection job log membership raft request state status stream table writer
+            job: command.stream log raft request status stream table
             command.stream: log raft request stream table
             transaction: auth connection log raft request status stream table writer
-            connection: auth log membership raft request state status stream table writer
+            connection: auth job log membership raft request state status stream table writer
             space: log membership metrics raft request state status stream table
             request: auth log raft status stream table
             stream: log raft status table
@@ -128,15 +130,16 @@ final class ArchitectureTest {
             noClasses().that().doNotHaveSimpleName("package-info").should().resideInAPackage("io.quorumlog.command");
 
     @ArchTest
-    static final ArchRule transactionsForwardingAndSpaceHaveOneWayIn = classes()
+    static final ArchRule transactionsForwardingSpaceAndJobsHaveOneWayIn = classes()
             .that()
-            .resideInAnyPackage("io.quorumlog.transaction", "io.quorumlog.forward", "io.quorumlog.space")
+            .resideInAnyPackage(
+                    "io.quorumlog.transaction", "io.quorumlog.forward", "io.quorumlog.space", "io.quorumlog.job")
             .and()
             .areTopLevelClasses()
             .and()
             .arePublic()
             .should()
-            .haveNameMatching(".*\\.(Transactions|Forwarding|SpaceManager|SpaceHost)");
+            .haveNameMatching(".*\\.(Transactions|Forwarding|SpaceManager|SpaceHost|TrackedJobs)");
 
     @ArchTest
     static final ArchRule streamHandlersKnowNeitherBatchesNorHowTheirPartsAreKept = noClasses()

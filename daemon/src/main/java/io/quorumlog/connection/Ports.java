@@ -1,9 +1,16 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.job.TrackedJobs;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
 
 /** All that commands can ask of their node. One thread. */
 public record Ports(
-        Consensus consensus, LogView log, Admin admin, Proposer proposer, Writers writers, Streams streams) {}
+        Consensus consensus,
+        LogView log,
+        Admin admin,
+        Proposer proposer,
+        Writers writers,
+        Streams streams,
+        TrackedJobs jobs) {}

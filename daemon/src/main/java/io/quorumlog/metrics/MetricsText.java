@@ -3,11 +3,13 @@ package io.quorumlog.metrics;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.ScheduleFigures;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
@@ -87,6 +89,7 @@ public final class MetricsText {
         if (replica.schedules() != null) {
             schedules(replica.schedules());
         }
+        trackedJobs(replica.jobs());
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single("clients_held_back", GAUGE, "Clients that are paused by backpressure.", loop.clientsHeldBack());
@@ -319,6 +322,17 @@ public final class MetricsText {
         metric("stream_overdue_seconds", GAUGE, "Leader: the same, with that message's stream.");
         if (all.overdueMs() >= MS_PER_SECOND) {
             sample("stream=\"" + escaped(all.overdueStream()) + "\"", all.overdueMs() / 1000);
+        }
+    }
+
+    private void trackedJobs(final JobFigures all) {
+        single("tracked_jobs", GAUGE, "Tracked jobs, including ended ones.", all.jobs());
+        single("tracked_jobs_bytes", GAUGE, "Their size in the table.", all.bytes());
+        single("tracked_jobs_max_bytes", GAUGE, "Their share of table-bytes.", all.maxBytes());
+        metric("tracked_jobs_dropped_total", COUNTER, "What they lost to a limit while this member led.");
+        for (final JobFigures.Drop what : JobFigures.Drop.values()) {
+            final long count = all.dropped().getOrDefault(what, 0L);
+            sample("what=\"" + what.name().toLowerCase(Locale.ROOT) + "\"", count);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlog.metrics;
 
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.ScheduleFigures;
 
@@ -32,5 +33,6 @@ public record ReplicaFigures(
         long stalledConnectionsTotal,
         GroupLags groups,
         ScheduleFigures schedules,
+        JobFigures jobs,
         Histogram.Copy commits,
         Histogram.Copy[] acknowledgements) {}

@@ -16,6 +16,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.connection.Ports;
 import io.quorumlog.forward.Forwarding;
+import io.quorumlog.job.TrackedJobs;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
@@ -225,8 +226,9 @@ public final class Replica implements ReplicaPort {
                 proposer,
                 streams,
                 membershipChanges);
+        final TrackedJobs jobs = new TrackedJobs(raft, table.rows(), proposer, streams, space::isFull);
         sessions = new Sessions(
-                new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
+                new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams, jobs),
                 new SessionSettings(
                         config.maxEntryBytes(),
                         SessionSettings.DEFAULT_MAX_PENDING_REPLIES,
@@ -258,7 +260,7 @@ public final class Replica implements ReplicaPort {
         final BooleanSupplier hasRoom = () -> space.hasRoom(DiskUse.UPDATES);
         outages = new OutageTracker(raft, table, streams.groups(), hasRoom, deliveryTimes, config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::updateForRequest);
-        final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler);
+        final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler, jobs);
         tasks = environment.settings().isReadOnly()
                 ? all.readOnly()
                 : all.of(outages, deliveryTimes, levels, membershipChanges, environment.listener()::onGroupWarning);

@@ -68,6 +68,7 @@ final class ReplicaMetrics {
                 sessions.watchdog().endedTotal(),
                 lags.result(),
                 scheduler.result(),
+                sessions.node().ports().jobs().figures(),
                 times.commits(),
                 times.acknowledgements());
     }

@@ -40,6 +40,8 @@ public final class Errors {
     public static final String SYNTAX = "ERR syntax error";
     public static final String INVALID_INTEGER = "ERR value is not an integer or out of range";
     public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
+    public static final String NO_ID_LEFT =
+            "ERR The stream has exhausted the last possible ID, unable to add more items";
     public static final String NO_SUCH_KEY = "ERR no such key";
 
     /** Starts each OOM error of a stream command. Some programs retry only after this sentence, and ignore all other errors. */
@@ -96,7 +98,10 @@ public final class Errors {
                     + " words is too large; the limits are " + RespLimits.MAX_STREAM_ARGUMENTS + " words and "
                     + maxRequestBytes + " bytes";
         }
-        if (command == Command.XADD || command == Command.ZADD) {
+        if (command == Command.XADD
+                || command == Command.ZADD
+                || command == Command.XJOBADD
+                || command == Command.XJOBDONE) {
             return "TOOBIG a message of " + argumentBytes(request) + " bytes exceeds max-entry-bytes=" + maxEntryBytes;
         }
         final int payload = command.payloadArgument();

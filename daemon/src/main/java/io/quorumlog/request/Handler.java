@@ -57,7 +57,7 @@ public interface Handler {
         return 0;
     }
 
-    /** The encoded length of the fields of a parsed XADD; 0 for other commands. */
+    /** The encoded length of the fields of a parsed XADD or XJOBADD; 0 for other commands. */
     default int addedBytes() {
         return 0;
     }

@@ -11,11 +11,15 @@ public enum Value implements Result.Pending {
     /** The ID of a message that the request has added. */
     ADDED_ID,
     /** The number 1, for a message that the request has added. */
-    ADDED_ONE;
+    ADDED_ONE,
+    /** The code and the serial of a tracked job whose message the request has added. */
+    ADDED_JOB,
+    /** The same for a duplicate or a repeat. */
+    KNOWN_JOB;
 
     /** Whether a {@link Result#value} reports a new message. */
     public static boolean isAddedMessage(final @Nullable Object value) {
-        return value == ADDED_ID || value == ADDED_ONE;
+        return value == ADDED_ID || value == ADDED_ONE || value == ADDED_JOB;
     }
 
     public void write(final Replies replies, final long first, final long second) {
@@ -26,6 +30,11 @@ public enum Value implements Result.Pending {
             case INTEGER -> replies.integer(first);
             case ADDED_ID -> replies.id(first, second);
             case ADDED_ONE -> replies.integer(1);
+            case ADDED_JOB, KNOWN_JOB -> {
+                replies.arrayHeader(2);
+                replies.integer(first);
+                replies.bulk(Long.toString(second));
+            }
         }
     }
 }

@@ -226,13 +226,21 @@ public final class ScheduleRows {
     }
 
     private static UnsafeBuffer name(final Row found, final int position) {
-        int at = found.valueOffset() + NAMES_OFFSET;
-        for (int i = 0; i < position; i++) {
-            at += Short.BYTES + found.buffer().getShort(at, LITTLE_ENDIAN);
+        return RowNames.read(found, NAMES_OFFSET, position);
+    }
+
+    /** Whether any schedule leads to a stream. It visits the settings of all schedules, and skips the rows of their messages. */
+    public boolean isTarget(final UnsafeBuffer name) {
+        putTimeAndId(new Entry(NEVER, new StreamId().set(StreamId.MAX, StreamId.MAX)), buffer);
+        long number = 0;
+        while (rows.findAfter(key(number, buffer), 0, KEY_LENGTH, row)
+                && row.buffer().getByte(row.keyOffset()) == TYPE) {
+            if (name(row, TARGET).equals(name)) {
+                return true;
+            }
+            number = row.buffer().getLong(row.keyOffset() + 1, LITTLE_ENDIAN);
         }
-        final byte[] name = new byte[found.buffer().getShort(at, LITTLE_ENDIAN)];
-        found.buffer().getBytes(at + Short.BYTES, name);
-        return new UnsafeBuffer(name);
+        return false;
     }
 
     /** Selects the stream of a row with settings, and returns whether that still exists. */
@@ -364,13 +372,9 @@ public final class ScheduleRows {
         encodeState(SETTINGS_KEY_LENGTH);
         buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH, lastAtStart.ms(), LITTLE_ENDIAN);
         buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH + Long.BYTES, lastAtStart.sequence(), LITTLE_ENDIAN);
-        int at = SETTINGS_KEY_LENGTH + NAMES_OFFSET;
-        for (final UnsafeBuffer name :
-                List.of(new UnsafeBuffer(streams.row().name()), schedule.field(), schedule.target())) {
-            buffer.putShort(at, (short) name.capacity(), LITTLE_ENDIAN);
-            buffer.putBytes(at + Short.BYTES, name, 0, name.capacity());
-            at += Short.BYTES + name.capacity();
-        }
+        final List<UnsafeBuffer> names =
+                List.of(new UnsafeBuffer(streams.row().name()), schedule.field(), schedule.target());
+        final int at = RowNames.write(names, buffer, SETTINGS_KEY_LENGTH + NAMES_OFFSET);
         proposer.put(key(), SETTINGS_KEY_LENGTH, at - SETTINGS_KEY_LENGTH);
     }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,8 +124,13 @@ public final class StreamOperations {
         final boolean isNew = streams.row().number == 0;
         final boolean changesSchedule =
                 !Objects.equals(old.schedule(), next.schedule()) || !Objects.equals(old.keyField(), next.keyField());
+        final JobSettings owner = next.maxAgeMs() == old.maxAgeMs()
+                ? null
+                : streams.jobSettings()
+                        .withOutcomesIn(new UnsafeBuffer(streams.row().name()));
         if (!writer.reserve(IdmpRows.EFFECT_BYTES
                 + 2 * PolicyRows.EFFECT_BYTES
+                + (owner == null ? 0 : JobSettingRows.PUT_BYTES)
                 + Watches.MARK_BYTES
                 + (changesSchedule ? ScheduleRows.CONFIGURE_BYTES + writer.changeBytes() : 0))) {
             return false;
@@ -141,6 +147,9 @@ public final class StreamOperations {
         }
         if (next.keptAcknowledged() != old.keptAcknowledged()) {
             streams.policies().putKeptAcknowledged(next.keptAcknowledged());
+        }
+        if (owner != null) {
+            streams.jobSettings().put(owner.withMaxAge(next.maxAgeMs()));
         }
         if (changesSchedule) {
             streams.schedules().configure(next.schedule(), next.keyField());

@@ -43,6 +43,7 @@ public final class StreamWriter {
     private final Watches watches;
     private final IdmpRows idmp;
     private final ScheduleKeys keys;
+    private final JobSettingRows jobs;
     private final int maxMessageBytes;
     private final NativeMemory memory;
     private final ExpandableArrayBuffer smallMessage = new ExpandableArrayBuffer();
@@ -62,6 +63,7 @@ public final class StreamWriter {
             final Watches watches,
             final IdmpRows idmp,
             final ScheduleKeys keys,
+            final JobSettingRows jobs,
             final NativeMemory memory,
             final int maxEntryBytes) {
         this.memory = memory;
@@ -73,6 +75,7 @@ public final class StreamWriter {
         this.watches = watches;
         this.idmp = idmp;
         this.keys = keys;
+        this.jobs = jobs;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -132,6 +135,7 @@ public final class StreamWriter {
                 + Watches.MARK_BYTES
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
+                + jobs.deleteBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
@@ -156,6 +160,7 @@ public final class StreamWriter {
                 + StreamIndex.dropBytes(stream)
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
+                + jobs.deleteBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
@@ -257,6 +262,7 @@ public final class StreamWriter {
         watches.onChange();
         idmp.deleteOfStream();
         keys.setField(null);
+        jobs.deleteOfStream();
         index.drop(stream);
         groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
@@ -268,6 +274,7 @@ public final class StreamWriter {
         if (!reserveDeletion(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1)
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
+                + jobs.deleteBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
@@ -275,6 +282,7 @@ public final class StreamWriter {
         watches.beforeDeleteAll();
         idmp.deleteAll();
         keys.deleteAllFields();
+        jobs.deleteAll();
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);

@@ -26,6 +26,7 @@ public final class TableRoom {
         CONSUMER("new consumers", "Reuse consumer names"),
         IDEMPOTENT_ID("idempotent IDs", "Reuse IDMP producer names, lower IDMP-DURATION"),
         SCHEDULED_MESSAGE("scheduled messages", "Cancel some of them"),
+        TRACKED_JOB("tracked jobs", "Finish or cancel some of them"),
         DELETION_MARK("records of deleted pending messages", "Acknowledge messages before you delete them"),
         PENDING_MESSAGE("pending messages", "Finish or purge the pending ones");
 
@@ -84,6 +85,7 @@ public final class TableRoom {
             case CONSUMER -> groups.row().policy().isLimited() || groups.row().pending() > 0 || hasForConsumers();
             case IDEMPOTENT_ID -> bytesOfStream(RowKind.IDEMPOTENT_ID) < share;
             case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
+            case TRACKED_JOB -> bytesOfStream(RowKind.TRACKED_JOB) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;
             case PENDING_MESSAGE -> hasForGroup(0);
             case GROUP_SETTING -> used < limit - limit / 16 || (!isFull() && bytes(RowKind.GROUP, 1) < limit / 8);
@@ -141,7 +143,7 @@ public final class TableRoom {
         return bytes(RowKind.STREAM, 1) + bytes(RowKind.INDEX_LEVEL, 1);
     }
 
-    long bytesOfStream(final RowKind kind) {
+    public long bytesOfStream(final RowKind kind) {
         return bytes(kind, prefix.capacity());
     }
 

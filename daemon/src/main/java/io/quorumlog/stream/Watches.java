@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * so it costs nothing here. Other changes can be reversed without a trace, so the leader marks them in the log.
  */
 public final class Watches implements ReplicatedTable.Observer {
-    static final int MARK_BYTES = TableEntry.EFFECT_HEADER_LENGTH + StreamRow.NAME_OFFSET;
+    public static final int MARK_BYTES = TableEntry.EFFECT_HEADER_LENGTH + StreamRow.NAME_OFFSET;
 
     /** Marks that are remembered for other members' watches, which lag by a round trip or an election. */
     private static final int RECENT_MARKS = 8192;

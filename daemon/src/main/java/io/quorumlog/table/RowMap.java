@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.TableEntry;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
@@ -46,6 +47,7 @@ public final class RowMap {
     private final LongArrayList prefixes = new LongArrayList();
 
     private final int[] countsByType = new int[256];
+    private final long[] bytesByType = new long[256];
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Page view = new Page();
     private final Page secondView = new Page();
@@ -135,11 +137,27 @@ public final class RowMap {
     /** Visits all rows of a type. The visitor must not change the map. */
     public void forEach(final byte type, final Consumer<Row> visitor) {
         final Row row = new Row();
-        for (boolean has = findAfter(new UnsafeBuffer(new byte[] {type}), 0, 1, row);
-                has && row.buffer().getByte(row.keyOffset()) == type;
-                has = next(row)) {
+        for (boolean has = findType(type, row); has; has = nextOfType(type, row)) {
             visitor.accept(row);
         }
+    }
+
+    /** Moves {@code row} to the first wanted row of a type. Returns false if there is none. */
+    public boolean findFirst(final byte type, final Predicate<Row> isWanted, final Row row) {
+        boolean has = count(type) > 0 && findType(type, row);
+        while (has && !isWanted.test(row)) {
+            has = nextOfType(type, row);
+        }
+        return has;
+    }
+
+    private boolean findType(final byte type, final Row row) {
+        return findAfter(new UnsafeBuffer(new byte[] {type}), 0, 1, row)
+                && row.buffer().getByte(row.keyOffset()) == type;
+    }
+
+    private boolean nextOfType(final byte type, final Row row) {
+        return next(row) && row.buffer().getByte(row.keyOffset()) == type;
     }
 
     /** Moves {@code row} to the next row. Returns false after the last one. */
@@ -238,7 +256,7 @@ public final class RowMap {
         }
         page.remove(found.slot);
         page.insert(found.slot, source, offset, found.keyLength(), valueLength);
-        bytes += growth;
+        addBytes(growth);
         if (growth < 0 && !mergeWithNext(found.page)) {
             mergeWithNext(found.page - 1);
         }
@@ -263,7 +281,7 @@ public final class RowMap {
         page.insert(-page.search(key, length) - 1, source, offset, length, valueLength);
         prefixes.setLong(number, page.firstPrefix());
         countsByType[Byte.toUnsignedInt(key.getByte(0))]++;
-        bytes += rowBytes;
+        addBytes(rowBytes);
         if (isSplit && (pages.size() - 2L) * Page.BYTES > bytes + bytes / 2) {
             compact();
         }
@@ -288,7 +306,7 @@ public final class RowMap {
 
     private void remove(final Row row) {
         countsByType[Byte.toUnsignedInt(key.getByte(0))]--;
-        bytes -= Page.ROW_OVERHEAD + row.keyLength() + row.valueLength();
+        addBytes(-(Page.ROW_OVERHEAD + row.keyLength() + row.valueLength()));
         final Page page = page(row.page);
         page.remove(row.slot);
         if (page.count() == 0) {
@@ -353,7 +371,7 @@ public final class RowMap {
         final IntArrayList dropped = new IntArrayList();
         for (int number = from; number < to; number++) {
             countsByType[Byte.toUnsignedInt(key.getByte(0))] -= page(number).count();
-            bytes -= page(number).usedBytes();
+            addBytes(-page(number).usedBytes());
             dropped.addInt(pages.getInt(number));
         }
         if (kept == null) {
@@ -390,7 +408,7 @@ public final class RowMap {
             final Page page = page(from + i);
             prefixes.setLong(from + i, page.firstPrefix());
             countsByType[Byte.toUnsignedInt(key.getByte(0))] += page.count();
-            bytes += page.usedBytes();
+            addBytes(page.usedBytes());
         }
     }
 
@@ -435,6 +453,7 @@ public final class RowMap {
         pages.clear();
         prefixes.clear();
         Arrays.fill(countsByType, 0);
+        Arrays.fill(bytesByType, 0);
         bytes = 0;
         version++;
     }
@@ -442,6 +461,17 @@ public final class RowMap {
     /** Number of rows whose key starts with this byte. */
     public int count(final byte type) {
         return countsByType[Byte.toUnsignedInt(type)];
+    }
+
+    /** For rows with the type of {@link #key}. */
+    private void addBytes(final int added) {
+        bytes += added;
+        bytesByType[Byte.toUnsignedInt(key.getByte(0))] += added;
+    }
+
+    /** Size of the rows whose key starts with this byte. */
+    public long bytes(final byte type) {
+        return bytesByType[Byte.toUnsignedInt(type)];
     }
 
     /** Total size of the rows. */

@@ -8,6 +8,7 @@ import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.ScheduleFigures;
 import java.nio.charset.StandardCharsets;
@@ -266,6 +267,7 @@ class MetricsTextTest {
                 17,
                 groups,
                 groups == null ? null : new ScheduleFigures(3, 400, 1, 2500, "later"),
+                new JobFigures(2, 128, 4096, Map.of(JobFigures.Drop.RESULT, 1L)),
                 times(4),
                 acknowledgements);
         return new String(

@@ -10,6 +10,7 @@ import io.quorumlog.connection.Admin;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.connection.Ports;
+import io.quorumlog.job.TrackedJobs;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogFixture;
 import io.quorumlog.log.ReplicaLog;
@@ -595,13 +596,15 @@ public class FakeLog implements Consensus, LogView, Admin {
         final ReplicaLog empty = new LogFixture(1024).log;
         final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT, new ImpliedRows());
         final Proposer proposer = new Proposer(null, empty, table);
+        final Streams streams = new Streams(empty, table, proposer, 1024);
         return new Ports(
                 this,
                 this,
                 this,
                 proposer,
                 new Writers(empty, table, proposer, 1),
-                new Streams(empty, table, proposer, 1024));
+                streams,
+                new TrackedJobs(null, table.rows(), proposer, streams, (use, bytes) -> false));
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum StreamRight {
     /** Commands that change nothing, and WATCH. */
     READ,
-    /** XADD without trimming, XCANCEL and XINFO CONFIG. */
+    /** XADD without trimming, XJOBADD, canceling a waiting job by its key, and XINFO CONFIG. */
     ADD,
     /** {@link #READ}, and what a worker in a group needs. */
     CONSUME,

@@ -5,6 +5,7 @@ import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.Subcommands;
@@ -48,7 +49,10 @@ public final class EraseCommand implements ConnectionHandler {
         }
         final LogView log = context.log();
         if (step.equals("CHECK")) {
-            return result.integer(log.lastIndex());
+            // The rows of deleted jobs hold their progress and the hashes of their keys.
+            final boolean isSwept =
+                    context.node().ports().jobs().sweepSince(context.request().arrivedNs());
+            return isSwept ? result.integer(log.lastIndex()) : result.outcome(Outcome.POLL_TABLE);
         }
         if (index > log.commitIndex() + 1) {
             return result.integer(log.firstIndex());

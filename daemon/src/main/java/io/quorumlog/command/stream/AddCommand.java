@@ -316,7 +316,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return conflict;
         }
         if (last.compare(StreamId.MAX, StreamId.MAX) == 0) {
-            return "ERR The stream has exhausted the last possible ID, unable to add more items";
+            return Errors.NO_ID_LEFT;
         }
         if (generated == Generated.ALL && id.set(streams.nowMs(), 0).compare(last) <= 0) {
             id.set(last).increment();

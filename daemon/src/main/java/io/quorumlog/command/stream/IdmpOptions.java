@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The options {@code IDMP producer id} and {@code IDMPAUTO producer} of XADD. Producers and IDs may be of any length, so
  * the table holds their SHA-256 hashes, truncated. The hashes are part of the data format.
  */
-final class IdmpOptions {
+public final class IdmpOptions {
     private static final int DIGEST_LENGTH = 32;
     private static final int PIECE_LENGTH = 512;
     private static final String ONCE_PREFIX = "once:";
@@ -26,7 +26,7 @@ final class IdmpOptions {
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[PIECE_LENGTH]);
     private final UnsafeBuffer token = new UnsafeBuffer(new byte[IdmpRows.PRODUCER_LENGTH + IdmpRows.HASH_LENGTH]);
 
-    IdmpOptions() {
+    public IdmpOptions() {
         try {
             sha256 = MessageDigest.getInstance("SHA-256");
         } catch (final NoSuchAlgorithmException e) {
@@ -35,7 +35,7 @@ final class IdmpOptions {
     }
 
     /** Passes the next option if it is one of these. */
-    static boolean accept(final ArgumentCursor arguments, final boolean isRepeated) {
+    public static boolean accept(final ArgumentCursor arguments, final boolean isRepeated) {
         final boolean isAuto = arguments.accept(Keyword.IDMPAUTO, 1);
         if (!isAuto && !arguments.accept(Keyword.IDMP, 2)) {
             return false;
@@ -65,7 +65,7 @@ final class IdmpOptions {
     }
 
     /** Computes the token for {@link IdmpRows} from the option at a position. It is valid until the next call. */
-    DirectBuffer token(final Request request, final int at, final int firstField) {
+    public DirectBuffer token(final Request request, final int at, final int firstField) {
         update(request, at + 1);
         digest();
         token.putBytes(0, scratch, 0, IdmpRows.PRODUCER_LENGTH);

@@ -11,10 +11,11 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.queue.DeliveryGate;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The lookups, limits and errors that stream commands share. Frameworks compare the texts with Redis'. */
-final class Lookups {
+public final class Lookups {
     /** Of one part of a request. It bounds the part's effects, and its time on the event loop. */
     static final int MAX_MESSAGES = 1000;
 
@@ -24,7 +25,7 @@ final class Lookups {
     private Lookups() {}
 
     /** Selects the stream that an argument names, and returns whether it exists. */
-    static boolean select(final Request request, final int key, final Streams streams) {
+    public static boolean select(final Request request, final int key, final Streams streams) {
         return streams.select(request.buffer(), request.argumentOffset(key), request.argumentLength(key));
     }
 
@@ -37,14 +38,14 @@ final class Lookups {
         return streams.groups().select(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
     }
 
-    static boolean selectConsumer(final Request request, final int at, final Streams streams) {
+    public static boolean selectConsumer(final Request request, final int at, final Streams streams) {
         return streams.groups()
                 .consumer()
                 .select(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
     }
 
     /** Logs a destructive request if its change was accepted, and returns whether it was. */
-    static boolean audited(final boolean isAccepted, final Request request, final Call call) {
+    public static boolean audited(final boolean isAccepted, final Request request, final Call call) {
         if (isAccepted) {
             call.audit(request, 1, request.argumentCount());
         }
@@ -55,7 +56,7 @@ final class Lookups {
         return noStreamOrGroup(request.argumentBytes(1), request.argumentBytes(2));
     }
 
-    static String noStreamOrGroup(final byte[] key, final byte[] group) {
+    public static String noStreamOrGroup(final byte[] key, final byte[] group) {
         return "NOGROUP No such key '" + text(key) + "' or consumer group '" + text(group) + "'";
     }
 
@@ -65,8 +66,18 @@ final class Lookups {
                 + text(request.argumentBytes(2)) + "'";
     }
 
-    static String text(final byte[] name) {
+    public static String text(final byte[] name) {
         return new String(name, 0, Math.min(name.length, Groups.MAX_NAME_LENGTH), UTF_8);
+    }
+
+    /** The error if a stream holds a queue's outcomes, whose trims would lose other messages; otherwise null. */
+    static @Nullable CommandError outcomesError(final UnsafeBuffer name, final Streams streams) {
+        if (streams.jobSettings().withOutcomesIn(name) == null) {
+            return null;
+        }
+        return CommandError.of(
+                "ERR the stream '" + text(name.byteArray()) + "' holds the outcomes of tracked jobs, so it needs a"
+                        + " positive MAXAGE, and can't take scheduled messages or dead letters");
     }
 
     /** The error if the table has no room for this use; otherwise null. */
@@ -74,7 +85,7 @@ final class Lookups {
         return streams.room().admits(use) ? null : tableIsFull(streams);
     }
 
-    static CommandError tableIsFull(final Streams streams) {
+    public static CommandError tableIsFull(final Streams streams) {
         return CommandError.limit(
                 Errors.REDIS_OOM + "streams and groups have filled table-bytes=" + streams.tableLimitText()
                         + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");

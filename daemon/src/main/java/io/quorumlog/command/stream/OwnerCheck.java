@@ -13,7 +13,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The option IFOWNER, with which a command treats the messages of other consumers as not pending. It allocates only for an error. */
-final class OwnerCheck {
+public final class OwnerCheck {
     /** The position after the stream and the group. */
     private static final int FIRST_OPTION = 3;
 
@@ -26,7 +26,7 @@ final class OwnerCheck {
     }
 
     /** Passes the next option if it is this one. */
-    boolean accept(final ArgumentCursor arguments) {
+    public boolean accept(final ArgumentCursor arguments) {
         if (!arguments.accept(Keyword.IFOWNER, 1)) {
             return false;
         }
@@ -55,7 +55,7 @@ final class OwnerCheck {
         return false;
     }
 
-    boolean isGiven() {
+    public boolean isGiven() {
         return isGiven;
     }
 
@@ -69,7 +69,7 @@ final class OwnerCheck {
     }
 
     /** The owner in the selected group, for {@link GroupWriter#isPendingFor}. */
-    long consumer(final Groups groups) {
+    public long consumer(final Groups groups) {
         if (!isGiven) {
             return PendingCursor.ANY_CONSUMER;
         }
@@ -79,8 +79,7 @@ final class OwnerCheck {
     }
 
     /** The reply to EXEC if the consumer lacks one of the IDs between two positions; otherwise null. */
-    @Nullable
-    String conflict(final Request request, final int from, final int to, final Call call) {
+    public @Nullable String conflict(final Request request, final int from, final int to, final Call call) {
         if (!isGiven || levelError(call) != null) {
             return null;
         }

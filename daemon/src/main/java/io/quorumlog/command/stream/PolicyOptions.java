@@ -144,6 +144,10 @@ final class PolicyOptions {
         if (error != null) {
             return result.error(error);
         }
+        final CommandError reserved = target == null ? null : Lookups.outcomesError(new UnsafeBuffer(target), streams);
+        if (reserved != null) {
+            return result.error(reserved);
+        }
         final byte[] key = request.argumentBytes(2);
         if (target != null && MessageCopy.leadsTo(new UnsafeBuffer(target), new UnsafeBuffer(key), streams)) {
             return result.error("ERR this DEADLETTER would form a cycle: its messages could return to the same stream");

@@ -3,22 +3,29 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
+import io.quorumlog.stream.JobRow;
 import io.quorumlog.stream.Removal;
+import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.queue.ScheduleCursor;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What a key names in the selected stream's schedule, and the plan to delete that message. It is made while reads may wait. */
-final class Replacement {
-    static final CommandError KEYS_UNKNOWN =
+public final class Replacement {
+    public static final CommandError KEYS_UNKNOWN =
             CommandError.aborting("TRYAGAIN the leader is still reading the keys of this stream's messages");
 
-    static final CommandError KEYS_SUSPENDED = CommandError.aborting(
+    public static final CommandError KEYS_SUSPENDED = CommandError.aborting(
             "TRYAGAIN SCHEDULE OFF has suspended this stream's keys; resume them with XCFGSET key SCHEDULE field target, or end them with XCFGSET key REPLACEBY OFF");
+
+    /** An outbox relay of version 0.8 matches its first words, and then fails one row instead of holding the whole stream. */
+    static final CommandError KEY_IS_TRACKED = CommandError.aborting(
+            "ERR this key belongs to a recurring or tracked job, here a tracked one; submit it with REPLACE, or cancel it first");
 
     final ScheduleKey key;
 
@@ -35,6 +42,17 @@ final class Replacement {
             removal = new Removal(streams, Removal.Mode.KEEPREF);
             removal.delete(old.id(), null);
         }
+    }
+
+    /** Whether the message that has the key is a tracked job. */
+    boolean isOfTrackedJob(final Schedule schedule, final Streams streams) {
+        if (old == null || streams.jobs().count() == 0) {
+            return false;
+        }
+        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
+        final JobRow job = streams.find(schedule.target()) ? streams.jobs().latest(streams.row().number, key) : null;
+        streams.find(name);
+        return job != null && job.pointer().isAt(streams.row().number, old.id());
     }
 
     /** The error unless the selected stream has SCHEDULE and REPLACEBY; otherwise null. */

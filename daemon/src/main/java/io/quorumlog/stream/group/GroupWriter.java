@@ -230,6 +230,13 @@ public final class GroupWriter {
         group.passed = 1 + stream.entriesAdded - lag;
     }
 
+    /** An unread message is removed on purpose, so it must not count as lost. */
+    public void onUnreadWithdrawn() {
+        if (group.passed > 0) {
+            group.passed++;
+        }
+    }
+
     /** With another ORDERBY field or none, the messages leave their queues. */
     public void setPolicy(
             final Policy policy, final byte[] deadLetterStream, final byte[] orderField, final boolean keepsOrder) {
@@ -549,7 +556,7 @@ public final class GroupWriter {
     }
 
     /** Of the selected stream. */
-    boolean hasSeveralGroups() {
+    public boolean hasSeveralGroups() {
         return key.begin(GroupKey.GROUP, stream.number).findFrom() && key.next();
     }
 

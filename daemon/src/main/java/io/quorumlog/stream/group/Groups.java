@@ -7,6 +7,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -220,6 +221,16 @@ public final class Groups {
     /** The selected group's dead-letter stream, or null. */
     public byte @Nullable [] deadLetterStream() {
         return group.policy().maxDeliveries() == 0 ? null : name(GroupKey.DEAD_LETTER);
+    }
+
+    /** Whether any group sends its dead letters to a stream. It visits all groups, and changes the selected one. */
+    public boolean isDeadLetterStream(final UnsafeBuffer name) {
+        return rows.findFirst(GroupKey.GROUP, found -> sendsDeadLettersTo(found, name), new Row());
+    }
+
+    private boolean sendsDeadLettersTo(final Row found, final UnsafeBuffer name) {
+        selectRow(found);
+        return Arrays.equals(deadLetterStream(), name.byteArray());
     }
 
     /** The selected group's ORDERBY field, or null. */

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.group;
 
+import static io.quorumlog.stream.index.StreamId.max;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.record.Level;
@@ -79,10 +80,6 @@ public final class SkippedRange {
         } else if (to.compare(from) > 0 && to.compare(received) > 0 && client != null) {
             put(new Range(received, to, old.received(), client));
         }
-    }
-
-    private static StreamId max(final StreamId one, final StreamId other) {
-        return one.compare(other) > 0 ? one : other;
     }
 
     private void put(final Range range) {

@@ -1,5 +1,7 @@
 package io.quorumlog.stream.index;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,11 @@ public final class MessageFields {
     private static final int CR_LF_LENGTH = 2;
 
     private MessageFields() {}
+
+    /** A name or a value, with one byte for each character. */
+    public static UnsafeBuffer word(final String text) {
+        return new UnsafeBuffer(text.getBytes(ISO_8859_1));
+    }
 
     /** The number of names and values. */
     public static int words(final DirectBuffer fields) {
@@ -63,7 +70,7 @@ public final class MessageFields {
         return count;
     }
 
-    private static int readWord(final DirectBuffer fields, final int header, final UnsafeBuffer word) {
+    static int readWord(final DirectBuffer fields, final int header, final UnsafeBuffer word) {
         final int from = afterLine(fields, header);
         word.wrap(fields, from, numberAt(fields, header));
         return from + word.capacity() + CR_LF_LENGTH;

@@ -1,5 +1,7 @@
 package io.quorumlog.stream.index;
 
+import org.jspecify.annotations.Nullable;
+
 /** A message's ID: two unsigned 64-bit numbers. Mutable, so that commands need not allocate. */
 public final class StreamId {
     /** The largest value of either number. */
@@ -7,6 +9,26 @@ public final class StreamId {
 
     private long ms;
     private long sequence;
+
+    /** Reads the result of {@link #toString}. Returns null for any other text. */
+    public static @Nullable StreamId parse(final String text) {
+        final int dash = text.indexOf('-');
+        if (dash < 0 || text.contains("+")) {
+            return null;
+        }
+        try {
+            return new StreamId()
+                    .set(
+                            Long.parseUnsignedLong(text.substring(0, dash)),
+                            Long.parseUnsignedLong(text.substring(dash + 1)));
+        } catch (NumberFormatException e) {
+            return null;
+        }
+    }
+
+    public static StreamId max(final StreamId one, final StreamId other) {
+        return one.compare(other) > 0 ? one : other;
+    }
 
     public long ms() {
         return ms;

@@ -40,6 +40,10 @@ public record ScheduledTime(
     public static final ScheduledTime MISSING = unreadable("is missing");
     public static final ScheduledTime REPEATED = unreadable("occurs more than once");
 
+    /** For the error about a time that can't be read. */
+    public static final String ADVICE =
+            "send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s";
+
     /** In the year 5138. Version 0.5 takes a later time for invalid, and moves its message at once. */
     private static final long MAX_MS = 100_000_000_000_000L;
 
@@ -73,7 +77,7 @@ public record ScheduledTime(
     }
 
     /** Of a message that is already in the stream. A delay is unreadable there, because its start is unknown. */
-    static ScheduledTime stored(final DirectBuffer fields, final DirectBuffer name) {
+    public static ScheduledTime stored(final DirectBuffer fields, final DirectBuffer name) {
         final DirectBuffer value = MessageFields.value(fields, name);
         if (value == null) {
             return MISSING;

@@ -75,7 +75,20 @@ class HttpEndpointsTest {
                 NodeStatus.UsersFile.NONE);
         final Figures figures = new Figures(
                 new ReplicaFigures(
-                        status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null),
+                        status,
+                        isBlank,
+                        isCaughtUp,
+                        new long[0],
+                        0,
+                        new long[0],
+                        0,
+                        0,
+                        0,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null),
                 null,
                 0);
 

@@ -1,0 +1,194 @@
+package io.quorumlog.job;
+
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.stream.ConfigCommand;
+import io.quorumlog.command.stream.Replacement;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Call;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Value;
+import io.quorumlog.stream.IdmpRows;
+import io.quorumlog.stream.JobId;
+import io.quorumlog.stream.JobRow;
+import io.quorumlog.stream.ScheduleKey;
+import io.quorumlog.stream.ScheduleRows;
+import io.quorumlog.stream.TableRoom;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.ScheduledTime;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** XJOBADD, the only command that creates a row. It decides on uniqueness and room, and {@link NewJob} makes the change. */
+final class JobAddCommand extends JobWriteCommand {
+    // The codes of its reply.
+    private static final int DUPLICATE = 0;
+    private static final int ADDED = 1;
+    private static final int REPLACED = 2;
+
+    private final JobRoom room;
+    private final JobSweeper sweeper;
+    private final Submission submission = new Submission();
+    private @Nullable DirectBuffer token;
+    private DiskUse diskUse = DiskUse.MESSAGES;
+    private int addedBytes;
+
+    JobAddCommand(final Call call, final JobRoom room, final JobSweeper sweeper) {
+        super(call);
+        this.room = room;
+        this.sweeper = sweeper;
+    }
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        submission.parse(arguments);
+        addedBytes = JobMessage.argumentBytes(arguments.request(), Submission.KEY_AT);
+    }
+
+    @Override
+    public boolean hasIdmp() {
+        return submission.idmpAt > 0;
+    }
+
+    @Override
+    public int addedBytes() {
+        return addedBytes;
+    }
+
+    @Override
+    public void treatAsFollowUp(final DiskUse use) {
+        diskUse = use;
+    }
+
+    @Override
+    Step plan(final Request request, final JobQueue queue) {
+        token = submission.token(request);
+        final StreamId remembered = new StreamId();
+        if (token != null && streams.idmp().find(token, remembered)) {
+            return result -> result.of(Value.KNOWN_JOB, remembered.sequence(), remembered.ms());
+        }
+        if (token != null && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
+            return awaitRoomOrRefuse(ConfigCommand.noRoom(streams).text());
+        }
+        final ScheduledTime time = submission.timeAt == 0 ? null : readTime(view(request, submission.timeAt));
+        final String invalidTime = time == null ? null : timeError(time);
+        if (invalidTime != null) {
+            return refuse(invalidTime);
+        }
+        final DirectBuffer key = view(request, Submission.KEY_AT);
+        final ScheduleKey hash = ScheduleKey.of(key);
+        final Job latest = queue.latest(hash);
+        final boolean isHeld = submission.isHeldBy(latest);
+        if (isHeld && !submission.replaces) {
+            return planDuplicate(latest.id(), queue);
+        }
+        final String conflict = keyError(latest, hash, queue);
+        if (conflict != null) {
+            return refuse(conflict);
+        }
+        final JobId id = isHeld ? latest.id() : newId(hash, queue);
+        final JobMessage message = new JobMessage(id.serial(), key, streams);
+        if (time != null) {
+            message.add(JobQueue.TIME_FIELD, time.ms());
+        }
+        message.endWith(request, submission.firstField);
+        return planAdd(new NewJob(queue, id, message, time, isHeld ? new Withdrawal(latest, queue) : null));
+    }
+
+    private ScheduledTime readTime(final DirectBuffer value) {
+        return ScheduledTime.sent(value, streams.nowMs()).refusingOldSeconds(value);
+    }
+
+    private static @Nullable String timeError(final ScheduledTime time) {
+        if (time.isRule()) {
+            return "ERR a tracked job can't recur; add the rule with XADD, and let its handler submit the job";
+        }
+        return time.fault() == null ? null : "ERR the time of AT " + time.fault() + "; " + ScheduledTime.ADVICE;
+    }
+
+    /** A duplicate is remembered too, or its repeat could add a job after the holder has ended. */
+    private Step planDuplicate(final JobId holder, final JobQueue queue) {
+        if (token == null) {
+            return result -> result.of(Value.KNOWN_JOB, DUPLICATE, holder.serial());
+        }
+        final String noDisk = call.diskError(DiskUse.FOLLOW_UPS);
+        if (noDisk != null) {
+            return refuse(noDisk);
+        }
+        return result -> streams.writer().reserve(IdmpRows.EFFECT_BYTES)
+                ? answer(DUPLICATE, holder, queue, result)
+                : result.changed(false);
+    }
+
+    private @Nullable String keyError(final Job latest, final ScheduleKey key, final JobQueue queue) {
+        if (queue.isScheduledBeside(latest, key)) {
+            return "ERR this key belongs to a replaceable or recurring message in the schedule; use another key, or XCANCEL it first";
+        }
+        final ScheduleRows schedule = streams.schedules();
+        final boolean isReadingKeys = queue.select(JobStream.SCHEDULED) && schedule.isOn() && !schedule.hasReadAll();
+        return isReadingKeys ? Replacement.KEYS_UNKNOWN.text() : null;
+    }
+
+    private JobId newId(final ScheduleKey key, final JobQueue queue) {
+        final long number = queue.settings.number();
+        final JobRow latest = streams.jobs().latest(number, key);
+        final long used = Math.max(
+                streams.jobSettings().forgottenSerial(number),
+                latest == null ? 0 : latest.id().serial());
+        long serial = Math.max(streams.nowMs() * Job.SERIALS_PER_MS, used + 1);
+        while (streams.jobs().find(number, new JobId(key, serial)) != null) {
+            serial++;
+        }
+        return new JobId(key, serial);
+    }
+
+    private Step planAdd(final NewJob job) {
+        final String invalid = job.error();
+        final String error = invalid != null ? invalid : call.diskError(diskUse);
+        if (error != null) {
+            return refuse(error);
+        }
+        final Step noRoom = checkTable(job);
+        if (noRoom != null) {
+            return noRoom;
+        }
+        final int code = job.replaced() == null ? ADDED : REPLACED;
+        return result ->
+                job.store(IdmpRows.EFFECT_BYTES) ? answer(code, job.id(), job.queue(), result) : result.changed(false);
+    }
+
+    /** Returns null if the table has room. */
+    private @Nullable Step checkTable(final NewJob job) {
+        if (job.growsSchedule() && job.queue().select(JobStream.SCHEDULED) && !room.hasForDelayedJob()) {
+            final String error = noRoom(TableRoom.Use.SCHEDULED_MESSAGE, "delayed tracked jobs");
+            // Ended jobs can make room in the table, but not under the limit on scheduled messages.
+            return streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE) ? refuse(error) : awaitRoomOrRefuse(error);
+        }
+        if (job.replaced() == null && job.queue().select(JobStream.QUEUE) && !room.hasForJob()) {
+            return awaitRoomOrRefuse(noRoom(TableRoom.Use.TRACKED_JOB, "tracked jobs"));
+        }
+        return null;
+    }
+
+    private String noRoom(final TableRoom.Use use, final String jobs) {
+        streams.room().warn(use);
+        return Errors.REDIS_OOM + jobs + " have filled their share of table-bytes=" + streams.tableLimitText()
+                + "; finish or cancel some, or raise the setting on all members";
+    }
+
+    private Step awaitRoomOrRefuse(final String error) {
+        return result -> sweeper.makeRoom() ? result.outcome(Outcome.POLL_TABLE) : result.error(error);
+    }
+
+    /** IDMP remembers the whole reply, in the place of a message's ID. */
+    private Result answer(final int code, final JobId id, final JobQueue queue, final Result result) {
+        if (token != null) {
+            queue.select(JobStream.QUEUE);
+            streams.idmp().remember(token, new StreamId().set(id.serial(), code), streams.nowMs());
+        }
+        return result.of(code == DUPLICATE ? Value.KNOWN_JOB : Value.ADDED_JOB, code, id.serial())
+                .changed(true);
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorumlog.job;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.stream.IdmpOptions;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.stream.JobId;
+import io.quorumlog.stream.queue.DeadLetter;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of XJOBADD. A position of 0 means that the option is not given. */
+final class Submission {
+    static final int KEY_AT = 2;
+
+    private static final List<UnsafeBuffer> RESERVED_FIELDS =
+            List.of(JobId.KEY_FIELD, JobQueue.TIME_FIELD, DeadLetter.REASON_FIELD);
+    private static final String SYNTAX =
+            "ERR syntax error, expected XJOBADD queue key [UNTIL ENDED|STARTED] [REPLACE] [AT time]"
+                    + " [IDMP producer id] FIELDS [field value ...]";
+
+    boolean replaces;
+    int timeAt;
+    int idmpAt;
+    int firstField;
+
+    private boolean isUntilStarted;
+    private boolean isUntilEnded;
+
+    void parse(final ArgumentCursor arguments) {
+        final DirectBuffer key = JobWriteCommand.view(arguments.request(), KEY_AT);
+        if (!JobId.isValidKey(key)) {
+            arguments.fail(
+                    "ERR the job's key has " + key.capacity() + " bytes, but must have 1 to " + JobId.MAX_KEY_BYTES);
+        }
+        arguments.at(KEY_AT + 1);
+        while (arguments.error() == null && !arguments.accept(Keyword.FIELDS)) {
+            arguments.require(arguments.hasNext() && acceptOption(arguments), SYNTAX);
+        }
+        arguments.require(
+                !replaces || !isUntilEnded, "ERR REPLACE implies UNTIL STARTED, so it can't have UNTIL ENDED");
+        arguments.require(arguments.remaining() % 2 == 0, SYNTAX);
+        firstField = arguments.position();
+        checkFields(arguments);
+    }
+
+    private boolean acceptOption(final ArgumentCursor arguments) {
+        final int at = arguments.position();
+        if (!isUntilStarted && !isUntilEnded && arguments.accept(Keyword.UNTIL, 1)) {
+            isUntilStarted = arguments.accept(Keyword.STARTED);
+            isUntilEnded = !isUntilStarted && arguments.accept(Keyword.ENDED);
+            return isUntilStarted || isUntilEnded;
+        }
+        if (!replaces && arguments.accept(Keyword.REPLACE)) {
+            replaces = true;
+        } else if (timeAt == 0 && arguments.accept(Keyword.AT, 1)) {
+            timeAt = arguments.skip();
+        } else if (Keyword.IDMP.isAt(arguments.request(), at) && IdmpOptions.accept(arguments, idmpAt > 0)) {
+            idmpAt = at;
+        }
+        return arguments.position() > at;
+    }
+
+    private static void checkFields(final ArgumentCursor arguments) {
+        while (arguments.hasNext()) {
+            final int at = arguments.skip();
+            if (RESERVED_FIELDS.contains(JobWriteCommand.view(arguments.request(), at))) {
+                arguments.fail(
+                        "ERR the field '" + arguments.request().echo(at) + "' is reserved in a tracked job; rename it");
+            }
+            arguments.skip();
+        }
+    }
+
+    /** Whether the key's latest job holds the key against this submission. */
+    boolean isHeldBy(final Job latest) {
+        return isUntilStarted || replaces
+                ? latest.state().isUnstarted()
+                : latest.state().isUnfinished();
+    }
+
+    /** The token for {@link IdmpRows}; null without IDMP. It differs from that of XADD, which remembers another kind of reply. */
+    @Nullable
+    DirectBuffer token(final Request request) {
+        if (idmpAt == 0) {
+            return null;
+        }
+        final UnsafeBuffer token = new UnsafeBuffer(new IdmpOptions().token(request, idmpAt, firstField));
+        final int last = token.capacity() - 1;
+        token.putByte(last, (byte) ~token.getByte(last));
+        return token;
+    }
+}
