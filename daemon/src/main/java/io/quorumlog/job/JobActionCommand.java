@@ -2,7 +2,6 @@ package io.quorumlog.job;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Call;
-import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
 import java.util.Objects;
 import java.util.Set;
@@ -11,16 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** What XJOBCANCEL and XJOBRETRY share: they act on one job, if that is in one of the given states. */
 abstract class JobActionCommand extends JobWriteCommand {
     static final int REFERENCE_AT = 2;
-
-    /** As a pending reply, it does not hold up a pipeline. */
-    private record Answer(int code, String text) implements Result.Reply, Result.Pending {
-        @Override
-        public void write(final Replies replies) {
-            replies.arrayHeader(2);
-            replies.integer(code);
-            replies.bulk(text);
-        }
-    }
 
     @Nullable
     JobReference reference;
@@ -43,11 +32,11 @@ abstract class JobActionCommand extends JobWriteCommand {
     }
 
     static Step decline(final String reason) {
-        return result -> result.reply(new Answer(0, reason));
+        return result -> result.reply(new JobReply(0, reason));
     }
 
     static Result confirm(final Job job, final Result result) {
-        return result.reply(new Answer(1, job.state().text));
+        return result.reply(new JobReply(1, job.state().text));
     }
 
     /** It logs the position instead of the key, which may be personal data. */

@@ -67,7 +67,7 @@ final class JobAddCommand extends JobWriteCommand {
         token = submission.token(request);
         final StreamId remembered = new StreamId();
         if (token != null && streams.idmp().find(token, remembered)) {
-            return result -> result.of(Value.KNOWN_JOB, remembered.sequence(), remembered.ms());
+            return result -> known(remembered.sequence(), remembered.ms(), result);
         }
         if (token != null && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
             return awaitRoomOrRefuse(ConfigCommand.noRoom(streams).text());
@@ -111,9 +111,9 @@ final class JobAddCommand extends JobWriteCommand {
     /** A duplicate is remembered too, or its repeat could add a job after the holder has ended. */
     private Step planDuplicate(final JobId holder, final JobQueue queue) {
         if (token == null) {
-            return result -> result.of(Value.KNOWN_JOB, DUPLICATE, holder.serial());
+            return result -> known(DUPLICATE, holder.serial(), result);
         }
-        final String noDisk = call.diskError(DiskUse.FOLLOW_UPS);
+        final String noDisk = call.diskError(diskUse);
         if (noDisk != null) {
             return refuse(noDisk);
         }
@@ -188,7 +188,12 @@ final class JobAddCommand extends JobWriteCommand {
             queue.select(JobStream.QUEUE);
             streams.idmp().remember(token, new StreamId().set(id.serial(), code), streams.nowMs());
         }
-        return result.of(code == DUPLICATE ? Value.KNOWN_JOB : Value.ADDED_JOB, code, id.serial())
-                .changed(true);
+        result.changed(true);
+        return code == DUPLICATE ? known(code, id.serial(), result) : result.of(Value.ADDED_JOB, code, id.serial());
+    }
+
+    /** For a request that has added no message. */
+    private static Result known(final long code, final long serial, final Result result) {
+        return result.reply(new JobReply(code, Long.toString(serial)));
     }
 }

@@ -62,7 +62,7 @@ public final class Result {
         return of(Value.INTEGER, number, 0);
     }
 
-    /** A reply that takes only a slot, with these two details. */
+    /** A reply that takes only a slot, with these two details. Only a reply to a change keeps the second. */
     public Result of(final Pending reply, final long firstDetail, final long secondDetail) {
         first = firstDetail;
         second = secondDetail;

@@ -13,9 +13,7 @@ public enum Value implements Result.Pending {
     /** The number 1, for a message that the request has added. */
     ADDED_ONE,
     /** The code and the serial of a tracked job whose message the request has added. */
-    ADDED_JOB,
-    /** The same for a duplicate or a repeat. */
-    KNOWN_JOB;
+    ADDED_JOB;
 
     /** Whether a {@link Result#value} reports a new message. */
     public static boolean isAddedMessage(final @Nullable Object value) {
@@ -30,7 +28,7 @@ public enum Value implements Result.Pending {
             case INTEGER -> replies.integer(first);
             case ADDED_ID -> replies.id(first, second);
             case ADDED_ONE -> replies.integer(1);
-            case ADDED_JOB, KNOWN_JOB -> {
+            case ADDED_JOB -> {
                 replies.arrayHeader(2);
                 replies.integer(first);
                 replies.bulk(Long.toString(second));
