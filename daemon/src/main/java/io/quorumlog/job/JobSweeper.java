@@ -142,17 +142,16 @@ final class JobSweeper implements BackgroundTask {
             sweptNs = roundStartNs;
         }
         // A transaction may need more room than the table seems to lack. If freed rows were not enough, it asks again.
-        final boolean isUrgent = isRoomWanted && (found.freedRows == 0 || room.isTableLow());
-        isRoomWanted = false;
+        isRoomWanted &= found.freedRows == 0 || room.isTableLow();
         final Eviction next = eviction == null ? new Eviction(found, streams, room) : eviction;
-        if (next.planPass(found, isUrgent)) {
+        if (next.planPass(found, isRoomWanted)) {
             startPass(next);
         } else {
-            endRound(isUrgent);
+            endRound();
         }
     }
 
-    private void endRound(final boolean isExhausted) {
+    private void endRound() {
         pass = null;
         rowsAfterRound = streams.jobs().count();
         final long durationNs = iterationNs - roundStartNs;
@@ -160,7 +159,8 @@ final class JobSweeper implements BackgroundTask {
                 + PAUSE_PER_DURATION * durationNs
                 + PAUSE_NS_PER_QUEUE * streams.jobSettings().count();
         notBeforeNs = iterationNs + Math.min(PERIOD_NS, pauseNs);
-        if (isExhausted) {
+        if (isRoomWanted) {
+            isRoomWanted = false;
             exhaustedUntilNs = iterationNs + PAUSE_NS;
         }
     }
