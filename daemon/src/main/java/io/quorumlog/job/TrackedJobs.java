@@ -11,6 +11,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
+import org.jspecify.annotations.Nullable;
 
 /** One member's way into this package. */
 public final class TrackedJobs {
@@ -56,7 +57,8 @@ public final class TrackedJobs {
         return sweeper.sweepSince(timeNs);
     }
 
-    public JobFigures figures() {
-        return room.figures();
+    /** Null unless a queue has the setting JOBS. */
+    public @Nullable JobFigures figures() {
+        return streams.jobSettings().count() == 0 ? null : room.figures();
     }
 }

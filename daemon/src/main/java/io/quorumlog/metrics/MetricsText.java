@@ -33,6 +33,9 @@ public final class MetricsText {
     /** The same for the five further series per group. */
     private static final int DETAIL_LABEL_BYTES = 2048;
 
+    /** What those give up, to make room for the metrics of tracked jobs. */
+    private static final int TRACKED_JOBS_LABEL_BYTES = 256;
+
     private static final int WAITING_LABEL_BYTES = 1024;
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
@@ -84,12 +87,14 @@ public final class MetricsText {
         retention(replica, status);
         streams(replica, status.table());
         if (replica.groups() != null) {
-            groups(replica.groups());
+            groups(replica.groups(), DETAIL_LABEL_BYTES - (replica.jobs() == null ? 0 : TRACKED_JOBS_LABEL_BYTES));
         }
         if (replica.schedules() != null) {
             schedules(replica.schedules());
         }
-        trackedJobs(replica.jobs());
+        if (replica.jobs() != null) {
+            trackedJobs(replica.jobs());
+        }
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single("clients_held_back", GAUGE, "Clients that are paused by backpressure.", loop.clientsHeldBack());
@@ -218,7 +223,7 @@ public final class MetricsText {
         single("stream_messages_added_total", COUNTER, "Acknowledged XADD requests.", replica.messagesTotal());
     }
 
-    private void groups(final GroupLags all) {
+    private void groups(final GroupLags all, final int detailLabelBytes) {
         single("groups", GAUGE, "Leader: consumer groups that exist.", all.groups());
         single("groups_lag_messages", GAUGE, "Leader: the lag of all groups together.", all.lag());
         single("groups_pending_messages", GAUGE, "Leader: pending messages of all groups.", all.pending());
@@ -263,7 +268,7 @@ public final class MetricsText {
                 sample(labels.get(i), 1);
             }
         }
-        labels.subList(Math.max(1, labelsThatFit(groups, DETAIL_LABEL_BYTES).size()), labels.size())
+        labels.subList(Math.max(1, labelsThatFit(groups, detailLabelBytes).size()), labels.size())
                 .clear();
         metric("group_oldest_pending_age_seconds", GAUGE, "Leader: age of the oldest pending message.");
         samples.accept(group -> group.oldestPendingMs() / 1000);

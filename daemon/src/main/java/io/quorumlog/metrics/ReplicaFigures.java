@@ -18,6 +18,7 @@ import io.quorumlog.status.ScheduleFigures;
  * @param blockedClients clients that wait in a read with BLOCK
  * @param stalledConnectionsTotal connections whose requests the watchdog has ended
  * @param groups null unless this member leads and has measured them
+ * @param jobs null unless a queue has tracked jobs enabled
  * @param commits how long this member's entries took to be committed while it led
  * @param acknowledgements the same until they were durable on each member, in the order of {@link NodeStatus#members}
  */
