@@ -44,6 +44,20 @@ class StreamRightsTest {
         TM  XDEL S 1
         M   XSETID S 1
         AM  XCANCEL S key
+        AM  XJOBADD S k REPLACE AT +1h FIELDS f v
+        CM  XJOBDONE S g 1-0 RESULT r
+        CM  XJOBPROGRESS S g c 1-0 half
+        RCM XJOBGET S FULL key:k
+        RCM XJOBLIST S 0 9 done
+        AM  XJOBCANCEL S key:k
+        AM  XJOBCANCEL S 17:k scheduled ready retrying
+        M   XJOBCANCEL S key:k ready running
+        M   XJOBCANCEL S key:k NOFIELDS dead
+        M   XJOBCANCEL S 17:k done
+        M   XJOBCANCEL S 17:k canceled
+        M   XJOBCANCEL S queue:1-0
+        M   XJOBCANCEL S scheduled:1-0
+        M   XJOBRETRY S key:k
         CM  XGROUP CREATE S g 0 MKSTREAM
         CM  XGROUP CREATECONSUMER S g c
         CM  XGROUP DELCONSUMER S g c
@@ -152,12 +166,15 @@ class StreamRightsTest {
                 "XCFGSET ours:later SCHEDULE at own REPLACEBY k",
                 "XGROUP CREATE theirs g 0 MKSTREAM",
                 "XADD theirs 1 f v");
+        assertEquals("+OK", leader.ask(prepareTracking("ours:jobs")));
         final String theirs = leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs");
         for (final String line : REQUESTS.lines().toList()) {
             final String request = line.substring(4).strip();
             final Command command = commandOf(line);
-            final String ours =
-                    List.of(Command.ZADD, Command.ZCOUNT, Command.XCANCEL).contains(command) ? "ours:later" : "ours:1";
+            final String ours = switch (command) {
+                case ZADD, ZCOUNT, XCANCEL -> "ours:later";
+                default -> command.name().startsWith("XJOB") ? "ours:jobs" : "ours:1";
+            };
             for (final String stream : List.of(ours, "theirs", "missing")) {
                 final boolean isAllowed = stream.equals(ours)
                         && line.substring(0, 4).contains(right.name().substring(0, 1));
@@ -174,6 +191,34 @@ class StreamRightsTest {
         }
         assertEquals(theirs, leader.ask("XINFO STREAM theirs FULL", "XINFO CONFIG theirs", "PTTL theirs"));
         assertEquals(0, Integer.parseInt(leader.ask("EXISTS missing").substring(1)));
+    }
+
+    /** Creates a queue with the streams later and dead, and returns the request that makes it tracked. */
+    private String prepareTracking(final String queue) {
+        leader.ask(
+                "XGROUP CREATE " + queue + " g 0 MKSTREAM",
+                "XGROUP POLICY " + queue + " g MAXDELIVER 3 DEADLETTER dead",
+                "XCFGSET later SCHEDULE job-at " + queue + " REPLACEBY job-key");
+        return "XCFGSET " + queue + " JOBS g later out";
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void trackingNeedsManageOnAllThreeStreams(final boolean isAtLeader) {
+        final Member member = isAtLeader ? leader : follower;
+        final String setting = prepareTracking("q");
+        final String rights = "manage=q manage=later manage=out";
+        for (final String stream : List.of("q", "later", "out")) {
+            final ReplicaClient client = logIn(member, rights.replace("manage=" + stream, "add=* consume=* trim=*"));
+            assertTrue(client.ask(setting).startsWith("-NOPERM"), stream);
+            assertTrue(client.ask("MULTI", setting, "EXEC").contains("NOPERM"), stream);
+        }
+        assertEquals(":0", leader.ask("EXISTS out"));
+        assertEquals("+OK", logIn(member, rights).ask(setting));
+
+        final ReplicaClient producer = logIn(member, "add=*");
+        assertEquals("+OK", producer.ask(setting));
+        assertTrue(producer.ask("XCFGSET q JOBS OFF").startsWith("-NOPERM"));
     }
 
     private static Command commandOf(final String line) {

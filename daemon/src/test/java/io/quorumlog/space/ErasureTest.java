@@ -168,6 +168,36 @@ class ErasureTest {
     }
 
     @Test
+    void deletedTrackedJobsLeaveNoKeyFieldProgressOrResult() {
+        add(1000);
+        leader.ask(
+                "XGROUP CREATE q g 0 MKSTREAM",
+                "XGROUP POLICY q g MAXDELIVER 3 DEADLETTER dead",
+                "XCFGSET later SCHEDULE job-at q REPLACEBY job-key",
+                "XCFGSET q JOBS g later out",
+                "XSETID q 9000000000000-0",
+                "XJOBADD q hunter2 FIELDS f hunter2",
+                "XJOBADD q running FIELDS f hunter2",
+                "XREADGROUP GROUP g c STREAMS q >",
+                "XJOBADD q canceled FIELDS f hunter2",
+                "XJOBADD q kept AT +1d FIELDS f v");
+        assertEquals(
+                ":1 :1 *2 :1 $4 done *2 :1 $5 ready :2",
+                leader.ask(
+                        "XJOBDONE q g 9000000000000-1 RESULT hunter2",
+                        "XJOBPROGRESS q g c 9000000000000-2 hunter2",
+                        "XJOBCANCEL q key:hunter2 done",
+                        "XJOBCANCEL q key:canceled NOFIELDS",
+                        "XTRIM q MAXLEN 0"));
+        final String kept = leader.ask("XJOBGET q FULL key:kept key:canceled");
+
+        erase(() -> {});
+
+        assertTrue(cluster.members.stream().noneMatch(each -> holds(each, "hunter2")));
+        assertEquals(kept, leader.ask("XJOBGET q FULL key:kept key:canceled"));
+    }
+
+    @Test
     void replacedAndCanceledJobsAreErasedAndKeysStay() {
         add(1000);
         leader.ask(

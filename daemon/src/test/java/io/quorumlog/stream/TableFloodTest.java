@@ -67,6 +67,8 @@ class TableFloodTest extends QueueFixture {
             case DEAD_LETTER_NAME -> () -> floodGroupSettings("POLICY s g# " + BACKOFF + "-letters-of-group-#");
             case ORDER_FIELD -> () -> floodGroupSettings("POLICY s g# " + PATIENT + " ORDERBY k");
             case RATE_LIMIT -> () -> floodGroupSettings("RATE s g# 100 1000");
+            case JOB_SETTINGS -> this::floodJobSettings;
+            case TRACKED_JOB -> this::floodTrackedJobs;
             // These do not grow with the load.
             case SKIPPED_RANGE, WRITER_NAME, OUTAGES, BACKUP_HOLD, REPAIR -> () -> {};
         };
@@ -180,6 +182,34 @@ class TableFloodTest extends QueueFixture {
         assertWarned("s", "pending messages");
         assertOthersWork();
         assertRecovers(FLOOD / 4);
+    }
+
+    private void floodJobSettings() {
+        final int queues = FLOOD / 40;
+        for (int i = 1; i <= queues; i++) {
+            createTrackableQueue("s" + i);
+        }
+        assertTrue(askEach(queues, "XCFGSET s# JOBS g s#:later s#:" + "o".repeat(200)) > 0);
+        assertWorks("other");
+        askEach(queues, "DEL s# s#:later s#:" + "o".repeat(200));
+        member.idle(65);
+        assertTrue(used() < 0.02, () -> "at " + used());
+    }
+
+    private void floodTrackedJobs() {
+        createTrackableQueue("s");
+        assertEquals("+OK", member.ask("XCFGSET s JOBS g s:later s:outcomes"));
+        final int added = FLOOD / 8 - askEach(FLOOD / 8, "XJOBADD s k# FIELDS");
+        assertUsed(1 / 4.0);
+        assertOthersWork();
+        assertEquals(0, askEach(added, "XJOBCANCEL s key:k#"));
+        member.idle(11);
+        assertEquals(0, askEach(added / 2, "XJOBADD s new# FIELDS"));
+    }
+
+    private void createTrackableQueue(final String name) {
+        createQueue(name);
+        assertEquals("+OK", member.ask("XCFGSET " + name + ":later SCHEDULE job-at " + name + " REPLACEBY job-key"));
     }
 
     private void floodWriters() {
