@@ -91,7 +91,9 @@ final class MetricsIT {
             cluster.awaitLevel(Level.NEWEST);
             leaveAMessagePending();
             assertEquals("OK", askLeader("BACKUP", "DONE", "1"));
-            assertEquals("OK", askLeader("XCFGSET", "later", "SCHEDULE", "at", "other"));
+            assertEquals("OK", askLeader("XCFGSET", "later", "SCHEDULE", "job-at", "s", "REPLACEBY", "job-key"));
+            assertEquals("OK", askLeader("XGROUP", "POLICY", "s", GROUP, "MAXDELIVER", "9", "DEADLETTER", "dead"));
+            assertEquals("OK", askLeader("XCFGSET", "s", "JOBS", GROUP, "later", "outcomes"));
             try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);
