@@ -74,7 +74,16 @@ interface Entry extends Bytes {
     at: number;
 }
 
+type QueueName = Pick<Group, 'stream' | 'name'>;
+
+/** Where a queue keeps its done and canceled jobs, and for how long at most. */
+interface Tracking {
+    outcomes: Bytes;
+    keepMs: number;
+}
+
 interface Stream {
+    outcomesOf?: QueueName;
     name: Bytes;
     length: number;
     groups: number;
@@ -99,7 +108,7 @@ interface Delivery {
 
 /** Numbers that are unknown are 0. It has no fields if its message was deleted. */
 interface Job extends Message {
-    state: 'scheduled' | 'ready' | 'running' | 'retrying' | 'dead' | 'ended';
+    state: 'scheduled' | 'ready' | 'running' | 'retrying' | 'dead' | 'done' | 'canceled' | 'ended';
     /** The stream that holds it, to which the rights apply. */
     stream: Bytes;
     rights: Right[];
@@ -114,6 +123,8 @@ interface Job extends Message {
     runningMs: number;
     isRunningTimeExact: boolean;
     hasTimedOut: boolean;
+    /** A plain job lacks it. */
+    tracked?: {serial: string; key: Bytes; progress?: Bytes; result?: Bytes; endedMs: number; droppedResultBytes: number; droppedFieldBytes: number};
     /** The deliveries are text, because they can exceed a safe integer. */
     pending?: {state: Delivery['state']; idleMs: number; deliveries: string};
 }
@@ -121,6 +132,8 @@ interface Job extends Message {
 /** What a request for jobs has reported so far. */
 interface Listing {
     jobs: Job[];
+    /** Whether the text is a tracked job's key or ID, so that nothing was scanned. */
+    isLookup?: boolean;
     /** By state. Without a search text, counting ends after the page. */
     counts: Record<string, number>;
     examined: number;
@@ -207,6 +220,7 @@ interface Activity {
 }
 
 interface GroupDetails extends Group {
+    tracking?: Tracking;
     rights: Right[];
     /** A node before version 0.7 has neither this nor the failures. */
     activity?: Activity;
@@ -217,6 +231,8 @@ interface GroupDetails extends Group {
 }
 
 interface GroupPage {
+    tracking?: Tracking;
+    outcomesOf?: QueueName;
     rights: Right[];
     total: number;
     groups: Group[];

@@ -95,6 +95,11 @@ public final class CliCommands {
                     .formatAfter(2)
                     .runs(QueueCommand::run),
             command("xpending").printsTable().options(JSON),
+            command("xjobadd").printsTable(),
+            command("xjobget").printsTable(),
+            command("xjoblist").printsTable(),
+            command("xjobcancel").printsTable(),
+            command("xjobretry").printsTable(),
             command("xadd").runs(StreamDispatch::send),
             command("xrange")
                     .options(Start.SINCE, Start.LAST, RAW, JSON)

@@ -66,6 +66,7 @@ final class MisplacedOptions {
             switch (Keywords.at(words, position)) {
                 case "deadletter" -> positions.add(position + 1);
                 case "schedule" -> positions.add(position + 2);
+                case "jobs" -> positions.addAll(List.of(position + 2, position + 3));
                 case "streams" -> IntStream.range(position + 1, words.size()).forEach(positions::add);
                 default -> {}
             }

@@ -12,6 +12,12 @@ public final class ActionResult {
     long changed;
     long refused;
 
+    /** The messages of deleted tracked jobs that remain for other groups. */
+    long sharedMessages;
+
+    /** Otherwise the operator has named the job. */
+    boolean isBulk;
+
     @Nullable
     String refusal;
 
@@ -32,7 +38,7 @@ public final class ActionResult {
 
     /** Whether it has changed every job that was still in its state. */
     public boolean isComplete() {
-        return handled == selected && refused == 0;
+        return handled == selected && refused == 0 && error == null;
     }
 
     public String text() {
@@ -45,7 +51,11 @@ public final class ActionResult {
         if (refused > 0) {
             parts.add("left " + refused + ": " + refusal);
         }
-        requeued.deadline().ifPresent(parts::add);
+        parts.addAll(requeued.warnings());
+        if (sharedMessages > 0) {
+            parts.add("the queue's stream keeps " + sharedMessages
+                    + " of their messages for other groups, until a trim or xdel");
+        }
         if (error != null) {
             parts.add("stopped by an error: " + error);
         }

@@ -1,10 +1,12 @@
 package io.quorumlog.client.queue;
 
 import io.quorumlog.client.streams.DeadLetter;
+import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -13,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** What a search knows about a job. Times are in Unix milliseconds. An unknown number is 0, and any other unknown value is null. */
 public final class Job {
     private static final byte[] TYPE_FIELD = "job-type".getBytes(StandardCharsets.US_ASCII);
+    private static final String OUTCOME_PREFIX = "field:";
 
     public final JobState state;
 
-    /** The stream in which the job has its ID: the queue, a schedule, or the dead-letter stream. */
+    /** The stream in which the job has its ID: the queue, a schedule, the dead-letter stream, or the outcome stream. */
     public final byte[] stream;
 
     public final MessageId id;
@@ -39,6 +42,15 @@ public final class Job {
     /** Otherwise the run has taken at least {@link #runningMs}. */
     public boolean isRunningTimeExact;
 
+    /** Null for a plain job, which also lacks the following values. */
+    public @Nullable JobName name;
+
+    public byte @Nullable [] progress;
+    public byte @Nullable [] result;
+    public long endedMs;
+    public long droppedResultBytes;
+    public long droppedFieldBytes;
+
     Job(final JobState state, final byte[] stream, final MessageId id) {
         this.state = state;
         this.stream = stream;
@@ -57,9 +69,41 @@ public final class Job {
         job.error = letter.reason();
         job.failedMs = message.id().isTime() ? message.id().ms() : 0;
         final byte[] lastValue = message.fields().get(message.fields().size() - 1);
-        final String deliveries = new String(lastValue, StandardCharsets.US_ASCII);
-        job.attempts = deliveries.matches("[0-9]{1,10}") ? Long.parseLong(deliveries) : 0;
+        job.attempts = count(lastValue);
         return job;
+    }
+
+    /** The job's fields get the names that they had in the queue. */
+    static Job outcome(final JobState state, final byte[] stream, final Message message) {
+        final Job job = new Job(state, stream, message.id());
+        job.name = JobName.of(message.fields());
+        job.endedMs = message.id().ms();
+        job.fields = new ArrayList<>();
+        for (int at = 0; at < message.fields().size(); at += 2) {
+            job.readOutcomeField(message.fields().get(at), message.fields().get(at + 1));
+        }
+        return job;
+    }
+
+    private void readOutcomeField(final byte[] field, final byte[] value) {
+        final String text = new String(field, StandardCharsets.ISO_8859_1);
+        switch (text) {
+            case "job-state" -> {}
+            case "job-attempts" -> attempts = count(value);
+            case "job-result" -> result = value;
+            case "job-result-dropped" -> droppedResultBytes = count(value);
+            case "job-fields-dropped" -> droppedFieldBytes = count(value);
+            default -> {
+                final int prefix = text.startsWith(OUTCOME_PREFIX) ? OUTCOME_PREFIX.length() : 0;
+                fields.add(Arrays.copyOfRange(field, prefix, field.length));
+                fields.add(value);
+            }
+        }
+    }
+
+    private static long count(final byte[] value) {
+        final String digits = new String(value, StandardCharsets.US_ASCII);
+        return digits.matches("[0-9]{1,10}") ? Long.parseLong(digits) : 0;
     }
 
     public byte @Nullable [] type() {
@@ -72,6 +116,9 @@ public final class Job {
     }
 
     public long addedMs() {
+        if (name != null) {
+            return name.submittedMs();
+        }
         final MessageId first = Objects.requireNonNullElse(originalId, id);
         return first.isTime() ? first.ms() : 0;
     }
@@ -80,7 +127,7 @@ public final class Job {
     boolean hasUnknownError() {
         // An attempt that still runs, or that has timed out, has no error.
         final boolean isWithWorker = state == JobState.RUNNING || hasTimedOut();
-        return error == null && (state == JobState.DEAD || attempts > (isWithWorker ? 1 : 0));
+        return error == null && !state.isOutcome() && (state == JobState.DEAD || attempts > (isWithWorker ? 1 : 0));
     }
 
     /** Whether its worker has neither reported nor renewed the last attempt in time, as after a crash. */

@@ -35,7 +35,14 @@ public enum JobAction {
             case RETRY -> EnumSet.of(JobState.RETRYING);
             case REQUEUE -> EnumSet.of(JobState.DEAD);
             case DEAD_LETTER -> EnumSet.of(JobState.RUNNING, JobState.RETRYING);
-            case DELETE -> EnumSet.of(JobState.SCHEDULED, JobState.READY, JobState.RETRYING, JobState.DEAD);
+            case DELETE ->
+                EnumSet.of(
+                        JobState.SCHEDULED,
+                        JobState.READY,
+                        JobState.RETRYING,
+                        JobState.DEAD,
+                        JobState.DONE,
+                        JobState.CANCELED);
         };
     }
 }

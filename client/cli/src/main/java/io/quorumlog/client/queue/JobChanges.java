@@ -44,12 +44,14 @@ final class JobChanges {
     private final JobAction action;
     private final boolean serverChecksState;
     private final DeadLetterReasons reasons;
+    private final TrackedChanges tracked;
 
     JobChanges(final QueueReader queue, final JobAction action) {
         this.queue = queue;
         this.action = action;
         serverChecksState = StreamReplies.level(queue.client.command("LEVEL")) >= Level.VERSION_0_8;
         reasons = new DeadLetterReasons(queue);
+        tracked = new TrackedChanges(queue, action);
     }
 
     void apply(final JobSelection.Batch batch, final ActionResult result) {
@@ -62,7 +64,11 @@ final class JobChanges {
         }
     }
 
-    /** A scheduled job or a dead letter keeps its state for as long as its message exists. */
+    void finish(final ActionResult result) {
+        tracked.finish(result);
+    }
+
+    /** A scheduled job, a dead letter or an outcome keeps its state for as long as its message exists. */
     private void changeOutsideGroup(final JobSelection.Batch batch, final ActionResult result) {
         switch (action) {
             case REQUEUE -> requeue(queue.client, batch, result);
@@ -75,8 +81,11 @@ final class JobChanges {
         if (batch.state() == JobState.SCHEDULED && queue.allGroups().size() > 1) {
             result.refused += batch.jobs().size();
             result.refusal = "other groups get scheduled jobs too; to cancel one for all groups, use queue cancel";
-        } else {
-            result.changed += number(send(List.of("XDEL", batch.stream()), batch.ids()));
+            return;
+        }
+        final List<MessageId> plain = tracked.apply(batch, batch.ids(), result);
+        if (!plain.isEmpty()) {
+            result.changed += number(send(List.of("XDEL", batch.stream()), plain));
         }
     }
 
@@ -86,11 +95,15 @@ final class JobChanges {
             result.changed++;
         };
         final Requeue requeue = new Requeue(client, batch.stream(), Requeue.Options.NONE);
-        result.refused += requeue.some(batch.ids(), count, reason -> result.refusal = reason);
+        result.refused += requeue.some(batch.ids(), result.isBulk, count, reason -> result.refusal = reason);
     }
 
     private void changeInGroup(final JobSelection.Batch batch, final ActionResult result) {
-        unchanged(batch).forEach((condition, ids) -> {
+        unchanged(batch).forEach((condition, all) -> {
+            final List<MessageId> ids = tracked.apply(batch, all, result);
+            if (ids.isEmpty()) {
+                return;
+            }
             switch (action) {
                 case RETRY, REQUEUE -> result.changed += makeDue(condition, ids);
                 case DEAD_LETTER -> deadLetter(ids, guard(condition), moved -> result.changed += moved);

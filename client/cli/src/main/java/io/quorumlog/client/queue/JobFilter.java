@@ -1,7 +1,9 @@
 package io.quorumlog.client.queue;
 
+import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +15,27 @@ public final class JobFilter {
     public final Set<JobState> states;
     final @Nullable MessageId id;
 
+    /** Unless it is null, only this tracked job is looked up. */
+    final byte @Nullable [] reference;
+
     private final byte[] text;
     private final String literal;
     private final String asJson;
 
     /**
-     * @param text a part of a value or of the last error, or a whole ID; empty for all jobs
+     * @param text a part of a value, the last error or the result, or a whole ID; empty for all jobs
      * @param id unless it is null, only this ID is read
      */
     public JobFilter(final Set<JobState> states, final byte[] text, final @Nullable MessageId id) {
+        this(states, text, id, null);
+    }
+
+    public JobFilter(
+            final Set<JobState> states,
+            final byte[] text,
+            final @Nullable MessageId id,
+            final byte @Nullable [] reference) {
+        this.reference = reference;
         this.states = states;
         this.text = text;
         this.id = id;
@@ -38,7 +52,12 @@ public final class JobFilter {
 
     /** The same filter, for those of its states that are among these. */
     public JobFilter within(final Set<JobState> allowed) {
-        return new JobFilter(states.stream().filter(allowed::contains).collect(Collectors.toSet()), text, id);
+        return new JobFilter(
+                states.stream().filter(allowed::contains).collect(Collectors.toSet()), text, id, reference);
+    }
+
+    public boolean namesOneJob() {
+        return id != null || reference != null;
     }
 
     boolean allowsId(final Job job) {
@@ -52,12 +71,17 @@ public final class JobFilter {
         if (text.length == 0 || isNamed(job.id) || isNamed(job.originalId)) {
             return true;
         }
-        for (int at = 0; at < job.fields.size(); at += 2) {
+        final JobName name = JobName.of(job.fields);
+        if (name != null && Arrays.equals(name.id(), text)) {
+            return true;
+        }
+        // The digits of a serial, which is the first field, would match by chance.
+        for (int at = name == null ? 0 : 2; at < job.fields.size(); at += 2) {
             if (isSearched(job.fields.get(at)) && isIn(job.fields.get(at + 1))) {
                 return true;
             }
         }
-        return job.error != null && isIn(job.error);
+        return (job.error != null && isIn(job.error)) || (job.result != null && isIn(job.result));
     }
 
     /** The digits in the libraries' own fields would match a customer's number by chance. */

@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamNames.quoted;
 import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
+import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.ScheduledJobs;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a queue, its schedules and its dead letters once, with bounded memory. It reads them in the order in which jobs move, so a
+ * Searches a queue, its schedules, dead letters and outcomes once, with bounded memory. It reads them in the order in which jobs move, so a
  * job that advances meanwhile may be found twice, but is not missed.
  */
 public final class JobSearch {
@@ -40,7 +41,7 @@ public final class JobSearch {
 
     private final QueueReader queue;
     private final JobFilter filter;
-    private final Consumer<Job> onMatch;
+    private final TrackedMatches matches;
     private final Set<JobState> unfinished = EnumSet.noneOf(JobState.class);
     private final Set<String> gaps = new TreeSet<>();
     private final DeadOriginals deadOriginals = new DeadOriginals(DEAD_IDS_IN_MEMORY, this::visitDeadOriginals);
@@ -60,9 +61,9 @@ public final class JobSearch {
     public JobSearch(final QueueReader queue, final JobFilter filter, final Consumer<Job> onMatch) {
         this.queue = queue;
         this.filter = filter;
-        this.onMatch = onMatch;
+        matches = new TrackedMatches(queue, onMatch);
         schedules = queue::schedules;
-        unfinished.addAll(filter.states);
+        filter.states.stream().filter(queue::has).forEach(unfinished::add);
     }
 
     /** Saves it from looking through all streams for the queue's schedules. */
@@ -74,21 +75,35 @@ public final class JobSearch {
     public boolean run(final BooleanSupplier condition) {
         mayContinue = condition;
         try {
-            ifWanted(JobState.SCHEDULED, this::searchSchedules);
-            unfinished.remove(JobState.SCHEDULED);
-            ifWanted(JobState.READY, this::searchUnread);
-            // A job that is delivered after this point must not look ended.
-            final MessageId delivered = queue.lastDeliveredId();
-            searchPending();
-            unfinished.removeAll(Set.of(JobState.READY, JobState.RUNNING, JobState.RETRYING));
-            ifWanted(JobState.DEAD, () -> visitDeadLetters(filter.id, this::offer));
-            unfinished.remove(JobState.DEAD);
-            ifWanted(JobState.ENDED, () -> searchEnded(delivered));
+            if (filter.reference == null) {
+                scan();
+            } else {
+                new TrackedLookup(queue, gaps::add).find(filter.reference).ifPresent(this::offer);
+            }
             unfinished.clear();
-            return true;
         } catch (CancellationException stopped) {
+            matches.flush();
             return false;
         }
+        matches.flush();
+        return true;
+    }
+
+    private void scan() {
+        ifWanted(JobState.SCHEDULED, this::searchSchedules);
+        unfinished.remove(JobState.SCHEDULED);
+        ifWanted(JobState.READY, this::searchUnread);
+        // A job that is delivered after this point must not look ended.
+        final MessageId delivered = queue.lastDeliveredId();
+        searchPending();
+        unfinished.removeAll(Set.of(JobState.READY, JobState.RUNNING, JobState.RETRYING));
+        ifWanted(JobState.DEAD, () -> visitDeadLetters(filter.id, this::offer));
+        unfinished.remove(JobState.DEAD);
+        for (final JobState state : List.of(JobState.DONE, JobState.CANCELED)) {
+            ifWanted(state, () -> searchOutcomes(state));
+            unfinished.remove(state);
+        }
+        ifWanted(JobState.ENDED, () -> searchEnded(delivered));
     }
 
     /** How many messages it has read. */
@@ -114,16 +129,24 @@ public final class JobSearch {
     }
 
     private void ifWanted(final JobState state, final Runnable step) {
-        if (filter.states.contains(state)) {
+        if (filter.states.contains(state) && queue.has(state)) {
             step.run();
         }
     }
 
-    private void countMessage() {
+    private void checkStop() {
         if (!mayContinue.getAsBoolean()) {
             throw new CancellationException();
         }
+    }
+
+    private void countMessage() {
+        checkStop();
         examined++;
+        // A rare match must not wait for the end of a long search.
+        if (examined % BATCH_JOBS == 0) {
+            matches.flush();
+        }
     }
 
     private void offer(final Job job) {
@@ -131,7 +154,7 @@ public final class JobSearch {
             return;
         }
         if (filter.matches(job)) {
-            onMatch.accept(job);
+            matches.add(job);
         } else if (filter.allowsId(job) && job.hasUnknownError()) {
             unknownErrors.merge(job.state, 1L, Long::sum);
         }
@@ -182,6 +205,20 @@ public final class JobSearch {
         }
     }
 
+    private void searchOutcomes(final JobState state) {
+        final TrackedLookup lookup = new TrackedLookup(queue, gaps::add);
+        if (filter.id != null) {
+            lookup.find(JobPlace.OUTCOME.at(filter.id))
+                    .filter(job -> job.state == state)
+                    .ifPresent(this::offer);
+            return;
+        }
+        lookup.list(state, this::checkStop, job -> {
+            countMessage();
+            offer(job);
+        });
+    }
+
     private void searchEnded(final MessageId delivered) {
         final MessageId last = Objects.requireNonNullElse(filter.id, delivered);
         final StreamReader reader = new StreamReader(queue.client, queue.stream);
@@ -220,7 +257,7 @@ public final class JobSearch {
         final MessageId delivered = queue.lastDeliveredId();
         for (final Job job : candidates) {
             if (notPending.contains(job.id) && isInItsState(job, delivered)) {
-                onMatch.accept(job);
+                matches.add(job);
             }
         }
         candidates.clear();

@@ -10,7 +10,9 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The jobs that were counted for an action. The action changes no others, even if more match by the time it is confirmed. */
@@ -33,27 +35,35 @@ public final class JobSelection {
 
     private final JobAction action;
     private final BiConsumer<Batch, ActionResult> change;
+    private final Consumer<ActionResult> finish;
     private final Map<JobState, List<Batch>> batches = new EnumMap<>(JobState.class);
     private int size;
+    private boolean isBulk;
 
-    private JobSelection(final JobAction action, final BiConsumer<Batch, ActionResult> change) {
-        this.action = action;
-        this.change = change;
+    private JobSelection(final QuorumLogClient client) {
+        action = JobAction.REQUEUE;
+        change = (batch, result) -> JobChanges.requeue(client, batch, result);
+        finish = unused -> {};
+        isBulk = true;
     }
 
     public JobSelection(final QueueReader queue, final JobAction action) {
-        this(action, new JobChanges(queue, action)::apply);
+        this.action = action;
+        final JobChanges changes = new JobChanges(queue, action);
+        change = changes::apply;
+        finish = changes::finish;
     }
 
     /** For requeuing the dead letters of any group. */
     public static JobSelection ofDeadLetters(final QuorumLogClient client) {
-        return new JobSelection(JobAction.REQUEUE, (batch, result) -> JobChanges.requeue(client, batch, result));
+        return new JobSelection(client);
     }
 
     /** Returns the search that fills it. Running jobs and recurring rules are selected only by their ID. */
     public JobSearch search(final QueueReader queue, final JobFilter filter) {
+        isBulk = !filter.namesOneJob();
         return new JobSearch(queue, filter.within(action.states()), job -> {
-            if (filter.id != null || (job.rule == null && job.state != JobState.RUNNING)) {
+            if (!isBulk || (job.rule == null && job.state != JobState.RUNNING)) {
                 add(
                         job.state,
                         job.stream,
@@ -100,6 +110,7 @@ public final class JobSelection {
     /** Runs the action, and asks before each batch whether to continue. An error ends it, and is part of the result. */
     public ActionResult apply(final Predicate<ActionResult> mayContinue) {
         final ActionResult result = new ActionResult(action, size);
+        result.isBulk = isBulk;
         try {
             for (final Batch batch : oldestFirst()) {
                 if (!mayContinue.test(result)) {
@@ -110,6 +121,12 @@ public final class JobSelection {
             }
         } catch (StreamException | QuorumLogException e) {
             result.error = e.getMessage();
+        }
+        try {
+            finish.accept(result);
+        } catch (StreamException | QuorumLogException e) {
+            result.error = Objects.toString(result.error, e.getMessage())
+                    + "; the queue's stream may still have ended messages of the deleted jobs";
         }
         return result;
     }

@@ -14,6 +14,9 @@ public enum JobState {
     RUNNING,
     RETRYING,
     DEAD,
+    /** A worker has reported the success of a tracked job. */
+    DONE,
+    CANCELED,
     /** The group is past the job. The stream does not record whether it succeeded, or was dropped or skipped. */
     ENDED;
 
@@ -21,11 +24,17 @@ public enum JobState {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** Whether only a tracked job can have this state. */
+    public boolean isOutcome() {
+        return this == DONE || this == CANCELED;
+    }
+
     /** Also accepts the names that {@code queue list} uses. */
     public static Optional<JobState> parse(final String text) {
         final String name = text.toLowerCase(Locale.ROOT);
         return switch (name) {
             case "delayed" -> Optional.of(SCHEDULED);
+            case "cancelled" -> Optional.of(CANCELED);
             case "in-flight" -> Optional.of(RUNNING);
             default ->
                 Arrays.stream(values())
@@ -49,7 +58,7 @@ public enum JobState {
             case RUNNING -> List.of(PendingJob.IN_FLIGHT);
             case RETRYING -> List.of(PendingJob.RETRYING, "delayed");
             case DEAD -> List.of(PendingJob.EXHAUSTED);
-            case SCHEDULED, ENDED -> List.of();
+            case SCHEDULED, DONE, CANCELED, ENDED -> List.of();
         };
     }
 }

@@ -6,13 +6,16 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Pipelines;
+import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamSettings;
+import io.quorumlog.client.streams.TrackedJobs;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,6 +39,9 @@ public final class QueueReader {
     final GroupReader groups;
     final GroupReader.Policy policy;
 
+    /** Null unless this group's jobs can be tracked. */
+    final @Nullable TrackedJobs tracked;
+
     private final Map<ByteBuffer, Boolean> formerNames = new HashMap<>();
 
     public QueueReader(final QuorumLogClient client, final byte[] stream, final byte[] group) {
@@ -44,10 +50,45 @@ public final class QueueReader {
         this.group = group;
         groups = new GroupReader(client, stream);
         policy = groups.policy(group);
+        tracked = TrackedJobs.of(client, stream, group);
+    }
+
+    public boolean isTracked() {
+        return tracked != null;
+    }
+
+    /** Whether its jobs can have this state. */
+    public boolean has(final JobState state) {
+        return isTracked() || !state.isOutcome();
+    }
+
+    /** Null if the stream can't hold this queue's tracked jobs. */
+    @Nullable
+    JobPlace placeOf(final byte[] holder) {
+        if (tracked == null) {
+            return null;
+        }
+        if (Arrays.equals(holder, stream)) {
+            return JobPlace.QUEUE;
+        }
+        if (Arrays.equals(holder, tracked.settings.schedule())) {
+            return JobPlace.SCHEDULED;
+        }
+        if (Arrays.equals(holder, tracked.settings.outcomes())) {
+            return JobPlace.OUTCOME;
+        }
+        return Arrays.equals(holder, policy.deadLetters()) ? JobPlace.DEAD : null;
     }
 
     /** Tells whether a job that was not found may have ended. */
     public String retention() {
+        return tracked == null
+                ? plainRetention()
+                : "done and canceled jobs are kept for up to " + Rate.spanText(tracked.settings.keepMs())
+                        + ", and other " + plainRetention();
+    }
+
+    private String plainRetention() {
         final StreamSettings settings = StreamSettings.of(client, stream);
         if (!settings.trimsAcknowledged()) {
             return "ended jobs are kept until " + (settings.maxAgeMs() > 0 ? "MAXAGE" : "a trim or a worker")

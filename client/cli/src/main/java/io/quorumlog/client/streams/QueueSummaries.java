@@ -29,6 +29,9 @@ public final class QueueSummaries {
         public GroupCounts counts = GroupCounts.NONE;
         public long delayed;
 
+        /** Null unless the group's jobs can be tracked. */
+        public byte @Nullable [] outcomes;
+
         /** Null if the user may not read them. */
         public DeadLetterCounts.@Nullable Count deadLetters = DeadLetterCounts.Count.NONE;
 
@@ -44,6 +47,8 @@ public final class QueueSummaries {
     /** The scheduled messages, by their target. */
     private final Map<byte[], Long> delayed = new TreeMap<>(Arrays::compareUnsigned);
 
+    private final Map<byte[], StreamSettings.Jobs> tracked = new TreeMap<>(Arrays::compareUnsigned);
+
     private QueueSummaries(final QuorumLogClient client) {
         this.client = client;
     }
@@ -51,15 +56,19 @@ public final class QueueSummaries {
     /** Visits the groups of the streams that match a pattern. */
     public static void forEach(final QuorumLogClient client, final byte[] pattern, final Consumer<Summary> visitor) {
         final QueueSummaries reader = new QueueSummaries(client);
-        StreamNames.forEachPage(client, new byte[] {'*'}, reader::countDelayed);
+        StreamNames.forEachPage(client, new byte[] {'*'}, reader::readSettings);
         StreamNames.forEachPage(client, pattern, streams -> reader.read(streams).forEach(visitor));
     }
 
-    private void countDelayed(final List<byte[]> streams) {
+    private void readSettings(final List<byte[]> streams) {
         final List<Reply> settings = Pipelines.ask(client, streams, stream -> words("XINFO", "CONFIG", stream));
         final List<Reply> lengths = Pipelines.ask(client, streams, stream -> words("XLEN", stream));
         for (int i = 0; i < streams.size(); i++) {
-            final byte[] target = StreamSettings.of(settings.get(i)).scheduleTarget();
+            final StreamSettings ofStream = StreamSettings.of(settings.get(i));
+            if (ofStream.jobs() != null) {
+                tracked.put(streams.get(i), ofStream.jobs());
+            }
+            final byte[] target = ofStream.scheduleTarget();
             if (target != null) {
                 delayed.merge(target, StreamReplies.number(lengths.get(i)), Long::sum);
             }
@@ -78,6 +87,10 @@ public final class QueueSummaries {
             final Reply reply = counts.get(i);
             summary.counts = GroupCounts.isRefused(reply) ? GroupCounts.of(summary.group) : GroupCounts.of(reply);
             summary.delayed = delayed.getOrDefault(summary.stream, 0L);
+            final StreamSettings.Jobs jobs = tracked.get(summary.stream);
+            if (jobs != null && Arrays.equals(jobs.group(), summary.group.name())) {
+                summary.outcomes = jobs.outcomes();
+            }
             final byte[] target = GroupReader.Policy.of(policies.get(i)).deadLetters();
             if (target != null) {
                 byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(summary);

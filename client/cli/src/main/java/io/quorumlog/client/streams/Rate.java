@@ -36,11 +36,15 @@ public record Rate(long messages, long spanMs, long limitedUntilMs) {
 
     /** In the form of {@code queue create --rate}. */
     public String text() {
-        return messages + "/"
-                + UNITS.stream()
-                        .filter(unit -> spanMs % unit.getValue() == 0)
-                        .map(unit -> spanMs / unit.getValue() + unit.getKey())
-                        .findFirst()
-                        .orElse(spanMs + "ms");
+        return messages + "/" + spanText(spanMs);
+    }
+
+    /** A duration as the CLI's options take it. */
+    public static String spanText(final long spanMs) {
+        return UNITS.stream()
+                .filter(unit -> spanMs % unit.getValue() == 0)
+                .map(unit -> spanMs / unit.getValue() + unit.getKey())
+                .findFirst()
+                .orElse(spanMs + "ms");
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,7 @@ public final class Requeue {
 
     /** The ID of a dead letter, and the stream and the ID under which its message has returned. {@code expiresInMs} is 0 unless MAXAGE will remove it early. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Returned(MessageId letter, byte[] stream, MessageId id, long expiresInMs) {}
+    public record Returned(MessageId letter, byte[] stream, MessageId id, long expiresInMs, boolean becamePlain) {}
 
     public static final int BATCH_LETTERS = 100;
 
@@ -46,6 +47,9 @@ public final class Requeue {
     private final Options options;
     private final List<Message> batch = new ArrayList<>();
     private long left;
+
+    /** A bulk requeue takes only each key's latest tracked job. */
+    private boolean isBulk;
 
     public Requeue(final QuorumLogClient client, final byte[] deadLetters, final Options options) {
         this.client = client;
@@ -68,6 +72,7 @@ public final class Requeue {
      * @param firstRefusal gets the reason for the first one that it leaves
      */
     public long all(final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
+        isBulk = true;
         final String end = options.target() == null ? "+" : endOfOneOrigin().toString();
         new StreamReader(client, deadLetters)
                 .forward("-", end, Long.MAX_VALUE, letter -> add(letter, requeued, firstRefusal));
@@ -77,7 +82,11 @@ public final class Requeue {
 
     /** Like {@link #all}, for those of these dead letters that still exist. */
     public long some(
-            final List<MessageId> ids, final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
+            final List<MessageId> ids,
+            final boolean isPartOfBulk,
+            final Consumer<Returned> requeued,
+            final Consumer<String> firstRefusal) {
+        isBulk = isPartOfBulk;
         new StreamReader(client, deadLetters)
                 .lookUp(ids, found -> found.ifPresent(letter -> add(letter, requeued, firstRefusal)));
         sendBatch(requeued, firstRefusal);
@@ -132,22 +141,28 @@ public final class Requeue {
     private void sendBatch(final Consumer<Returned> requeued, final Consumer<String> firstRefusal) {
         final RequeuePlanner planner = new RequeuePlanner(client, deadLetters, options);
         final List<RequeuePlanner.Move> moves = new ArrayList<>();
-        batch.forEach(letter -> leaveIfRefused(letter.id(), firstRefusal, () -> moves.add(planner.plan(letter))));
+        batch.forEach(
+                letter -> leaveIfRefused(letter.id(), firstRefusal, () -> moves.add(planner.plan(letter, isBulk))));
         batch.clear();
         if (moves.isEmpty()) {
             return;
         }
         final Reply outcome = transaction(moves);
-        for (int i = 0; i < moves.size(); i++) {
-            final MessageId id = moves.get(i).letter();
-            if (outcome instanceof Reply.Array results) {
-                requeued.accept(returned(moves.get(i), results.values().get(1 + i)));
-            } else {
-                leaveIfRefused(
-                        id,
-                        firstRefusal,
-                        () -> Optional.ofNullable(alone(id, true)).ifPresent(requeued));
+        if (outcome instanceof Reply.Array) {
+            final Iterator<Reply> replies = repliesToMoves(outcome);
+            for (final RequeuePlanner.Move move : moves) {
+                if (move.tracked() == null) {
+                    requeued.accept(returned(move, replies.next()));
+                } else {
+                    leaveIfRefused(move.letter(), firstRefusal, () -> requeued.accept(retried(move, replies)));
+                }
             }
+            return;
+        }
+        for (final RequeuePlanner.Move move : moves) {
+            final MessageId id = move.letter();
+            leaveIfRefused(
+                    id, firstRefusal, () -> Optional.ofNullable(alone(id, true)).ifPresent(requeued));
         }
     }
 
@@ -175,11 +190,14 @@ public final class Requeue {
         if (!isWanted(letter)) {
             throw new StreamException("message " + id + " is not a dead letter of that group");
         }
-        final RequeuePlanner.Move move = new RequeuePlanner(client, deadLetters, options).plan(letter);
+        final RequeuePlanner.Move move = new RequeuePlanner(client, deadLetters, options).plan(letter, isBulk);
         final Reply outcome = transaction(List.of(move));
         final String error = outcome instanceof Reply.Failure failure ? failure.text() : "";
         if (mayRepeat && error.contains("CONFLICT")) {
             return alone(id, false);
+        }
+        if (move.tracked() != null) {
+            return retried(move, repliesToMoves(outcome));
         }
         final boolean isTooLarge = move.original() == null
                 && letter.bytes() > BATCH_BYTES
@@ -190,17 +208,26 @@ public final class Requeue {
                 : returned(move, StreamReplies.array(outcome, 2).get(1));
     }
 
-    /** It changes nothing unless all dead letters and originals exist, and all jobs return. */
+    /** It changes nothing unless all dead letters and originals exist, and all plain jobs return. */
     private Reply transaction(final List<RequeuePlanner.Move> moves) {
         final List<byte[][]> commands = new ArrayList<>();
         commands.add(forLetters("XREQUIRE", moves));
-        moves.forEach(move -> commands.add(move.command()));
+        for (final RequeuePlanner.Move move : moves) {
+            commands.add(move.command());
+            if (move.tracked() != null) {
+                commands.add(words("XJOBGET", move.stream(), move.tracked().id()));
+            }
+        }
         for (final RequeuePlanner.Move move : moves) {
             if (move.original() != null) {
                 commands.add(words("XREQUIRE", move.stream(), move.original()));
             }
         }
-        commands.add(forLetters("XDEL", moves));
+        final List<RequeuePlanner.Move> plain =
+                moves.stream().filter(move -> move.tracked() == null).toList();
+        if (!plain.isEmpty()) {
+            commands.add(forLetters("XDEL", plain));
+        }
         final Reply outcome = client.transaction(commands);
         if (outcome instanceof Reply.Failure failure && failure.code().equals("UNCERTAIN")) {
             throw new StreamException(
@@ -245,6 +272,20 @@ public final class Requeue {
                 move.letter(),
                 move.stream(),
                 original == null ? StreamReplies.id(reply) : original,
-                move.expiresInMs());
+                move.expiresInMs(),
+                move.becomesPlain());
+    }
+
+    private static Iterator<Reply> repliesToMoves(final Reply outcome) {
+        return StreamReplies.array(outcome, 2).listIterator(1);
+    }
+
+    /** Takes the two replies for a tracked job, also if it was refused. */
+    private static Returned retried(final RequeuePlanner.Move move, final Iterator<Reply> replies) {
+        final Reply verdict = replies.next();
+        final Reply lookup = replies.next();
+        JobVerdict.of(verdict).require("dead letter " + move.letter());
+        return new Returned(
+                move.letter(), move.stream(), TrackedJobs.onlyRecord(lookup).messageId(), 0, false);
     }
 }

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how a dead letter returns: as its original, or as a copy. An instance serves one batch, and reads each setting once. */
+/** Decides how a dead letter returns: as a tracked job, as its original, or as a copy. An instance serves one batch, and reads each setting once. */
 final class RequeuePlanner {
     /** An original must have its stream's MAXAGE divided by this left, because nothing remains of a job that expires unfinished. */
     private static final int LEAST_AGE_SHARE = 10;
@@ -28,6 +28,7 @@ final class RequeuePlanner {
      *
      * @param original null if the command adds a copy
      * @param expiresInMs when MAXAGE removes the original; 0 if it does not
+     * @param tracked null unless the command is XJOBRETRY, which also deletes the dead letter
      */
     @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
     record Move(
@@ -35,7 +36,22 @@ final class RequeuePlanner {
             byte[] stream,
             byte[][] command,
             @Nullable MessageId original,
-            long expiresInMs) {}
+            long expiresInMs,
+            @Nullable JobName tracked,
+            boolean becomesPlain) {
+        Move(
+                final MessageId letter,
+                final byte[] stream,
+                final byte[][] command,
+                final @Nullable MessageId original,
+                final long expiresInMs) {
+            this(letter, stream, command, original, expiresInMs, null, false);
+        }
+
+        Move losingIdentity() {
+            return new Move(letter, stream, command, original, expiresInMs, null, true);
+        }
+    }
 
     private final QuorumLogClient client;
     private final byte[] deadLetters;
@@ -59,11 +75,57 @@ final class RequeuePlanner {
     }
 
     /** Throws a {@link StreamException} if the message must stay. */
-    Move plan(final Message message) {
+    Move plan(final Message message, final boolean isBulk) {
         final DeadLetter letter = DeadLetter.of(message);
         if (letter == null) {
             throw new StreamException("message " + message.id() + " is not a dead letter");
         }
+        final JobName name = JobName.of(letter.fields());
+        final TrackedJobs tracked = name == null ? null : trackerOf(letter);
+        if (name == null || tracked == null) {
+            return planPlain(message, letter);
+        }
+        final List<JobRecord> records = tracked.getAll(List.of(name.id(), JobName.latestOf(name.key())));
+        final JobRecord job = records.get(0);
+        final JobRecord latest = records.get(1);
+        if (!job.isAt(JobPlace.DEAD, message.id())) {
+            return planPlain(message, letter);
+        }
+        if (isBulk && !job.serial().equals(latest.serial())) {
+            throw new StreamException("dead letter " + message.id() + " is not the latest job with the key "
+                    + quoted(name.key()) + "; requeue it by its ID, or delete it");
+        }
+        if (!canStayTracked(letter)) {
+            return planPlain(message, letter).losingIdentity();
+        }
+        final byte[][] retry = words("XJOBRETRY", letter.stream(), JobPlace.DEAD.at(message.id()));
+        return new Move(message.id(), letter.stream(), retry, null, 0, name, false);
+    }
+
+    /** Null unless the letter's group tracks jobs, and has its dead letters in this stream. */
+    private @Nullable TrackedJobs trackerOf(final DeadLetter letter) {
+        final StreamSettings.Jobs jobs =
+                StreamSettings.of(askOnce("XINFO", "CONFIG", letter.stream())).jobs();
+        if (jobs == null || !Arrays.equals(jobs.group(), letter.group())) {
+            return null;
+        }
+        final boolean hasGroup =
+                originGroups(letter).stream().anyMatch(group -> Arrays.equals(group.name(), letter.group()));
+        return hasGroup && Arrays.equals(policy(letter.stream(), letter).deadLetters(), deadLetters)
+                ? new TrackedJobs(client, letter.stream(), jobs)
+                : null;
+    }
+
+    private boolean canStayTracked(final DeadLetter letter) {
+        final boolean returnsToOrigin = options.target() == null || Arrays.equals(options.target(), letter.stream());
+        return returnsToOrigin && originGroups(letter).size() == 1;
+    }
+
+    private List<GroupReader.Group> originGroups(final DeadLetter letter) {
+        return GroupReader.groupsOf(askOnce("XINFO", "GROUPS", letter.stream()));
+    }
+
+    private Move planPlain(final Message message, final DeadLetter letter) {
         final byte[] stream = Objects.requireNonNullElse(options.target(), letter.stream());
         final Reply info = askOnce("XINFO", "GROUPS", stream);
         final List<GroupReader.Group> groups = StreamReplies.isNoStream(info) ? null : GroupReader.groupsOf(info);

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -130,6 +131,10 @@ public final class ScheduledJobs {
         if (message == null) {
             throw gone(id);
         }
+        final TrackedJobs tracked = trackerOf(message);
+        if (tracked != null) {
+            return tracked.runNow(id, Objects.requireNonNull(JobName.of(message.fields())));
+        }
         final List<Object> add = new ArrayList<>(message.fields());
         final List<byte[][]> commands = new ArrayList<>();
         commands.add(words("XREQUIRE", stream, id));
@@ -147,7 +152,31 @@ public final class ScheduledJobs {
         return StreamReplies.id(array(outcome, commands.size()).get(commands.size() - 1));
     }
 
-    private static StreamException gone(final MessageId id) {
+    /** Returns false if the job is no longer scheduled. */
+    public boolean cancel(final MessageId id) {
+        final Message message = settings.keyField() == null ? null : new StreamReader(client, stream).message(id);
+        final TrackedJobs tracked = message == null ? null : trackerOf(message);
+        return tracked == null
+                ? StreamReplies.number(new StreamActions(client).change("XDEL", stream, id)) > 0
+                : tracked.cancel(JobPlace.SCHEDULED.at(id)).isChanged();
+    }
+
+    /** Null if the message is a plain job. */
+    public @Nullable TrackedJobs trackerOf(final Message message) {
+        final byte[] target = settings.scheduleTarget();
+        if (target == null || JobName.of(message.fields()) == null) {
+            return null;
+        }
+        // To a user who may not read the queue, the job would look plain.
+        StreamReplies.checked(client.command(words("XLEN", target)));
+        final TrackedJobs tracked = TrackedJobs.of(client, target);
+        if (tracked == null || !Arrays.equals(tracked.settings.schedule(), stream)) {
+            return null;
+        }
+        return tracked.get(JobPlace.SCHEDULED.at(message.id())).isTracked() ? tracked : null;
+    }
+
+    static StreamException gone(final MessageId id) {
         return new StreamException(id + " is no longer scheduled: it has moved, or was canceled");
     }
 

@@ -13,6 +13,9 @@ public final class StreamReplies {
     /** The error's text, with the cause if the node does not know the command or the option ALL. */
     public static String explain(Reply.Failure failure) {
         String text = failure.text();
+        if (text.matches("(?is)ERR unknown command .xjob.*")) {
+            return "the node's version has no tracked jobs: upgrade all members to 0.9 or later (" + text + ")";
+        }
         boolean isOld = text.startsWith("ERR unknown command")
                 || text.startsWith("ERR unknown option 'ALL'")
                 || text.startsWith("ERR unknown option 'FRESH'")

@@ -15,7 +15,19 @@ public record StreamSettings(
         long keptMessages,
         byte @Nullable [] scheduleField,
         byte @Nullable [] scheduleTarget,
-        byte @Nullable [] keyField) {
+        byte @Nullable [] keyField,
+        @Nullable Jobs jobs) {
+    /** The setting JOBS, and how long outcomes are kept. */
+    public record Jobs(byte[] group, byte[] schedule, byte[] outcomes, long keepMs) {
+        private static Jobs of(final List<Reply> map) {
+            return new Jobs(
+                    StreamReplies.bytes(StreamReplies.value(map, "jobs-group")),
+                    StreamReplies.bytes(StreamReplies.value(map, "jobs-schedule")),
+                    StreamReplies.bytes(StreamReplies.value(map, "jobs-outcomes")),
+                    StreamReplies.number(StreamReplies.value(map, "jobs-maxage")));
+        }
+    }
+
     /** A stream that does not exist, or that the user may not read, has none. */
     public static StreamSettings of(final QuorumLogClient client, final byte[] stream) {
         return of(client.command(StreamReplies.words("XINFO", "CONFIG", stream)));
@@ -30,6 +42,7 @@ public record StreamSettings(
                 optional(map, "trimacked") instanceof Reply.Number kept ? kept.value() : 0,
                 optional(map, "schedule-field") instanceof Reply.Bulk field ? field.bytes() : null,
                 optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null,
-                optional(map, "replaceby") instanceof Reply.Bulk key ? key.bytes() : null);
+                optional(map, "replaceby") instanceof Reply.Bulk key ? key.bytes() : null,
+                optional(map, "jobs-group") == null ? null : Jobs.of(map));
     }
 }

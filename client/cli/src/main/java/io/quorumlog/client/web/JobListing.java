@@ -8,6 +8,7 @@ import io.quorumlog.client.queue.JobFilter;
 import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.Message;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ final class JobListing {
     private final JobFilter filter;
     private final String text;
     private final boolean hasState;
+    private final boolean triesLookup;
     private final long offset;
     private final long end;
     private final Map<JobState, Long> counts = new EnumMap<>(JobState.class);
@@ -44,6 +46,7 @@ final class JobListing {
         filter = filter(request);
         text = request.text("text");
         hasState = request.has("state");
+        triesLookup = request.has("lookup");
         offset = request.number("skip", 0, Integer.MAX_VALUE, 0);
         end = offset + (hasState ? StreamPages.LENGTH : JOBS_PER_STATE);
     }
@@ -60,6 +63,12 @@ final class JobListing {
 
     JsonText.Fields run(final ProgressAnswer answer, final StreamSurvey survey) {
         final QueueReader queue = new QueueReader(client, stream, group);
+        if (triesLookup && queue.isTracked() && lookUp(queue, answer)) {
+            return json -> {
+                json.writeBooleanField("isLookup", true);
+                json.writeStringField("uncovered", String.join("; ", uncovered));
+            };
+        }
         if (!text.isEmpty()) {
             final JobSearch search = new JobSearch(queue, filter, job -> add(job, answer));
             answer.line(json -> writeProgress(json, search));
@@ -68,7 +77,7 @@ final class JobListing {
         } else {
             final List<byte[]> schedules = survey.advance().schedulesOf(stream);
             for (final JobState state : filter.states) {
-                if (hasState || state != JobState.ENDED) {
+                if (hasState || (state != JobState.ENDED && !state.isOutcome())) {
                     list(queue, state, schedules, answer);
                 }
             }
@@ -80,6 +89,24 @@ final class JobListing {
             json.writeStringField("retention", retention);
             StreamJson.compactText(json, text);
         };
+    }
+
+    /** Returns whether the text is the ID or the key of a tracked job. */
+    private boolean lookUp(final QueueReader queue, final ProgressAnswer answer) {
+        final byte[] typed = text.getBytes(StandardCharsets.UTF_8);
+        return (JobName.parse(typed) != null && find(queue, typed, answer))
+                || (JobName.isKey(typed) && find(queue, JobName.latestOf(typed), answer));
+    }
+
+    private boolean find(final QueueReader queue, final byte[] reference, final ProgressAnswer answer) {
+        final JobFilter one = new JobFilter(filter.states, new byte[0], null, reference);
+        final JobSearch search = new JobSearch(queue, one, job -> add(job, answer));
+        search.run(() -> true);
+        if (counts.isEmpty()) {
+            return false;
+        }
+        uncovered.addAll(search.uncovered());
+        return true;
     }
 
     /** The page polls this, so it reads only until it knows that a further page exists. */
@@ -135,6 +162,9 @@ final class JobListing {
         json.writeNumberField("runningMs", job.runningMs);
         json.writeBooleanField("isRunningTimeExact", job.isRunningTimeExact);
         json.writeBooleanField("hasTimedOut", job.hasTimedOut());
+        if (job.name != null) {
+            writeTracking(json, job, job.name);
+        }
         if (job.pending != null) {
             json.writeObjectFieldStart("pending");
             json.writeStringField("state", job.pending.state());
@@ -143,5 +173,19 @@ final class JobListing {
                     "deliveries", Long.toString(job.pending.pending().deliveries()));
             json.writeEndObject();
         }
+    }
+
+    private static void writeTracking(final JsonGenerator json, final Job job, final JobName name) throws IOException {
+        json.writeObjectFieldStart("tracked");
+        json.writeStringField("serial", Long.toString(name.serial()));
+        StreamJson.name(json, "key", name.key());
+        StreamJson.shortText(json, "progress", job.progress);
+        if (job.result != null) {
+            StreamJson.value(json, "result", job.result);
+        }
+        json.writeNumberField("endedMs", job.endedMs);
+        json.writeNumberField("droppedResultBytes", job.droppedResultBytes);
+        json.writeNumberField("droppedFieldBytes", job.droppedFieldBytes);
+        json.writeEndObject();
     }
 }

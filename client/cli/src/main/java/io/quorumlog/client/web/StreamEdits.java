@@ -6,6 +6,8 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.queue.PendingJobActions;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.JobPlace;
+import io.quorumlog.client.streams.JobVerdict;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.QueueActions;
 import io.quorumlog.client.streams.Requeue;
@@ -15,16 +17,20 @@ import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.client.streams.TrackedJobs;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Serves the page's changes to streams. The nodes check the user's role. */
 @NullMarked
 final class StreamEdits {
+    private static final String NOW_UNKNOWN = " Its tracked job could not be canceled, so its state is now unknown.";
+
     private StreamEdits() {}
 
     static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
@@ -52,7 +58,7 @@ final class StreamEdits {
                 final RequeueTally tally = new RequeueTally();
                 tally.add(returned);
                 yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + "."
-                        + deadline(tally);
+                        + warnings(tally);
             }
             case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
             case "/retry" -> {
@@ -69,7 +75,7 @@ final class StreamEdits {
             case "/run-scheduled" ->
                 "Added to the target as " + new ScheduledJobs(client, stream).runNow(request.id("id")) + ".";
             case "/cancel-scheduled" -> {
-                if (number(actions.change("XDEL", stream, request.id("id"))) == 0) {
+                if (!new ScheduledJobs(client, stream).cancel(request.id("id"))) {
                     throw new Refusal(409, "it is no longer scheduled: it has moved, or was canceled");
                 }
                 yield "The message is canceled.";
@@ -80,13 +86,9 @@ final class StreamEdits {
             }
             case "/delete-group" ->
                 deleted("group", actions.change("XGROUP", "DESTROY", stream, request.name("group")));
-            case "/delete-message" -> deleted("message", actions.change("XDEL", stream, request.id("id")));
+            case "/delete-message" -> deleteMessage(client, stream, request.id("id"));
             case "/delete-stream" -> deleted("stream", actions.change("DEL", stream));
-            case "/acknowledge" ->
-                ifPending(
-                        number(actions.change("XACK", stream, request.name("group"), request.id("id"))),
-                        "Acknowledged ",
-                        request);
+            case "/acknowledge" -> acknowledge(client, stream, request);
             case "/claim" ->
                 ifPending(
                         array(
@@ -106,6 +108,38 @@ final class StreamEdits {
                         request);
             default -> changeQueue(request, new QueueActions(client, stream, request.name("group")));
         };
+    }
+
+    private static String deleteMessage(final QuorumLogClient client, final byte[] stream, final MessageId id)
+            throws Refusal {
+        final TrackedJobs jobs = TrackedJobs.of(client, stream);
+        final String position = JobPlace.QUEUE.at(id);
+        final StreamActions actions = new StreamActions(client);
+        if (jobs == null || !jobs.get(position).isTracked()) {
+            return deleted("message", actions.change("XDEL", stream, id));
+        }
+        final JobVerdict verdict = jobs.cancel(position, "NOFIELDS", "ready", "running", "retrying");
+        // Canceling keeps a message that another group needs.
+        actions.change("XDEL", stream, id);
+        return "The message is deleted." + (verdict.isRefused() ? NOW_UNKNOWN : "");
+    }
+
+    /** A tracked job becomes canceled, because only a worker's report can make it done. */
+    private static String acknowledge(final QuorumLogClient client, final byte[] stream, final Request request)
+            throws Refusal {
+        final byte[] group = request.name("group");
+        final MessageId id = request.id("id");
+        final TrackedJobs jobs = TrackedJobs.of(client, stream, group);
+        final String position = JobPlace.QUEUE.at(id);
+        String warning = "";
+        if (jobs != null && jobs.get(position).isTracked()) {
+            if (jobs.cancel(position, "ready", "running", "retrying").isChanged()) {
+                return "Acknowledged " + id + ". Its tracked job is canceled.";
+            }
+            warning = NOW_UNKNOWN;
+        }
+        final long changed = number(new StreamActions(client).change("XACK", stream, group, id));
+        return ifPending(changed, "Acknowledged ", request) + warning;
     }
 
     private static String changeQueue(final Request request, final QueueActions queue) throws Refusal {
@@ -130,13 +164,13 @@ final class StreamEdits {
         final StringBuilder reason = new StringBuilder();
         final long left = requeue.all(tally::add, reason::append);
         if (left > 0) {
-            throw new Refusal(409, tally.count() + " requeued, but " + left + " left: " + reason + deadline(tally));
+            throw new Refusal(409, tally.count() + " requeued, but " + left + " left: " + reason + warnings(tally));
         }
-        return "Dead letters requeued: " + tally.count() + "." + deadline(tally);
+        return "Dead letters requeued: " + tally.count() + "." + warnings(tally);
     }
 
-    private static String deadline(final RequeueTally tally) {
-        return tally.deadline().map(text -> " " + text + ".").orElse("");
+    private static String warnings(final RequeueTally tally) {
+        return tally.warnings().stream().map(text -> " " + text + ".").collect(Collectors.joining());
     }
 
     private static String ifPending(long changed, String verb, Request request) throws Refusal {

@@ -9,6 +9,7 @@ import io.quorumlog.client.streams.GroupActivity;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.PendingJob;
+import io.quorumlog.client.streams.TrackedJobs;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -43,6 +44,35 @@ final class StreamJson {
     static void name(JsonGenerator json, String key, byte[] name) throws IOException {
         json.writeFieldName(key);
         head(json, name, name.length);
+    }
+
+    /** Cuts it like a message. */
+    static void value(final JsonGenerator json, final String key, final byte[] value) throws IOException {
+        json.writeFieldName(key);
+        head(json, value, BYTES_PER_MESSAGE);
+    }
+
+    static void tracking(final JsonGenerator json, final @Nullable TrackedJobs jobs) throws IOException {
+        if (jobs != null) {
+            json.writeObjectFieldStart("tracking");
+            name(json, "outcomes", jobs.settings.outcomes());
+            json.writeNumberField("keepMs", jobs.settings.keepMs());
+            json.writeEndObject();
+        }
+    }
+
+    /** Names the queue whose outcomes the stream holds, if there is one. */
+    static void outcomesOf(final JsonGenerator json, final byte[] stream, final StreamSurvey.Result all)
+            throws IOException {
+        for (final StreamSurvey.Row queue : all.streams()) {
+            if (queue.jobs != null && Arrays.equals(queue.jobs.outcomes(), stream)) {
+                json.writeObjectFieldStart("outcomesOf");
+                name(json, "stream", queue.name);
+                name(json, "name", queue.jobs.group());
+                json.writeEndObject();
+                return;
+            }
+        }
     }
 
     /** Leaves out a null value, and cuts a long one. */

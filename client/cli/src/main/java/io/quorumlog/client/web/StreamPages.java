@@ -14,6 +14,7 @@ import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.client.streams.TrackedJobs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ final class StreamPages {
                 json.writeNumberField("lag", row.lag());
                 json.writeNumberField("pending", row.pending());
                 json.writeNumberField("ageMs", row.ageMs());
+                StreamJson.outcomesOf(json, row.name, all);
                 if (!request.has(BRIEF)) {
                     json.writeStringField("lastId", lastId(row.name));
                 }
@@ -193,7 +195,10 @@ final class StreamPages {
             shown.forEach(history::record);
             json.writeNumberField("total", all.size());
             StreamSettingsJson.write(json, client.get(), stream);
-            final long delayed = survey.advance().delayedFor(stream);
+            final StreamSurvey.Result streams = survey.advance();
+            StreamJson.tracking(json, TrackedJobs.of(client.get(), stream));
+            StreamJson.outcomesOf(json, stream, streams);
+            final long delayed = streams.delayedFor(stream);
             StreamJson.objects(json, "groups", shown, state -> state.write(json, delayed));
         });
     }
@@ -226,6 +231,7 @@ final class StreamPages {
                         json.writeNumberField("idleMs", consumer.idleMs());
                     });
             StreamJson.outcomes(json, reader, name);
+            StreamJson.tracking(json, TrackedJobs.of(client.get(), stream, name));
             if (!request.has(BRIEF)) {
                 final List<PendingJob> pending = reader.pendingAfter(name, after, LENGTH + 1);
                 writeDeliveries(json, pending, new StreamReader(client.get(), stream), rights);

@@ -45,6 +45,7 @@ final class StreamSurvey {
         List<GroupState> groups = List.of();
         Waiting.Schedule schedule = Waiting.Schedule.NONE;
         byte @Nullable [] scheduleTarget;
+        StreamSettings.@Nullable Jobs jobs;
 
         Row(byte[] name) {
             this.name = name;
@@ -145,11 +146,16 @@ final class StreamSurvey {
                     (row, reply) -> row.schedule = Waiting.Schedule.of(reply));
             ask(
                     log,
-                    found.stream().filter(row -> row.schedule.messages() > 0).toList(),
+                    found.stream()
+                            .filter(row -> row.schedule.messages() > 0 || !row.groups.isEmpty())
+                            .toList(),
                     StreamNames.MAX_COUNT,
                     row -> words("XINFO", "CONFIG", row.name),
-                    (row, reply) ->
-                            row.scheduleTarget = StreamSettings.of(reply).scheduleTarget());
+                    (row, reply) -> {
+                        final StreamSettings settings = StreamSettings.of(reply);
+                        row.scheduleTarget = settings.scheduleTarget();
+                        row.jobs = settings.jobs();
+                    });
             examine(log, found.stream().flatMap(row -> row.groups.stream()).toList());
             found.forEach(row -> rows.put(row.name, row));
             cursor = page.next();

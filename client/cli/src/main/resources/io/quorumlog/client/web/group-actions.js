@@ -13,8 +13,10 @@ const END = '18446744073709551615-18446744073709551615';
 /** @param {string} typed */
 const positionOf = typed => typed.trim() === '$' ? END : idOf(typed.trim(), Date.now());
 
-/** They all need the right manage. @type {(source: Source, target: Target, isPaused: boolean) => Action[]} */
-export function groupActions(source, target, isPaused) {
+/** They all need the right manage. @type {(source: Source, target: Target, isPaused: boolean, isTracked: boolean) => Action[]} */
+export function groupActions(source, target, isPaused, isTracked) {
+    const ofPurge = isTracked ? ' Purged tracked jobs become unknown. To record them as canceled, delete them instead.' : '';
+    const ofReset = isTracked ? ' Skipped tracked jobs become unknown, and replayed jobs run even if their key is held.' : '';
     /** A time of day is resolved once, so that the reset goes where the preview said. @type {string | undefined} */
     let position;
     return [isPaused ? {
@@ -24,11 +26,11 @@ export function groupActions(source, target, isPaused) {
         consequence: 'Its workers get no further jobs, but can finish those that they have. Producers can still add jobs.',
     }, {
         verb: 'Purge', subject: 'this group', input: 'Type purge to confirm', check: typed => typed.trim() === 'purge' ? '' : 'Type the word purge.',
-        consequence: 'Its ready and retrying jobs are dropped. Running, scheduled and dead jobs, the settings and other groups are not affected.',
+        consequence: `Its ready and retrying jobs are dropped. Running, scheduled and dead jobs, the settings and other groups are not affected.${ofPurge}`,
         run: () => source.change('purge', target),
     }, {
         verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
-        consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending, but $ skips those that wait for their ORDERBY key.',
+        consequence: `It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending, but $ skips those that wait for their ORDERBY key.${ofReset}`,
         check: typed => positionOf(typed) ? '' : 'Enter a time or an ID.',
         preview: async typed => {
             position = positionOf(typed);

@@ -60,7 +60,7 @@ export class GroupView {
         this.#showActions(page);
         this.#jobs.onGroup(page);
         render('group-state', diagnosis(page));
-        render('group-policy', policyTable(page.policy),
+        render('group-policy', policyTable(page.policy, page.tracking),
             page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
             page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
                 ...page.keys.map(key => note(...keyInWords(key)))));
@@ -74,10 +74,11 @@ export class GroupView {
     }
 
     /** @param {GroupDetails} page */
-    #showActions({rights, pausedSinceMs}) {
+    #showActions({rights, pausedSinceMs, tracking}) {
+        const caution = tracking ? " Its tracked jobs can't be looked up or submitted without it." : '';
         const target = this.#target;
-        render('group-actions', ...rights.includes('manage') ? [...groupActions(this.#source, target, pausedSinceMs > 0).map(action => this.#button(action)), actionButton({
-            verb: 'Delete', subject: 'this group', label: 'Delete this group', consequence: 'Its position, its policy and its list of pending messages are lost. The messages stay in the stream.',
+        render('group-actions', ...rights.includes('manage') ? [...groupActions(this.#source, target, pausedSinceMs > 0, !!tracking).map(action => this.#button(action)), actionButton({
+            verb: 'Delete', subject: 'this group', label: 'Delete this group', consequence: `Its position, its policy and its list of pending messages are lost. The messages stay in the stream.${caution}`,
             run: () => this.#source.change('delete-group', target),
         }, isDone => isDone ? go({stream: target.stream}) : this.#poll.now())] : []);
     }
@@ -107,8 +108,8 @@ function failureList({failures, policy}, target) {
 /** @param {number} ms */
 const exactly = ms => ms % 60_000 || ms > 3_600_000 ? `${ms / 1000} s` : `${ms / 60_000} min`;
 
-/** @param {Group['policy']} policy */
-function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy, rate}) {
+/** @param {Group['policy']} policy @param {Tracking} [tracking] */
+function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy, rate}, tracking) {
     /** @type {[string, Node | string][]} */
     const rows = [
         ['Timeout', redeliverMs ? exactly(redeliverMs) : 'None, so a job stays with its worker until it is claimed'],
@@ -119,5 +120,8 @@ function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPen
         ['Rate limit', rate ?? 'None'],
         ['Order by', orderBy ? named(orderBy) : 'None'],
     ];
+    if (tracking) {
+        rows.push(['Outcomes', make('span', {}, streamLink(tracking.outcomes), `, kept for up to ${duration(tracking.keepMs)}`)]);
+    }
     return make('dl', {class: 'policy'}, ...rows.flatMap(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]));
 }

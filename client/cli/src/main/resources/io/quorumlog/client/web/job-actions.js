@@ -11,9 +11,26 @@ const REQUEUE = {action: 'requeue', verb: 'Requeue', consequence: 'A job that yo
 const DELETE = {action: 'delete', verb: 'Delete', consequence: "A job that you delete does not run again, and you can't undo that. Other groups keep theirs."};
 const DEAD_LETTER = {action: 'dead-letter', verb: 'Dead-letter', consequence: 'A dead job gets no further attempt until you requeue it.'};
 const STOPS_HANDLER = ' This stops the handler: a job library cancels it at its next renewal. A handler that ignores that, or another kind of worker, may still finish it.';
+const DELETE_UNFINISHED = {...DELETE, consequence: `${DELETE.consequence} A tracked job becomes canceled, and keeps only its key and type.`};
+const DELETE_ENDED = {...DELETE, consequence: "A job that you delete loses its fields and result, and its state becomes unknown. You can't undo that."};
 
 /** @param {Group} group */
 const targetOf = ({stream, name}) => ({stream: atob(stream.payload), group: atob(name.payload)});
+
+/** They need the right manage on the queue. @param {Job} job */
+function trackedChanges({state}) {
+    switch (state) {
+    case 'retrying':
+        return [RETRY, DELETE_UNFINISHED];
+    case 'dead':
+        return [REQUEUE, DELETE_ENDED];
+    case 'done':
+    case 'canceled':
+        return [DELETE_ENDED];
+    default:
+        return [DELETE_UNFINISHED];
+    }
+}
 
 /** The changes that the job's state and the user's rights allow. @param {GroupDetails} group @param {Job} job */
 function changes({rights, policy}, job) {
@@ -29,8 +46,13 @@ function changes({rights, policy}, job) {
         running: [mayDeadLetter && DEAD_LETTER],
         retrying: [mayRetry && RETRY, mayDeadLetter && DEAD_LETTER, mayTrim && mayConsume && DELETE],
         dead: [mayRequeue && REQUEUE, mayTrim && DELETE],
+        done: [],
+        canceled: [],
         ended: [],
     };
+    if (job.tracked && job.state !== 'running') {
+        return [...rights.includes('manage') ? trackedChanges(job) : [], ...job.state === 'retrying' && mayDeadLetter ? [DEAD_LETTER] : []];
+    }
     return byState[job.state].filter(change => !!change);
 }
 
@@ -45,7 +67,8 @@ export function jobActions(source, group, job) {
         verb: action === 'retry' ? 'Retry now' : verb, subject: id, consequence: consequence + caution, isHarmless: action === 'retry',
         run: () => source.change('change-job', {...seen, action}),
     }));
-    if (state === 'scheduled' && job.rights.includes('trim') && group.rights.includes('add')) {
+    const mayRun = job.tracked ? group.rights.includes('manage') : job.rights.includes('trim') && group.rights.includes('add');
+    if (state === 'scheduled' && mayRun) {
         actions.unshift({
             verb: 'Run now', subject: id, run: () => source.change('run-scheduled', {stream: holder, id}),
             consequence: job.rule ? 'The queue gets a run now, even if an earlier one is unfinished. The series keeps its next time.' : 'The queue gets it now, and not again later.',
@@ -63,10 +86,11 @@ export function bulkActions(source, group, job, text) {
 }
 
 /** The plain commands of a consumer group. @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
-export function pendingActions(source, group, {id, pending}) {
+export function pendingActions(source, group, {id, pending, tracked}) {
     const target = {...targetOf(group), id};
+    const effect = tracked ? 'It counts as canceled, not as done' : 'It counts as processed';
     return !pending || !group.rights.includes('consume') ? [] : [{
-        verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, even if a worker has it, and this group does not get it again.',
+        verb: 'Acknowledge', subject: id, consequence: `${effect}, even if a worker has it, and this group does not get it again.`,
         run: () => source.change('acknowledge', target),
     }, {
         verb: 'Claim', subject: id, input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),

@@ -13,7 +13,11 @@ import {go, here} from './views.js';
 
 /** A list that takes more messages to fill is not read again until the user asks. */
 const LIVE_LIMIT = 10_000;
-const TITLES = [...STATES, 'Ended'];
+/** Finding these jobs can take a long scan, so their lists are not live. */
+const PAST_STATES = ['done', 'canceled', 'ended'];
+
+/** @param {GroupDetails} group */
+const titles = ({tracking}) => [...STATES, ...tracking ? ['Done', 'Canceled'] : [], 'Ended'];
 
 /** @returns {Listing} */
 const emptyListing = () => ({jobs: [], counts: {}, examined: 0, uncovered: '', retention: ''});
@@ -52,6 +56,7 @@ export class JobList {
     /** @param {GroupDetails | null} group */
     onGroup(group) {
         this.#group = group;
+        this.#query.placeholder = group?.tracking ? 'Key, job ID or text' : 'Search payloads, errors and IDs';
         this.#show();
     }
 
@@ -67,10 +72,11 @@ export class JobList {
         if (!this.#isLive || signal.aborted) {
             return;
         }
-        const {stream, group, state, skip, text = ''} = here();
+        const {stream, group, state, skip, scan, text = ''} = here();
+        const lookup = text && !scan ? '1' : undefined;
         const listing = emptyListing();
         const isSlow = () => listing.examined > LIVE_LIMIT;
-        for await (const {job, ...news} of this.#source.jobs({stream, group, state, skip, text: textOf(text)}, signal)) {
+        for await (const {job, ...news} of this.#source.jobs({stream, group, state, skip, lookup, text: textOf(text)}, signal)) {
             Object.assign(listing, news);
             if (job) {
                 listing.jobs.push(job);
@@ -81,7 +87,7 @@ export class JobList {
         }
         if (!signal.aborted) {
             this.#listing = listing;
-            this.#isLive = !text && (!!listing.problem || (state !== 'ended' && !isSlow()));
+            this.#isLive = text ? !!listing.isLookup : !!listing.problem || (!PAST_STATES.includes(state ?? '') && !isSlow());
         }
     }
 
@@ -104,11 +110,11 @@ export class JobList {
         const group = this.#group;
         render('job-states', group && stateTabs(group));
         render('job-status', ...this.#status());
-        render('job-list', ...group ? TITLES.map(title => this.#section(title, group)) : []);
+        render('job-list', ...group ? titles(group).map(title => this.#section(title, group)) : []);
     }
 
     #status() {
-        const {counts, examined, uncovered, retention, compactText, isDone, problem} = this.#listing;
+        const {counts, examined, uncovered, retention, compactText, isDone, isLookup, problem} = this.#listing;
         const {stream, group, state, text} = here();
         const found = Object.values(counts).reduce((sum, count) => sum + count, 0);
         if (!isDone && !problem) {
@@ -120,13 +126,14 @@ export class JobList {
         const isEmpty = isDone && !found;
         return [
             make('p', {class: 'foot'},
-                text ? `Found ${amount} with “${textOf(text)}”.` : isEmpty ? `There are ${amount}.` : '',
+                text ? `Found ${amount} with ${isLookup ? 'the key or ID ' : ''}“${textOf(text)}”.` : isEmpty ? `There are ${amount}.` : '',
+                isLookup ? link({stream, group, state, text, scan: '1'}, 'Search for it as text') : '',
                 this.#isLive ? '' : quietButton('Refresh', () => this.#reload()),
                 text || state ? link({stream, group}, 'Show all jobs') : ''),
             !!problem && make('p', {class: 'diagnosis'}, `The search is incomplete: ${problem}.`),
             !!uncovered && make('p', {class: 'diagnosis'}, `Not searched: ${uncovered}.`),
             isEmpty && !!text && searchAdvice(compactText),
-            isDone && (isEmpty || state === 'ended') && note(`In this queue, ${retention}.`),
+            isDone && (isEmpty || PAST_STATES.includes(state ?? '')) && note(`In this queue, ${retention}.`),
         ];
     }
 
@@ -157,7 +164,7 @@ const quietButton = (label, action) => fill(button(label, action, 'quiet'), {'da
 function stateTabs(details) {
     const {stream, group, state: chosen, text} = here();
     const counts = jobCounts(details);
-    return make('ul', {class: 'counts'}, ...TITLES.map((title, i) => {
+    return make('ul', {class: 'counts'}, ...titles(details).map((title, i) => {
         const state = title.toLowerCase();
         const tab = link({stream, group, state}, make('b', {}, counts[i] ?? ''));
         return make('li', {}, fill(tab, {'aria-current': state === chosen && !text}, [` ${title}`]));

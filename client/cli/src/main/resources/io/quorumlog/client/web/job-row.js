@@ -3,12 +3,14 @@
 import {make} from './dom.js';
 import {duration, moment} from './format.js';
 import {attemptOf, counted, isSilent, named} from './lists.js';
-import {fieldList, preview} from './message-row.js';
+import {fieldList, formatted, preview} from './message-row.js';
 import {shown} from './payload.js';
 
 const LONG_RUN_MS = 300_000;
 /** The libraries' fields, which the row shows in other ways or only when it is open. */
 const OWN_FIELDS = ['job-type', 'job-at', 'job-unset', 'traceparent', 'tracestate'].map(name => btoa(name));
+/** A tracked job's fields start with its serial and its key. */
+const NAME_WORDS = 4;
 
 /** @typedef {(Node | string)[]} Words */
 
@@ -17,18 +19,42 @@ const warning = (...words) => make('strong', {class: 'diagnosis'}, ...words);
 
 /** The rare buttons appear when the row is open. @type {(job: Job, group: GroupDetails, buttons: Node[], rareButtons: Node[]) => HTMLElement} */
 export function jobRow(job, group, buttons, rareButtons) {
-    const payload = job.fields.filter((_, i) => !OWN_FIELDS.includes(job.fields[i - i % 2].payload));
+    const fields = job.fields.slice(job.tracked ? NAME_WORDS : 0);
+    const payload = fields.filter((_, i) => !OWN_FIELDS.includes(fields[i - i % 2].payload));
     const summary = make('summary', {},
-        make('span', {class: 'message-id'}, job.id),
+        make('span', {class: 'message-id'}, job.tracked ? named(job.tracked.key) : job.id),
         job.type ? make('strong', {class: 'job-type'}, named(job.type)) : '',
         make('span', {class: 'payload'}, ...job.fields.length ? preview(payload) : ['(deleted)']));
     const added = job.addedMs ? ` Added at ${moment(job.addedMs)}.` : '';
     return make('li', {class: 'job', 'data-key': `${job.stream.payload} ${job.id}`},
         make('div', {},
-            make('details', {}, summary, ...fieldList(job), make('p', {class: 'delivery'}, ...rareButtons)),
+            make('details', {}, summary, trackedDetails(job), ...fieldList({...job, fields}), make('p', {class: 'delivery'}, ...rareButtons)),
             lastError(job),
+            report(job),
             make('p', {class: 'more'}, ...situation(job, group), added)),
         make('div', {class: 'buttons', 'data-key': `deliveries ${job.pending?.deliveries}`}, ...buttons));
+}
+
+/** @param {Job} job */
+function trackedDetails({id, tracked}) {
+    return !tracked ? '' : make('dl', {class: 'job-identity'},
+        make('dt', {}, 'Job ID'), make('dd', {}, `${tracked.serial}:`, named(tracked.key)),
+        make('dt', {}, 'Message ID'), make('dd', {}, id),
+        ...tracked.result ? [make('dt', {}, 'Result'), make('dd', {}, ...formatted(tracked.result))] : []);
+}
+
+/** What the worker of a tracked job has reported. @param {Job} job */
+function report({tracked}) {
+    const value = tracked?.result ?? tracked?.progress;
+    return value ? make('p', {class: 'job-report'}, tracked?.result ? 'Result: ' : 'Progress: ', make('bdi', {}, shown(value, 'text'))) : '';
+}
+
+/** @type {(job: Job) => Words} */
+function outcome({state, attempts, tracked}) {
+    const {endedMs = 0, droppedResultBytes, droppedFieldBytes} = tracked ?? {};
+    return [`${state === 'done' ? 'Done' : 'Canceled'} at ${moment(endedMs)}`, attempts ? `, after ${counted(attempts, 'attempt')}.` : '.',
+        droppedResultBytes ? warning(` Its result of ${counted(droppedResultBytes, 'byte')} was dropped.`) : '',
+        droppedFieldBytes ? ' Its fields were not kept.' : ''];
 }
 
 /** @param {Job} job */
@@ -51,6 +77,9 @@ function situation(job, group) {
         return [...lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy)}`, ...nextAttempt(job, group)];
     case 'dead':
         return [...lastAttempt(job), job.attempts ? ` It has had ${counted(job.attempts, 'attempt')}.` : ''];
+    case 'done':
+    case 'canceled':
+        return outcome(job);
     default:
         return ['It has ended. The queue does not record whether it succeeded.'];
     }

@@ -40,7 +40,7 @@ export const streamLink = name => link({stream: atob(name.payload)}, named(name)
 /** @param {Group} group */
 export const groupLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, named(name));
 
-/** @param {Group} group */
+/** @param {QueueName} group */
 export const queueLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, make('span', {}, named(stream), ' / ', named(name)));
 
 /** A live worker reads or renews within the queue's timeout. @type {(idleMs: number, policy: Group['policy']) => boolean} */

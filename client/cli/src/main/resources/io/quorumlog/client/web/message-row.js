@@ -13,7 +13,7 @@ function time(id) {
 }
 
 /** @param {Bytes} bytes */
-function formatted(bytes) {
+export function formatted(bytes) {
     const json = shown(bytes, 'json');
     const raw = shown(bytes, 'text');
     return [make('span', {class: 'value'}, json), cutBytes(bytes) ? make('i', {}, ` and ${whole.format(cutBytes(bytes))} more bytes`) : '',

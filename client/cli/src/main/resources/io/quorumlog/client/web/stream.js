@@ -5,7 +5,7 @@ import {bulkAction} from './bulk-action.js';
 import {composer} from './composer.js';
 import {$, make} from './dom.js';
 import {dateAndTime, duration, whole} from './format.js';
-import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, render, searchAdvice, streamLink, table} from './lists.js';
+import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, queueLink, render, searchAdvice, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {shown} from './payload.js';
 import {idOf} from './place.js';
@@ -100,7 +100,7 @@ export class StreamView {
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
         })), this.#may('manage') && actionButton({
             verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
-            consequence: 'All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.',
+            consequence: `All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.${trackingLoss(this.#settings)}`,
             run: () => this.#source.change('delete-stream', {stream}),
         }, isDone => isDone ? go({view: 'streams'}) : this.#refresh()));
     }
@@ -195,15 +195,25 @@ export class StreamView {
     }
 }
 
+/** What deleting the stream does to tracked jobs. @param {GroupPage | null} page */
+function trackingLoss(page) {
+    if (page?.tracking) {
+        return ' The tracking of its jobs ends, but its outcome stream keeps their fields and results until they expire.';
+    }
+    return page?.outcomesOf ? " Its queue's done and canceled jobs become unknown." : '';
+}
+
 /** @param {GroupPage} page */
-function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule}) {
+function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule, tracking, outcomesOf}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
+        ...outcomesOf ? [' They are the done and canceled jobs of the queue ', queueLink(outcomesOf), '.'] : [],
         !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
         ...schedule?.keyField ? [' A message replaces the one with the same value in ', named(schedule.keyField), '.'] : [],
         schedule && schedule.nextMs > 0 ? ` The next is due at ${dateAndTime(schedule.nextMs)}.` : '',
+        ...tracking ? [' Its tracked jobs leave their outcomes in ', streamLink(tracking.outcomes), '.'] : [],
         expiresInMs === undefined ? '' : ` The stream expires in ${duration(expiresInMs)}.`,
         idmp ? ` IDMP remembers ${counted(idmp.size, 'ID')} per producer for ${whole.format(idmp.seconds)} s.` : '');
     return [state, !!schedule?.overdueMs && make('p', {class: 'diagnosis'}, `The next message is overdue by ${duration(schedule.overdueMs)}. The leader's log tells why.`),

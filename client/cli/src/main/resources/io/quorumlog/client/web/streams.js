@@ -31,8 +31,11 @@ export class Streams {
 }
 
 /** @param {Stream[]} streams */
-const rows = streams => streams.length > 0 && table(['Length', 'Lag', 'Pending', 'Age'], streams.map(({name, length, groups, lag, pending, ageMs}) =>
-    ({key: name, name: streamLink(name), figures: [length, groups ? lag : '–', groups ? pending : '–', age(ageMs)]})));
+const rows = streams => streams.length > 0 && table(['Length', 'Lag', 'Pending', 'Age'], streams.map(({name, length, groups, lag, pending, ageMs, outcomesOf}) => ({
+    key: name,
+    name: outcomesOf ? make('span', {}, streamLink(name), make('span', {class: 'more'}, ', outcomes of ', queueLink(outcomesOf))) : streamLink(name),
+    figures: [length, groups ? lag : '–', groups ? pending : '–', age(ageMs)],
+})));
 
 /** @param {StreamPage | Problem} page */
 function showList(page) {

@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli.admin;
 
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+
 import io.quorumlog.client.Member;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UnavailableException;
@@ -12,17 +14,22 @@ import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -49,6 +56,7 @@ final class EraseCommand {
     /** The highest first index that a member has reported. */
     private long firstIndex;
 
+    private boolean mayTrackJobs;
     private String delay = "";
     private final Set<Integer> awaited = new HashSet<>();
 
@@ -71,17 +79,31 @@ final class EraseCommand {
         errors.line(
                 "erase copies all live messages, and deletes the log's current files on all members. READ ... ALL then starts after"
                         + " them. Producers of plain entries must be stopped until it ends");
+        keptOutcomes().ifPresent(text -> errors.line("erase keeps " + text));
         if (!isConfirmed.getAsBoolean()) {
             throw new CommandFailure("nothing was erased; to confirm without a terminal, add " + Confirmation.YES);
         }
         check();
+        final Optional<String> outcomes = keptOutcomes();
         awaitDeletion();
         output.line("erased: no member's log files hold a message that was deleted before index " + (lastIndex + 1));
         output.line("a READ ... ALL that gets TRIMMED can continue from index " + firstIndex
                 + "; messages before it that it had not read are only in their streams");
         output.line(
                 "not erased: backups, damaged-N directories, the disks of removed members, and dead letters, which are messages of their own");
+        outcomes.ifPresent(text -> output.line("not erased: " + text));
         output.line("run backup --full now, and then delete the older chains, which may keep the deleted messages");
+    }
+
+    private Optional<String> keptOutcomes() {
+        final List<byte[]> streams = mayTrackJobs ? OutcomeStreams.notEmpty(client) : List.of();
+        if (streams.isEmpty()) {
+            return Optional.empty();
+        }
+        final String names =
+                streams.stream().map(name -> "'" + escaped(name) + "'").collect(Collectors.joining(", "));
+        return Optional.of("the keys, fields and results of done and canceled jobs in " + names
+                + "; to erase those, first remove them with queue delete or xtrim");
     }
 
     private void check() throws IOException {
@@ -96,6 +118,7 @@ final class EraseCommand {
             }
         }
         try (NodeConnection leader = nodes.openLeader()) {
+            mayTrackJobs = Words.number(leader.status().getOrDefault("level", "")) >= Level.VERSION_0_9;
             lastIndex = ask(leader, "CHECK");
         }
     }

@@ -29,6 +29,7 @@ final class Preflight {
     final Findings obstacles = new Findings();
 
     private final Findings losses = new Findings();
+    private final Findings trackedQueues = new Findings();
     private final Server target;
     private long tableBytes;
 
@@ -41,6 +42,9 @@ final class Preflight {
         final String stream = "stream " + Server.shown(source.key());
         if (source.server().clusterId != null) {
             final List<Reply> settings = PolicyCopy.settings(source);
+            if (StreamReplies.optional(settings, "jobs-group") != null) {
+                trackedQueues.add(Server.shown(source.key()));
+            }
             findLosses(source, stream, settings);
             findObstacles(source, stream, settings);
             NewerRules.findFirst(source, settings, target, maxCount)
@@ -152,6 +156,13 @@ final class Preflight {
                     + (finishes
                             ? "delete those streams on the target; then import them with --match and a new state file"
                             : "continue from that with --trust-source --state " + state));
+        }
+        if (!trackedQueues.isEmpty()) {
+            lines.add("not copied: the setting JOBS of " + trackedQueues.join(", ")
+                    + ". Those tracked jobs become plain, so they hold no keys and can't be looked up"
+                    + (target.clusterId == null
+                            ? ""
+                            : "; to track new jobs, run queue create --tracked after the copy"));
         }
         obstacles.lines().forEach(obstacle -> lines.add("--finish will be refused: " + obstacle));
         final long limit = target.figure("table_limit_bytes");

@@ -13,18 +13,21 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Prints one line per job. */
+/** Prints one line per job. For a person, further lines describe a tracked one. */
 final class JobLines {
     private static final String COLUMNS = "%-9s %-17s %-14s %8s  %-29s %-14s %-28s %s";
     private static final int LONGEST_CELL = 120;
 
     private final ReplyPrinter printer;
+    private final boolean showsWholeResult;
     private boolean isEmpty = true;
 
-    JobLines(final ReplyPrinter printer) {
+    JobLines(final ReplyPrinter printer, final boolean showsWholeResult) {
+        this.showsWholeResult = showsWholeResult;
         this.printer = printer;
     }
 
@@ -40,15 +43,48 @@ final class JobLines {
                 printer.line(
                         COLUMNS.formatted("state", "ID", "type", "attempts", "time", "worker", "last error", "fields"));
             }
-            printer.line(COLUMNS.formatted(
-                    cells(job, " ").stream().map(JobLines::shortened).toArray()));
+            printer.line(COLUMNS.formatted(cells(job, lastError(job), " ").stream()
+                    .map(JobLines::shortened)
+                    .toArray()));
+            printTracking(job);
         } else {
-            printer.line(String.join("\t", cells(job, "\t")));
+            printer.line(String.join("\t", cells(job, reportAndError(job), "\t")));
         }
         isEmpty = false;
     }
 
-    private static List<String> cells(final Job job, final String fieldSeparator) {
+    private void printTracking(final Job job) {
+        if (job.name != null) {
+            printer.line("  job ID: " + escaped(job.name.id()));
+        }
+        report(job).ifPresent(text -> printer.line("  " + (showsWholeResult ? text : shortened(text))));
+        if (job.droppedFieldBytes > 0) {
+            printer.line("  fields dropped: " + job.droppedFieldBytes + " bytes");
+        }
+    }
+
+    /** What the worker of a tracked job has reported. */
+    private static Optional<String> report(final Job job) {
+        if (job.progress != null) {
+            return Optional.of("progress: " + escaped(job.progress));
+        }
+        if (job.droppedResultBytes > 0) {
+            return Optional.of("result dropped: " + job.droppedResultBytes + " bytes");
+        }
+        return Optional.ofNullable(job.result).map(result -> "result: " + escaped(result));
+    }
+
+    /** They share a column, because scripts rely on the number of columns before the fields. */
+    private static String reportAndError(final Job job) {
+        final String error = job.error == null ? "" : "; last error: " + lastError(job);
+        return report(job).map(text -> text + error).orElseGet(() -> lastError(job));
+    }
+
+    private static String lastError(final Job job) {
+        return job.hasTimedOut() ? "(timed out)" : orDash(job.error);
+    }
+
+    private static List<String> cells(final Job job, final String error, final String fieldSeparator) {
         return List.of(
                 job.state.text(),
                 job.id.toString(),
@@ -56,7 +92,7 @@ final class JobLines {
                 job.attempts == 0 ? "-" : Long.toString(job.attempts),
                 time(job),
                 orDash(job.worker),
-                job.hasTimedOut() ? "(timed out)" : orDash(job.error),
+                error,
                 job.fields.stream().map(ReplyPrinter::escaped).collect(Collectors.joining(fieldSeparator)));
     }
 
@@ -66,6 +102,7 @@ final class JobLines {
             case READY, ENDED -> labeled("added", job.addedMs());
             case RUNNING -> (job.isRunningTimeExact ? "for " : "for at least ") + ReplyPrinter.duration(job.runningMs);
             case DEAD -> labeled("failed", job.failedMs);
+            case DONE, CANCELED -> labeled("ended", job.endedMs);
         };
     }
 
@@ -107,6 +144,15 @@ final class JobLines {
         }
         writeIfKnown(json, "worker", job.worker);
         writeIfKnown(json, "error", job.error);
+        if (job.name != null) {
+            JsonLine.bytes(json, "job_id", job.name.id());
+            JsonLine.bytes(json, "key", job.name.key());
+            writeIfKnown(json, "progress", job.progress);
+            writeIfKnown(json, "ended_ms", job.endedMs);
+            writeIfKnown(json, "result", job.result);
+            writeIfKnown(json, "result_dropped_bytes", job.droppedResultBytes);
+            writeIfKnown(json, "fields_dropped_bytes", job.droppedFieldBytes);
+        }
         JsonLine.fields(json, new Message(job.id, job.fields));
     }
 

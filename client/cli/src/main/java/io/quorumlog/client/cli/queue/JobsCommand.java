@@ -18,6 +18,7 @@ import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -36,14 +37,16 @@ final class JobsCommand {
     private static final String STATE = "--state";
     private static final String MATCH = "--match";
     private static final String ID = ScheduledCommand.ID;
+    private static final String KEY = ScheduledCommand.KEY;
 
-    static final Set<String> VALUED = Set.of(QueueCommand.GROUP, STATE, MATCH, ID);
+    static final Set<String> VALUED = Set.of(QueueCommand.GROUP, STATE, MATCH, ID, KEY);
 
     private final Session session;
     private final QueueReader queue;
     private final NamedOptions options;
     private final ReplyPrinter printer;
     private final JobFilter filter;
+    private final byte @Nullable [] reference;
 
     JobsCommand(
             final Session session, final QueueReader queue, final NamedOptions options, final ReplyPrinter printer) {
@@ -51,15 +54,21 @@ final class JobsCommand {
         this.queue = queue;
         this.options = options;
         this.printer = printer;
-        filter = new JobFilter(states(), text(), id());
+        reference = reference();
+        filter = new JobFilter(states(), text(), reference == null ? id() : null, reference);
+        if (!queue.isTracked() && (reference != null || filter.states.stream().noneMatch(queue::has))) {
+            throw wrong(
+                    "only tracked jobs have a key, a job ID, or the states done and canceled, and this group has none;"
+                            + " queue create --tracked enables them");
+        }
     }
 
     static boolean choosesJobs(final NamedOptions options) {
-        return Stream.of(ALL, STATE, MATCH, ID).anyMatch(options::has);
+        return Stream.of(ALL, STATE, MATCH, ID, KEY).anyMatch(options::has);
     }
 
     void list() {
-        final JobLines lines = new JobLines(printer);
+        final JobLines lines = new JobLines(printer, filter.namesOneJob());
         search(new JobSearch(queue, filter, lines::print), () -> false);
         if (lines.isEmpty()) {
             session.errors().line("no job was found; " + queue.retention());
@@ -72,7 +81,7 @@ final class JobsCommand {
         if (Collections.disjoint(states(), action.states())) {
             throw wrong(scope + "; see help queue");
         }
-        if (action == JobAction.DELETE && options.has(ID) && !options.has(STATE)) {
+        if (action == JobAction.DELETE && options.has(ID) && reference == null && !options.has(STATE)) {
             throw wrong("jobs in different states can have the same ID, so add " + STATE + " as queue jobs prints it");
         }
         final JobSelection selection = new JobSelection(queue, action);
@@ -80,17 +89,18 @@ final class JobsCommand {
         if (selection.size() == 0) {
             explainMatching();
         }
-        if (options.has(ID) && selection.size() != 1) {
-            throw new CommandFailure("nothing was changed: " + scope + ", and that ID names " + selection.text()
+        if (filter.namesOneJob() && selection.size() != 1) {
+            throw new CommandFailure("nothing was changed: " + scope + ", and that " + (options.has(KEY) ? "key" : "ID")
+                    + " names " + selection.text()
                     + (selection.size() > 1 ? "; add " + STATE + " or " + MATCH : " among those"));
         }
         if (selection.size() == 0) {
             session.errors().line("no job matches; " + scope);
-        } else if (!options.has(ID)) {
+        } else if (!filter.namesOneJob()) {
             confirm(action.text() + " " + selection.text());
         }
         final ActionResult result = apply(selection);
-        if (!result.isComplete() || (options.has(ID) && result.changed() == 0)) {
+        if (!result.isComplete() || (filter.namesOneJob() && result.changed() == 0)) {
             throw new CommandFailure("not all jobs were " + action.pastTense);
         }
         if (selection.isFull()) {
@@ -174,6 +184,25 @@ final class JobsCommand {
         return text;
     }
 
+    /** Null unless the options name a tracked job. */
+    private byte @Nullable [] reference() {
+        final byte[] key = options.value(KEY).map(session::payload).orElse(null);
+        if (key == null) {
+            return options.value(ID)
+                    .map(session::payload)
+                    .map(JobName::parse)
+                    .map(JobName::id)
+                    .orElse(null);
+        }
+        if (options.has(ID)) {
+            throw wrong("name the job with either " + KEY + " or " + ID);
+        }
+        if (!JobName.isKey(key)) {
+            throw wrong(KEY + " needs 1 to " + JobName.MAX_KEY_BYTES + " bytes, not " + key.length);
+        }
+        return JobName.latestOf(key);
+    }
+
     private @Nullable MessageId id() {
         final byte[] word = options.value(ID).orElse(null);
         final MessageId id = word == null ? null : MessageId.parse(Words.text(word));
@@ -183,8 +212,8 @@ final class JobsCommand {
         return id;
     }
 
-    private static String names(final Set<JobState> states) {
-        return states.stream().map(JobState::text).collect(Collectors.joining(", "));
+    private String names(final Set<JobState> states) {
+        return states.stream().filter(queue::has).map(JobState::text).collect(Collectors.joining(", "));
     }
 
     private static CommandFailure wrong(final String reason) {

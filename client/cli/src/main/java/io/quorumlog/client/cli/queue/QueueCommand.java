@@ -16,6 +16,7 @@ import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.QueueActions;
+import io.quorumlog.client.streams.TrackedJobs;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,9 @@ public final class QueueCommand {
                             Options.WRONG);
                 }
                 final NamedOptions options = new NamedOptions(
-                        words, Set.of(QueueCreation.TRIM_ACKED, QueueCreation.SCHEDULED), QueueCreation.VALUED);
+                        words,
+                        Set.of(QueueCreation.TRIM_ACKED, QueueCreation.SCHEDULED, QueueCreation.TRACKED),
+                        QueueCreation.VALUED);
                 new QueueCreation(session, stream(session, words, options), options).run(printer);
             }
             case "scheduled" ->
@@ -126,6 +129,10 @@ public final class QueueCommand {
         }
         final GroupCounts counts = reader.counts(group);
         final String jobs = counts.ready() + " ready and " + counts.retrying() + " retrying jobs of " + subject;
+        if (TrackedJobs.of(session.client(), stream, name) != null) {
+            session.errors()
+                    .line("warning: purged tracked jobs become unknown; queue delete would record them as canceled");
+        }
         if (!options.has(Confirmation.YES) && !session.confirmation().ask("Drop the " + jobs + "?")) {
             throw new CommandFailure("nothing was dropped; to drop the " + jobs + ", add " + Confirmation.YES);
         }

@@ -14,6 +14,7 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.StreamSettings;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueCreation {
     static final String TRIM_ACKED = "--trim-acked";
     static final String SCHEDULED = "--scheduled";
+    static final String TRACKED = "--tracked";
 
     private static final String TIMEOUT = "--timeout";
     private static final String BACKOFF = "--backoff";
@@ -51,6 +53,7 @@ final class QueueCreation {
     private static final String ORDER_BY = "--order-by";
     private static final String DELAY_STREAM = "--delay-stream";
     private static final String KEEP_ENDED = "--keep-ended";
+    private static final String KEEP_RESULTS = "--keep-results";
 
     static final Set<String> VALUED = Set.of(
             QueueCommand.GROUP,
@@ -62,12 +65,14 @@ final class QueueCreation {
             STRICT_ORDER,
             ORDER_BY,
             DELAY_STREAM,
-            KEEP_ENDED);
+            KEEP_ENDED,
+            KEEP_RESULTS);
 
     private static final long DEFAULT_TIMEOUT_MS = 30_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
     private static final long DEFAULT_ATTEMPTS = 5;
     private static final long MAX_ORDERED_IN_FLIGHT = 100_000;
+    private static final int MAX_TRACKED_NAME_BYTES = 960;
     private static final long MAX_TIMEOUT_DAYS = 36_500;
     private static final Duration MIN_RATE_SPAN = Duration.ofMillis(100);
     private static final Duration MAX_RATE_SPAN = Duration.ofDays(31);
@@ -123,14 +128,30 @@ final class QueueCreation {
         options.value(DELAY_STREAM)
                 .map(session::payload)
                 .ifPresent(later -> planSchedule(later, "SCHEDULE", TIME_FIELD, stream));
-        if (options.has(SCHEDULED)) {
+        final StreamSettings.Jobs tracked = settings.jobs();
+        final boolean hasOtherSchedule =
+                tracked != null && !Arrays.equals(tracked.schedule(), withSuffix(":scheduled"));
+        if (options.has(SCHEDULED) || (options.has(TRACKED) && !hasOtherSchedule)) {
             planScheduledJobs();
         }
-        if (commands.isEmpty()) {
+        if (options.has(TRACKED)) {
+            planTracking(group, tracked);
+        }
+        final Optional<byte[][]> keepResults = planKeptResults(tracked);
+        if (commands.isEmpty() && keepResults.isEmpty()) {
             session.errors().line("nothing was sent, because the queue has these settings already");
             return;
         }
-        send(printer);
+        if (!commands.isEmpty()) {
+            send(commands, printer);
+        }
+        // If JOBS is refused, MAXAGE must not reach a stream that has another purpose.
+        keepResults.ifPresent(command -> send(List.<byte[][]>of(command), printer));
+        if (hasGroup && tracked == null && options.has(TRACKED)) {
+            session.errors()
+                    .line(
+                            "upgrade the queue's workers before you submit a tracked job, because one that ends with XACK becomes unknown");
+        }
         if (!trims) {
             session.errors().line("the stream existed, so it keeps finished jobs; to remove them, add " + TRIM_ACKED);
         }
@@ -155,6 +176,9 @@ final class QueueCreation {
                 !options.has(BACKOFF) || backoffMs >= timeoutMs,
                 BACKOFF + " is the longest wait, so it can't be below the timeout of " + timeoutMs + " ms");
         final long attempts = number(ATTEMPTS, old.isOff() ? DEFAULT_ATTEMPTS : old.maxDeliveries(), Integer.MAX_VALUE);
+        require(
+                attempts > 0 || !options.has(TRACKED),
+                "tracked jobs need a dead-letter stream, so add " + ATTEMPTS + " N");
 
         final byte[] deadLetters =
                 attempts == 0 ? null : Objects.requireNonNullElse(old.deadLetters(), withSuffix(":dead"));
@@ -233,6 +257,44 @@ final class QueueCreation {
         planSchedule(later, "SCHEDULE", JOB_TIME_FIELD, stream, "REPLACEBY", JOB_KEY_FIELD);
     }
 
+    private void planTracking(final byte[] group, final StreamSettings.@Nullable Jobs old) {
+        if (old != null) {
+            require(
+                    Arrays.equals(old.group(), group),
+                    "a stream tracks the jobs of only one group, and that is '" + escaped(old.group()) + "'");
+            return;
+        }
+        neededLevel = Level.VERSION_0_9;
+        final byte[] schedule = withSuffix(":scheduled");
+        final byte[] outcomes = withSuffix(OutcomeStreams.SUFFIX);
+        require(
+                stream.length + group.length + schedule.length + outcomes.length <= MAX_TRACKED_NAME_BYTES,
+                "with " + TRACKED
+                        + ", the names of the queue, its group, its schedule and its outcome stream can have at most "
+                        + MAX_TRACKED_NAME_BYTES + " bytes together");
+        require(
+                canHoldOutcomes(outcomes),
+                "'" + escaped(outcomes)
+                        + "' serves another purpose, so it can't hold outcomes; delete it, or choose another name for the queue");
+        commands.add(words("XCFGSET", stream, "JOBS", group, schedule, outcomes));
+    }
+
+    private boolean canHoldOutcomes(final byte[] name) {
+        final List<GroupReader.Group> groups = new GroupReader(client, name).groups();
+        final boolean isEmpty = StreamReplies.number(client.command(words("XLEN", name))) == 0;
+        return groups == null || (groups.isEmpty() && (isEmpty || OutcomeStreams.endsInOutcome(client, name)));
+    }
+
+    private Optional<byte[][]> planKeptResults(final StreamSettings.@Nullable Jobs old) {
+        require(
+                !options.has(KEEP_RESULTS) || options.has(TRACKED) || old != null,
+                "only tracked jobs have results, so add " + TRACKED);
+        final byte[] outcomes = old == null ? withSuffix(OutcomeStreams.SUFFIX) : old.outcomes();
+        return durationMs(KEEP_RESULTS)
+                .filter(keepMs -> old == null || keepMs != old.keepMs())
+                .map(keepMs -> words("XCFGSET", outcomes, "MAXAGE", keepMs));
+    }
+
     private void planSchedule(final byte[] later, final Object... settings) {
         final byte[] target = StreamSettings.of(client, later).scheduleTarget();
         if (Arrays.equals(target, stream)) {
@@ -270,19 +332,20 @@ final class QueueCreation {
                                         seen)));
     }
 
-    private void send(final ReplyPrinter printer) {
+    private void send(final List<byte[][]> batch, final ReplyPrinter printer) {
         require(
-                commands.stream().flatMap(Arrays::stream).allMatch(word -> word.length <= MessageEntry.MAX_NAME_LENGTH),
+                batch.stream().flatMap(Arrays::stream).allMatch(word -> word.length <= MessageEntry.MAX_NAME_LENGTH),
                 "a name, also that of the dead-letter stream, can have at most " + MessageEntry.MAX_NAME_LENGTH
                         + " bytes");
         final long level = StreamReplies.level(client.command("LEVEL"));
         require(
                 level >= neededLevel,
                 (neededLevel > Level.VERSION_0_5 ? "with these options, " : "") + "a queue needs feature level "
-                        + neededLevel + ", and the cluster has level " + level);
+                        + neededLevel + ", and the cluster has level " + level
+                        + (options.has(TRACKED) ? "; upgrade all members, and run level " + neededLevel : ""));
         final List<Reply> replies = StreamReplies.array(
-                StreamWrites.checked(List.of(words("exec")), client.transaction(commands)), commands.size());
-        commands.forEach(command ->
+                StreamWrites.checked(List.of(words("exec")), client.transaction(batch)), batch.size());
+        batch.forEach(command ->
                 printer.line(Arrays.stream(command).map(QueueCreation::quoted).collect(Collectors.joining(" "))));
         for (final Reply reply : replies) {
             // Another run may have created the group meanwhile.

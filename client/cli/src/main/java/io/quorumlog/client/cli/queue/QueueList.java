@@ -62,6 +62,9 @@ final class QueueList {
                         json.writeNumberField("delayed", later);
                         json.writeObjectField("dead", dead);
                         json.writeBooleanField("paused", counts.isPaused());
+                        if (summary.outcomes != null) {
+                            JsonLine.bytes(json, "outcomes", summary.outcomes);
+                        }
                         if (counts.rate().isOn()) {
                             json.writeNumberField("rate", counts.rate().messages());
                             json.writeNumberField("rate_ms", counts.rate().spanMs());
@@ -74,7 +77,8 @@ final class QueueList {
                         "queue", "group", "ready", "in flight", "retrying", "delayed", "dead", "state"));
             }
             printer.line(COLUMNS.formatted(columns)
-                    + (counts.rate().isOn() ? ", rate " + counts.rate().text() : ""));
+                    + (counts.rate().isOn() ? ", rate " + counts.rate().text() : "")
+                    + (summary.outcomes == null ? "" : ", tracked, outcomes in " + escaped(summary.outcomes)));
         } else {
             printer.line(Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
         }

@@ -10,6 +10,7 @@ import io.quorumlog.client.cli.text.JsonLine;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.ScheduledJobs;
@@ -17,7 +18,7 @@ import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.client.streams.TrackedJobs;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** {@code queue scheduled}, {@code queue cancel} and {@code queue run}, on all streams that hold a queue's scheduled jobs. */
 final class ScheduledCommand {
@@ -36,6 +38,7 @@ final class ScheduledCommand {
     private static final String COLUMNS = "%-20s %-17s %-24s %-20s %s";
 
     private final Session session;
+    private final byte[] queue;
     private final ReplyPrinter printer;
     private final NamedOptions options;
     private final List<ScheduledJobs> schedules = new ArrayList<>();
@@ -45,6 +48,7 @@ final class ScheduledCommand {
     ScheduledCommand(
             final Session session, final byte[] queue, final NamedOptions options, final ReplyPrinter printer) {
         this.session = session;
+        this.queue = queue;
         this.options = options;
         this.printer = printer;
         StreamNames.forEach(session.client(), new byte[] {'*'}, stream -> {
@@ -74,47 +78,90 @@ final class ScheduledCommand {
     }
 
     void cancel() {
-        final Map.Entry<ScheduledJobs, MessageId> job = chosen();
-        final StreamActions actions = new StreamActions(session.client());
-        final Reply count = options.has(KEY)
-                ? actions.change("XCANCEL", job.getKey().stream, key())
-                : actions.change("XDEL", job.getKey().stream, job.getValue());
-        if (StreamReplies.number(count) == 0) {
+        if (!cancelTracked() && !cancelScheduled()) {
             throw notScheduled();
         }
         printer.line("canceled");
     }
 
+    /** A tracked job can be canceled after it has left the schedule. Returns false unless the options name an unfinished one. */
+    private boolean cancelTracked() {
+        final TrackedJobs tracked = TrackedJobs.of(session.client(), queue);
+        final byte[] reference = reference();
+        if (tracked == null || reference == null || !tracked.get(reference).isUnfinished()) {
+            return false;
+        }
+        tracked.cancel(reference).require("the job");
+        if (options.has(KEY)
+                && schedules.stream()
+                        .anyMatch(schedule -> schedule.withKey(key()).isPresent())) {
+            session.errors().line("another scheduled job has this key; to cancel it too, repeat the command");
+        }
+        return true;
+    }
+
+    private boolean cancelScheduled() {
+        final Map.Entry<ScheduledJobs, Message> job = chosen();
+        final ScheduledJobs schedule = job.getKey();
+        if (options.has(KEY) && schedule.trackerOf(job.getValue()) == null) {
+            return StreamReplies.number(new StreamActions(session.client()).change("XCANCEL", schedule.stream, key()))
+                    > 0;
+        }
+        return schedule.cancel(job.getValue().id());
+    }
+
+    private byte @Nullable [] reference() {
+        if (options.has(KEY)) {
+            return !options.has(ID) && JobName.isKey(key()) ? JobName.latestOf(key()) : null;
+        }
+        return jobName().map(JobName::id).orElse(null);
+    }
+
+    private Optional<JobName> jobName() {
+        return options.value(ID).map(session::payload).map(JobName::parse);
+    }
+
     void run() {
-        final Map.Entry<ScheduledJobs, MessageId> job = chosen();
-        printer.line(job.getKey().runNow(job.getValue()).toString());
+        final Map.Entry<ScheduledJobs, Message> job = chosen();
+        printer.line(job.getKey().runNow(job.getValue().id()).toString());
     }
 
     private byte[] key() {
         return session.payload(options.value(KEY).orElseThrow());
     }
 
-    private Map.Entry<ScheduledJobs, MessageId> chosen() {
+    private Map.Entry<ScheduledJobs, Message> chosen() {
         final MessageId id =
                 options.value(ID).map(Words::text).map(MessageId::parse).orElse(null);
-        if (options.has(KEY) ? options.has(ID) : id == null) {
+        if (options.has(KEY) ? options.has(ID) : id == null && jobName().isEmpty()) {
             throw new CommandFailure(
                     "nothing was sent: name the job with either " + KEY + " KEY or " + ID
                             + " ID, as queue scheduled prints them",
                     Options.WRONG);
         }
-        final List<Map.Entry<ScheduledJobs, MessageId>> found = new ArrayList<>();
+        final List<Map.Entry<ScheduledJobs, Message>> found = new ArrayList<>();
         for (final ScheduledJobs schedule : schedules) {
             final Optional<Message> message = id == null
-                    ? schedule.withKey(key()).map(ScheduledJobs.Job::message)
+                    ? byKeyOrJobId(schedule)
                     : Optional.ofNullable(new StreamReader(session.client(), schedule.stream).message(id));
-            message.ifPresent(each -> found.add(Map.entry(schedule, each.id())));
+            message.ifPresent(each -> found.add(Map.entry(schedule, each)));
         }
         if (found.size() > 1) {
             throw new CommandFailure(
                     "nothing was sent: several streams have such a job, so name one in place of the queue; queue scheduled prints them");
         }
         return found.stream().findFirst().orElseThrow(ScheduledCommand::notScheduled);
+    }
+
+    private Optional<Message> byKeyOrJobId(final ScheduledJobs schedule) {
+        final JobName wanted = jobName().orElse(null);
+        if (wanted == null) {
+            return schedule.withKey(key()).map(ScheduledJobs.Job::message);
+        }
+        return schedule.withKey(wanted.key()).map(ScheduledJobs.Job::message).filter(message -> {
+            final JobName name = JobName.of(message.fields());
+            return name != null && name.serial() == wanted.serial();
+        });
     }
 
     private static CommandFailure notScheduled() {

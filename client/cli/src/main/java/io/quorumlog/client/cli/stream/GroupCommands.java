@@ -74,7 +74,7 @@ public final class GroupCommands {
             requeue(ids, options, tally, errors);
         } finally {
             printer.flush();
-            tally.deadline().ifPresent(errors::line);
+            tally.warnings().forEach(errors::line);
         }
     }
 

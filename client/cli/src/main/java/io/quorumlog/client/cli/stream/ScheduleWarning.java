@@ -1,12 +1,15 @@
 package io.quorumlog.client.cli.stream;
 
+import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
+
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.StreamSettings;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Warns of a command that ends a SCHEDULE together with its stream, because later messages are then accepted and never move. */
+/** Warns of a command that ends a SCHEDULE together with its stream, because later messages are then accepted and never move. It also warns if JOBS ends. */
 @NullMarked
 final class ScheduleWarning {
     /** Each takes a request. The leader's log has the warning for all streams. */
@@ -24,10 +27,21 @@ final class ScheduleWarning {
         return words.stream()
                 .skip(1)
                 .limit(streams)
-                .filter(stream -> StreamSettings.of(client, stream).scheduleField() != null)
-                .map(stream -> "warning: the SCHEDULE of '" + Words.text(stream)
-                        + "' ends with the stream, and later messages will not move until you set it again; to cancel messages"
-                        + " and keep the setting, use xtrim")
+                .flatMap(stream -> warning(stream, StreamSettings.of(client, stream)).stream())
                 .toList();
+    }
+
+    private static Optional<String> warning(final byte[] stream, final StreamSettings settings) {
+        if (settings.jobs() != null) {
+            return Optional.of("warning: the tracking of jobs ends with the stream '" + escaped(stream)
+                    + "'; unless you delete '" + escaped(settings.jobs().outcomes())
+                    + "' too, their fields and results stay there until they expire");
+        }
+        if (settings.scheduleField() == null) {
+            return Optional.empty();
+        }
+        return Optional.of("warning: the SCHEDULE of '" + Words.text(stream)
+                + "' ends with the stream, and later messages will not move until you set it again; to cancel messages"
+                + " and keep the setting, use xtrim");
     }
 }

@@ -7,6 +7,7 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReader;
@@ -46,7 +47,9 @@ final class StreamCommands {
     private void describe(byte[] name) {
         StreamInfo info = new StreamReader(client, name).info();
         if (info != null) { // It may have been deleted since the scan.
-            printer.stream(name, info, !hasPrinted);
+            final byte[] queue = printer.isForPerson() ? OutcomeStreams.queueOf(client, name) : null;
+            final String remark = queue == null ? "" : "  (outcomes of the queue " + ReplyPrinter.escaped(queue) + ")";
+            printer.stream(name, info, remark, !hasPrinted);
             hasPrinted = true;
         }
     }

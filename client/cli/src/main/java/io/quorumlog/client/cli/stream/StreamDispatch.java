@@ -15,6 +15,7 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.client.streams.TrackedJobs;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.resp.Reply;
@@ -87,6 +88,11 @@ public final class StreamDispatch {
         session.refuseForWriter(words);
         checkCount(words, words.size() == 4);
         group.seek(session.payload(words.get(2)), text(words.get(3)));
+        if (TrackedJobs.of(session.client(), session.payload(words.get(1)), session.payload(words.get(2))) != null) {
+            session.errors()
+                    .line(
+                            "warning: skipped tracked jobs become unknown, and replayed jobs run even if their key is held");
+        }
     }
 
     public static void requeue(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
@@ -154,10 +160,14 @@ public final class StreamDispatch {
         Reply reply = known.is(CommandFlag.LEADER_ONLY)
                 ? changeStream(session, words)
                 : StreamReplies.checked(session.client().command(words.toArray(new byte[0][])));
-        if (known == Command.XPENDING) {
-            printer.as(hasOption ? Format.JSON : null).pending(reply);
-        } else {
-            printer.reply(reply);
+        switch (command(words)) {
+            case "xpending" -> printer.as(hasOption ? Format.JSON : null).pending(reply);
+            case "xjobadd" -> JobReplies.submission(words.get(2), reply, printer);
+            case "xjobget" -> JobReplies.records(reply, printer);
+            case "xjoblist" -> JobReplies.page(reply, printer);
+            case "xjobcancel" -> JobReplies.verdict("canceled", reply, printer);
+            case "xjobretry" -> JobReplies.verdict("retried", reply, printer);
+            default -> printer.reply(reply);
         }
     }
 

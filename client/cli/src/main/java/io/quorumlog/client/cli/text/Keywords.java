@@ -14,6 +14,7 @@ public final class Keywords {
             Map.entry("group", 2),
             Map.entry("schedule", 2),
             Map.entry("idmp", 2),
+            Map.entry("jobs", 3),
             Map.entry("noack", 0),
             Map.entry("isolated", 0),
             Map.entry("skipisolated", 0),

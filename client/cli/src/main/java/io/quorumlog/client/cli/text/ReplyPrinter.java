@@ -124,14 +124,15 @@ public final class ReplyPrinter {
         out.endLine();
     }
 
-    public void stream(byte[] name, StreamInfo info, boolean isFirst) {
+    /** Only a person gets the remark. */
+    public void stream(byte[] name, StreamInfo info, String remark, boolean isFirst) {
         if (isJson()) {
             out.bytes(JsonLine.stream(name, info)).endLine();
         } else if (forPerson) {
             if (isFirst) {
                 out.line(pad("stream", 32) + pad("length", 12) + "last ID");
             }
-            out.line(pad(escaped(name), 32) + pad(Long.toString(info.length()), 12) + info.lastId());
+            out.line(pad(escaped(name), 32) + pad(Long.toString(info.length()), 12) + info.lastId() + remark);
         } else {
             out.line(escaped(name) + "\t" + info.length() + "\t" + info.lastId());
         }
@@ -311,7 +312,7 @@ public final class ReplyPrinter {
         }
     }
 
-    private static String onOneLine(Reply reply) {
+    public static String onOneLine(Reply reply) {
         if (reply instanceof Reply.Simple simple) {
             return escaped(simple.text().getBytes(StandardCharsets.UTF_8));
         }
