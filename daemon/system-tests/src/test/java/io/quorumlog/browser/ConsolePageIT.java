@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
@@ -715,6 +716,65 @@ final class ConsolePageIT {
         page.route(Pattern.compile("/queues"), Route::resume); // The newest route takes precedence.
         held.get(0).resume();
         assertThat(warning).isHidden();
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void trackedJobIsFollowedByItsKeyAndKeepsItsIdentity() {
+        run("XGROUP CREATE q g 0 MKSTREAM");
+        run("XGROUP POLICY q g REDELIVER 600000 MAXDELIVER 5 DEADLETTER q:dead");
+        run("XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key");
+        run("XCFGSET q JOBS g q:scheduled q:outcomes");
+        run("XJOBADD q <i>export-17 AT +1h FIELDS job-type export user 17");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        link("q:outcomes").click();
+        assertThat(page.locator("#stream-state")).containsText("done and canceled jobs of the queue q / g.");
+        link("q / g").click();
+        enter("#job-query", "<i>export-17");
+        assertThat(page.locator("#job-status")).containsText("Found 1 job with the key or ID");
+        button("Run now " + trackedJob("<i>export-17").messageId()).click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#ready-jobs .message-id")).hasText("<i>export-17");
+
+        run("XJOBADD q <i>export-170 FIELDS job-type export user 170");
+        run("XREADGROUP GROUP g w STREAMS q >");
+        final JobRecord job = trackedJob("<i>export-17");
+        run("XJOBPROGRESS q g w " + job.messageId() + " <b>40%");
+        assertThat(page.locator("#running-jobs .job-report")).hasText("Progress: <b>40%");
+        final String result = "{\"file\":\"<b>" + "x".repeat(200) + "\"}";
+        run("XJOBDONE q g " + job.messageId() + " RESULT " + result);
+        assertThat(page.locator("#done-jobs .job-report")).hasText("Result: " + result);
+
+        link("Search for it as text").click();
+        page.locator("#running-jobs .message-id").click();
+        button("Acknowledge " + trackedJob("<i>export-170").messageId()).click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#canceled-jobs .message-id")).hasText("<i>export-170");
+        page.locator("#done-jobs .message-id").click();
+        inspect("tracked-jobs");
+
+        enter("#job-query", job.serial() + ":<i>export-17");
+        assertThat(page.locator("#job-status")).containsText("Found 1 job with the key or ID");
+        button("Delete " + trackedJob("<i>export-17").messageId()).click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).hasText("Deleted 1 of 1 job.");
+        link("Done").click();
+        assertThat(page.locator("#job-status")).containsText("There are no done jobs.");
+
+        run("XJOBADD q unwanted FIELDS user 18");
+        page.locator("#group-title a").click();
+        page.locator("#message-list .message-id")
+                .getByText(trackedJob("unwanted").messageId().toString())
+                .click();
+        button("Delete " + trackedJob("unwanted").messageId()).click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).hasText("The message is deleted.");
+        assertEquals("canceled", trackedJob("unwanted").state());
+    }
+
+    private static JobRecord trackedJob(final String key) {
+        return new JobRecord(StreamReplies.array(client.command("XJOBGET", "q", "key:" + key), 1)
+                .get(0));
     }
 
     @Test

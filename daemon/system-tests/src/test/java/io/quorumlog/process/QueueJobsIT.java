@@ -421,4 +421,13 @@ final class QueueJobsIT {
         ToolRun.client(cluster, commands).expect(1, "nothing was changed");
         assertEquals(List.of("running 8-0"), states("g", "8-0"));
     }
+
+    @Test
+    void trackedJobsNeedTheLevelAndTheSetting() throws IOException {
+        createQueue(Level.VERSION_0_8);
+        ToolRun.client(cluster, "", "queue", "create", "q", "--tracked")
+                .expect(1, "needs feature level 11, and the cluster has level 10; upgrade");
+        assertEquals(new Reply.Number(0), call("EXISTS q:scheduled"));
+        ToolRun.client(cluster, "", "queue", "delete", "q", "--key", "k").expect(2, "queue create --tracked");
+    }
 }
