@@ -732,7 +732,7 @@ final class ConsolePageIT {
         link("q / g").click();
         enter("#job-query", "<i>export-17");
         assertThat(page.locator("#job-status")).containsText("Found 1 job with the key or ID");
-        button("Run now " + trackedJob("<i>export-17").messageId()).click();
+        button("Run now <i>export-17").click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#ready-jobs .message-id")).hasText("<i>export-17");
 
@@ -747,7 +747,7 @@ final class ConsolePageIT {
 
         link("Search for it as text").click();
         page.locator("#running-jobs .message-id").click();
-        button("Acknowledge " + trackedJob("<i>export-170").messageId()).click();
+        button("Acknowledge <i>export-170").click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#canceled-jobs .message-id")).hasText("<i>export-170");
         page.locator("#done-jobs .message-id").click();
@@ -755,7 +755,7 @@ final class ConsolePageIT {
 
         enter("#job-query", job.serial() + ":<i>export-17");
         assertThat(page.locator("#job-status")).containsText("Found 1 job with the key or ID");
-        button("Delete " + trackedJob("<i>export-17").messageId()).click();
+        button("Delete <i>export-17").click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#outcome")).hasText("Deleted 1 of 1 job.");
         link("Done").click();

@@ -258,7 +258,9 @@ final class TrackedQueueCliIT {
 
     @Test
     void bulkActionsCoverSeveralBatches() {
-        IntStream.range(0, 120).forEach(i -> queue.add("k" + i, "dead"));
+        queue.call("XJOBADD q large FIELDS data " + "x".repeat(900_000));
+        queue.failNext();
+        IntStream.range(1, 120).forEach(i -> queue.add("k" + i, "dead"));
         assertEquals("requeued 120 of 120 jobs", change(JobAction.REQUEUE, matching("")));
         assertEquals("deleted 120 of 120 jobs", change(JobAction.DELETE, matching("")));
         assertEquals(List.of(0L, 120L), List.of(queue.length("q"), queue.length("q:outcomes")));

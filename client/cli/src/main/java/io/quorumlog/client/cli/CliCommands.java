@@ -95,11 +95,13 @@ public final class CliCommands {
                     .formatAfter(2)
                     .runs(QueueCommand::run),
             command("xpending").printsTable().options(JSON),
-            command("xjobadd").printsTable(),
-            command("xjobget").printsTable(),
-            command("xjoblist").printsTable(),
-            command("xjobcancel").printsTable(),
-            command("xjobretry").printsTable(),
+            command("xjobadd").printsTable().runs(StreamDispatch::send),
+            command("xjobget").printsTable().runs(StreamDispatch::send),
+            command("xjoblist").printsTable().runs(StreamDispatch::send),
+            command("xjobcancel").printsTable().runs(StreamDispatch::send),
+            command("xjobretry").printsTable().runs(StreamDispatch::send),
+            command("xjobprogress").runs(StreamDispatch::send),
+            command("xjobdone").runs(StreamDispatch::send),
             command("xadd").runs(StreamDispatch::send),
             command("xrange")
                     .options(Start.SINCE, Start.LAST, RAW, JSON)

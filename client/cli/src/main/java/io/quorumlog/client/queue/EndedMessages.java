@@ -15,8 +15,6 @@ import java.util.UUID;
  * keeps its payload until a trim reaches it.
  */
 final class EndedMessages {
-    /** A serial can be ahead of the clock that gave the job's message its ID. */
-    private static final long SERIAL_LEAD_MS = 60_000;
 
     private static final int BATCH_IDS = 100;
 
@@ -26,7 +24,6 @@ final class EndedMessages {
     private final Set<UUID> jobs = new HashSet<>();
 
     private final List<MessageId> batch = new ArrayList<>();
-    private long firstSubmittedMs = Long.MAX_VALUE;
 
     EndedMessages(final QueueReader queue) {
         this.queue = queue;
@@ -34,16 +31,14 @@ final class EndedMessages {
 
     void add(final JobName name) {
         jobs.add(UUID.nameUUIDFromBytes(name.id()));
-        firstSubmittedMs = Math.min(firstSubmittedMs, name.submittedMs());
     }
 
     void delete(final ActionResult result) {
         if (jobs.isEmpty()) {
             return;
         }
-        final String first = Long.toString(Math.max(0, firstSubmittedMs - SERIAL_LEAD_MS));
         final String last = queue.lastDeliveredId().toString();
-        new StreamReader(queue.client, queue.stream).forward(first, last, Long.MAX_VALUE, message -> {
+        new StreamReader(queue.client, queue.stream).forward("-", last, Long.MAX_VALUE, message -> {
             final JobName name = JobName.of(message.fields());
             if (name != null && jobs.contains(UUID.nameUUIDFromBytes(name.id()))) {
                 batch.add(message.id());

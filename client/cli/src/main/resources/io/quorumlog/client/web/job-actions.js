@@ -1,6 +1,7 @@
 // What an operator can do to one job, or to all that match.
 
 import {bulkAction} from './bulk-action.js';
+import {shownName} from './payload.js';
 import {utf8} from './route.js';
 
 /** @typedef {import('./actions.js').Action} Action */
@@ -16,6 +17,9 @@ const DELETE_ENDED = {...DELETE, consequence: "A job that you delete loses its f
 
 /** @param {Group} group */
 const targetOf = ({stream, name}) => ({stream: atob(stream.payload), group: atob(name.payload)});
+
+/** A tracked job's row shows its key. @param {Job} job */
+const subjectOf = ({id, tracked}) => tracked ? shownName(tracked.key) : id;
 
 /** They need the right manage on the queue. @param {Job} job */
 function trackedChanges({state}) {
@@ -64,13 +68,13 @@ export function jobActions(source, group, job) {
     const caution = state === 'running' ? STOPS_HANDLER : job.rule ? ' Its series ends, until an application registers it again.' : '';
     /** @type {Action[]} */
     const actions = changes(group, job).map(({action, verb, consequence}) => ({
-        verb: action === 'retry' ? 'Retry now' : verb, subject: id, consequence: consequence + caution, isHarmless: action === 'retry',
+        verb: action === 'retry' ? 'Retry now' : verb, subject: subjectOf(job), consequence: consequence + caution, isHarmless: action === 'retry',
         run: () => source.change('change-job', {...seen, action}),
     }));
     const mayRun = job.tracked ? group.rights.includes('manage') : job.rights.includes('trim') && group.rights.includes('add');
     if (state === 'scheduled' && mayRun) {
         actions.unshift({
-            verb: 'Run now', subject: id, run: () => source.change('run-scheduled', {stream: holder, id}),
+            verb: 'Run now', subject: subjectOf(job), run: () => source.change('run-scheduled', {stream: holder, id}),
             consequence: job.rule ? 'The queue gets a run now, even if an earlier one is unfinished. The series keeps its next time.' : 'The queue gets it now, and not again later.',
         });
     }
@@ -86,14 +90,15 @@ export function bulkActions(source, group, job, text) {
 }
 
 /** The plain commands of a consumer group. @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
-export function pendingActions(source, group, {id, pending, tracked}) {
+export function pendingActions(source, group, job) {
+    const {id, pending, tracked} = job;
     const target = {...targetOf(group), id};
     const effect = tracked ? 'It counts as canceled, not as done' : 'It counts as processed';
     return !pending || !group.rights.includes('consume') ? [] : [{
-        verb: 'Acknowledge', subject: id, consequence: `${effect}, even if a worker has it, and this group does not get it again.`,
+        verb: 'Acknowledge', subject: subjectOf(job), consequence: `${effect}, even if a worker has it, and this group does not get it again.`,
         run: () => source.change('acknowledge', target),
     }, {
-        verb: 'Claim', subject: id, input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
+        verb: 'Claim', subject: subjectOf(job), input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
         consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
     }];
 }

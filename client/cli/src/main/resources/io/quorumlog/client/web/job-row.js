@@ -37,9 +37,10 @@ export function jobRow(job, group, buttons, rareButtons) {
 
 /** @param {Job} job */
 function trackedDetails({id, tracked}) {
-    return !tracked ? '' : make('dl', {class: 'job-identity'},
+    return !tracked ? '' : make('dl', {},
         make('dt', {}, 'Job ID'), make('dd', {}, `${tracked.serial}:`, named(tracked.key)),
         make('dt', {}, 'Message ID'), make('dd', {}, id),
+        ...tracked.progress ? [make('dt', {}, 'Progress'), make('dd', {}, ...formatted(tracked.progress))] : [],
         ...tracked.result ? [make('dt', {}, 'Result'), make('dd', {}, ...formatted(tracked.result))] : []);
 }
 

@@ -119,7 +119,8 @@ final class EraseCommand {
         }
         try (NodeConnection leader = nodes.openLeader()) {
             mayTrackJobs = Words.number(leader.status().getOrDefault("level", "")) >= Level.VERSION_0_9;
-            lastIndex = ask(leader, "CHECK");
+            // The leader replies after it has swept the rows of deleted jobs.
+            lastIndex = ask(leader, "CHECK", Math.max(REPLY_NS, patience.toNanos()));
         }
     }
 
@@ -207,7 +208,7 @@ final class EraseCommand {
             delay = absence.isEmpty() ? delay : absence;
             if (!isDone && trimIndex > 0) {
                 try (NodeConnection leader = nodes.openLeader()) {
-                    ask(leader, "TRIM " + trimIndex);
+                    ask(leader, "TRIM " + trimIndex, REPLY_NS);
                 }
             }
             return isDone;
@@ -227,15 +228,16 @@ final class EraseCommand {
         if (first > lastIndex) {
             return true;
         }
-        trimIndex = Math.max(trimIndex, ask(node, "CLOSE " + lastIndex));
+        trimIndex = Math.max(trimIndex, ask(node, "CLOSE " + lastIndex, REPLY_NS));
         delay = "member " + id + " keeps its files; its STATUS has kept_for:"
                 + node.status().getOrDefault("kept_for", "");
         return false;
     }
 
     /** An error that a failover can cause is an {@link IOException}. */
-    private static long ask(final NodeConnection node, final String arguments) throws IOException {
-        final long deadlineNs = System.nanoTime() + REPLY_NS;
+    private static long ask(final NodeConnection node, final String arguments, final long timeoutNs)
+            throws IOException {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
         node.send(Requests.of(("ERASE " + arguments).split(" ")), deadlineNs);
         final Reply reply = node.receive(deadlineNs);
         if (reply instanceof Reply.Failure failure) {

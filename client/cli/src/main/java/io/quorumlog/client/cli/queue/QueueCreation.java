@@ -290,9 +290,12 @@ final class QueueCreation {
                 !options.has(KEEP_RESULTS) || options.has(TRACKED) || old != null,
                 "only tracked jobs have results, so add " + TRACKED);
         final byte[] outcomes = old == null ? withSuffix(OutcomeStreams.SUFFIX) : old.outcomes();
-        return durationMs(KEEP_RESULTS)
-                .filter(keepMs -> old == null || keepMs != old.keepMs())
-                .map(keepMs -> words("XCFGSET", outcomes, "MAXAGE", keepMs));
+        final Optional<Long> keepMs = durationMs(KEEP_RESULTS).filter(ms -> old == null || ms != old.keepMs());
+        if (keepMs.isPresent() && old != null && new GroupReader(client, outcomes).groups() == null) {
+            // Repeating the setting creates the deleted outcome stream again.
+            commands.add(words("XCFGSET", stream, "JOBS", old.group(), old.schedule(), outcomes));
+        }
+        return keepMs.map(ms -> words("XCFGSET", outcomes, "MAXAGE", ms));
     }
 
     private void planSchedule(final byte[] later, final Object... settings) {
