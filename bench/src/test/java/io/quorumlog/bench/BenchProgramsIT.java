@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients, groups, jobs, paired, report, streams and tail really run, if only briefly, and leave nothing behind. */
+/** The commands catch-up, clients, groups, jobs, paired, report, streams, tail and tracked really run, if only briefly, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
     /** It comes with redis-cli, and is the server under another name. */
@@ -141,6 +141,20 @@ final class BenchProgramsIT extends BenchScript {
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
                 outcome.output().matches("(?s).*/ redis-server: \\d.*of APPEND: \\d.*/ without them: \\d.*"),
+                outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void trackedJobsAreLookedUpLeftIdleAndRestarted() {
+        final Outcome outcome = run("tracked", "--jobs=3000", "--table-bytes=1MiB", "--pairs=1", "--idle-seconds=1");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output()
+                        .matches(
+                                "(?s).*3,000 jobs / 2,000 jobs: \\d.*of a core with [1-9].*all 3,000 jobs are unchanged.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
