@@ -23,6 +23,29 @@ final class EighthReleaseIT extends RulesReleaseFixture {
         upgradeAndDowngradeInRounds();
     }
 
+    @Test
+    void cliOfTheReleaseBacksUpAndPurgesTrackedJobs() throws IOException {
+        Version.unpack(released.archive("rules"), other.directory());
+        other.startAll();
+        releasedCli(other, "queue", "create", "mail", "--scheduled").expect(0, "");
+        final String enable = "XCFGSET mail JOBS workers mail:scheduled mail:outcomes";
+        assertHolds(call(other, 1, enable), "LEVEL " + Level.VERSION_0_9);
+        run(other, 1, "LEVEL " + Level.VERSION_0_9, enable);
+        final String submit = "XJOBADD mail welcome FIELDS f v";
+        final Object serial = element(call(other, 1, submit), 1);
+
+        final String backup = target.directory().resolve("backup").toString();
+        releasedCli(other, "backup", backup).expect(0, "");
+        restore(target, backup).expect(0, "");
+        target.startAll();
+        assertEquals(List.of(0L, serial), call(target, 1, submit));
+
+        releasedCli(target, "queue", "list").expect(0, "mail\tworkers");
+        releasedCli(target, "queue", "purge", "mail", "--yes").expect(0, "");
+        assertHolds(call(target, 1, "XJOBGET mail key:welcome"), "state, unknown");
+        assertEquals(1L, element(call(target, 1, submit), 0));
+    }
+
     /** Also leaves a rule whose run waits, and an UNORDERED group whose first job has failed. */
     @Override
     void beginRound(final int round) {
