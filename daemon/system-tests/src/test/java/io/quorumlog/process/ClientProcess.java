@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A client as a process of its own, to which a test types lines, and whose lines it awaits. */
-final class ClientProcess implements AutoCloseable {
+public final class ClientProcess implements AutoCloseable {
     private static final int SIGKILL_STATUS = 137;
 
     private final String name;
@@ -22,7 +22,7 @@ final class ClientProcess implements AutoCloseable {
     private final Writer input;
 
     /** @param output a file that is not there yet */
-    ClientProcess(final String name, final ProcessBuilder builder, final Path output) {
+    public ClientProcess(final String name, final ProcessBuilder builder, final Path output) {
         try {
             this.name = name;
             this.output = output;
@@ -46,7 +46,7 @@ final class ClientProcess implements AutoCloseable {
     }
 
     /** All lines that it has ended so far. */
-    List<String> lines() {
+    public List<String> lines() {
         return lines(output);
     }
 
@@ -60,7 +60,7 @@ final class ClientProcess implements AutoCloseable {
     }
 
     /** Waits until it has printed so many lines; the last of them. */
-    String awaitLine(final int number) {
+    public String awaitLine(final int number) {
         ProcessCluster.untilTrue("line " + number + " of " + name, () -> {
             final boolean isAlive = process.isAlive();
             final int count = lines().size();
@@ -93,7 +93,7 @@ final class ClientProcess implements AutoCloseable {
     }
 
     /** Sends SIGKILL, and checks that it had not ended by itself. */
-    void kill() {
+    public void kill() {
         process.toHandle().destroyForcibly();
         assertEquals(SIGKILL_STATUS, process.onExit().join().exitValue(), this::toString);
     }
