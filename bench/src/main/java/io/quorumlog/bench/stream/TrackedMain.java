@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "scripts/bench tracked",
         description =
                 "Measures XJOBGET of random keys in turn on nodes with many and with 2,000 tracked jobs (lookup), the CPU time of"
-                        + " idle nodes with the most tracked jobs that fit and with none (idle), and a start after kill -9 (restart).",
+                        + " idle nodes with the most tracked jobs that fit and with as many plain ones (idle), and a start after kill -9 (restart).",
         showDefaultValues = true,
         sortOptions = false)
 final class TrackedMain implements Callable<Integer> {
@@ -106,19 +106,21 @@ final class TrackedMain implements Callable<Integer> {
 
     /** The first period includes the work that the submissions have left, such as a sweep. */
     private void measureIdle() throws IOException, InterruptedException {
-        try (LocalCluster empty = launch();
+        try (LocalCluster plain = launch();
                 LocalCluster full = launch();
+                TrackedQueue plainQueue = new TrackedQueue(plain);
                 TrackedQueue queue = new TrackedQueue(full)) {
             int accepted = queue.createFull();
+            plainQueue.createPlain(accepted);
             for (int period = 1; period <= IDLE_PERIODS; period++) {
-                Sample sample = Sample.time(List.of(full.process(1), empty.process(1)), () -> {
+                Sample sample = Sample.time(List.of(full.process(1), plain.process(1)), () -> {
                     TimeUnit.SECONDS.sleep(idleSeconds);
                     return 0;
                 });
                 double percentNs = TimeUnit.SECONDS.toNanos(idleSeconds) / 100.0;
                 System.out.printf(
                         Locale.ROOT,
-                        "Idle period %d: %.2f%% of a core with %,d tracked jobs, and %.2f%% with none%n",
+                        "Idle period %d: %.2f%% of a core with %,d tracked jobs, and %.2f%% with as many plain ones%n",
                         period,
                         sample.cpuNs().get(0) / percentNs,
                         accepted,

@@ -8,6 +8,7 @@ import io.quorumlog.client.internal.Access;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,14 +28,24 @@ final class TrackedQueue implements AutoCloseable {
 
     /** Creates the queue with this many ready jobs. */
     void create(int jobs) throws IOException {
+        createPlain(0);
+        query.ask("XCFGSET q JOBS workers q:scheduled q:outcomes");
+        add(jobs, TrackedQueue::submission);
+    }
+
+    /** The same without tracking, for comparison. */
+    void createPlain(int jobs) throws IOException {
         query.ask(List.of(
                 "XGROUP CREATE q workers 0 MKSTREAM",
                 "XGROUP POLICY q workers REDELIVER 60000 MAXDELIVER 5 DEADLETTER q:dead",
-                "XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key",
-                "XCFGSET q JOBS workers q:scheduled q:outcomes"));
+                "XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key"));
+        add(jobs, unused -> "XADD q * p " + StreamLoad.PAYLOAD);
+    }
+
+    private void add(int jobs, IntFunction<String> request) throws IOException {
         for (int first = 0; first < jobs; first += PIPELINE) {
             query.ask(IntStream.range(first, Math.min(jobs, first + PIPELINE))
-                    .mapToObj(TrackedQueue::submission)
+                    .mapToObj(request)
                     .toList());
         }
     }
@@ -68,7 +79,7 @@ final class TrackedQueue implements AutoCloseable {
         List<Reply> records = ((Reply.Array) query.ask("XJOBGET q" + references)).values();
         for (Reply job : records) {
             if (!((Reply.Array) job).values().contains(READY)) {
-                throw new IOException("a submitted job is not ready: " + job);
+                throw new IOException("one of these jobs is not ready:" + references);
             }
         }
         return records;
