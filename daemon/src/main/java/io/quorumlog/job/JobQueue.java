@@ -188,11 +188,11 @@ final class JobQueue {
         final DirectBuffer key = keyField == null ? null : MessageFields.value(fields, keyField);
         ScheduleRows.Entry due = key == null ? null : dueOfKey(ScheduleKey.of(key), id);
         if (due == null) {
-            due = new ScheduleRows.Entry(
-                    ScheduledTime.stored(fields, schedule.field())
-                            .requiringKey(false)
-                            .ms(),
-                    id);
+            final ScheduledTime time = ScheduledTime.stored(fields, schedule.field());
+            // A rule recurs even before the scheduler has given it a row.
+            due = time.isRule() && key != null && key.capacity() > 0
+                    ? time.entry(id, ScheduleKey.of(key), streams.nowMs())
+                    : new ScheduleRows.Entry(time.requiringKey(false).ms(), id);
         }
         return new Job(JobState.SCHEDULED, id, 0, null, due);
     }

@@ -102,6 +102,21 @@ class JobCancelAndRetryTest extends TrackedQueueFixture {
         assertEquals("q " + messages, ask("XREADGROUP GROUP other c STREAMS q >"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "XJOBRETRY, every\t1h, 0 recurring",
+        "XJOBCANCEL, every\t1h, 0 recurring",
+        "XJOBRETRY, +1h, 1 scheduled",
+        "XJOBCANCEL, +1h, 1 scheduled"
+    })
+    void ruleIsRecognizedBeforeTheLeaderHasReadTheSchedule(
+            final String command, final String time, final String expected) {
+        final String id = ask("XADD q:later * job-key k job-at " + time);
+        run("XCFGSET q:later SCHEDULE OFF");
+        final ParsedReply replies = exec("XCFGSET q:later SCHEDULE job-at q", command + " q scheduled:" + id);
+        assertEquals(expected, replies.at(1).text());
+    }
+
     @Test
     void recurringRuleIsLeftAlone() {
         final String position = "scheduled:" + ask("XADD q:later * job-key k job-at every\t1h");
