@@ -2,10 +2,11 @@ package io.quorumlog.job;
 
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.stream.ConfigCommand;
+import io.quorumlog.command.stream.IdmpOptions;
 import io.quorumlog.command.stream.Replacement;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
@@ -69,8 +70,9 @@ final class JobAddCommand extends JobWriteCommand {
         if (token != null && streams.idmp().find(token, remembered)) {
             return result -> known(remembered.sequence(), remembered.ms(), result);
         }
-        if (token != null && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
-            return awaitRoomOrRefuse(ConfigCommand.noRoom(streams).text());
+        final CommandError noRoom = hasIdmp() ? IdmpOptions.roomError(request, submission.idmpAt, streams) : null;
+        if (noRoom != null) {
+            return awaitRoomOrRefuse(noRoom.text());
         }
         final ScheduledTime time = submission.timeAt == 0 ? null : readTime(view(request, submission.timeAt));
         final String invalidTime = time == null ? null : timeError(time);

@@ -139,6 +139,13 @@ class JobRoomTest extends TrackedQueueFixture {
     }
 
     @Test
+    void idsOfSendOnceLeaveRoomForThoseOfOtherSends() {
+        submit("k");
+        fill("XJOBADD q k IDMP once:# 1 FIELDS");
+        run("XADD q IDMP p 1 * f v", "XJOBADD q k IDMP p 2 FIELDS", "XJOBADD q k IDMP once:0 1 FIELDS");
+    }
+
+    @Test
     void longestOutcomeStreamGivesWayFirst() {
         declare("quiet");
         run("XJOBADD quiet k FIELDS", "XJOBCANCEL quiet key:k");

@@ -328,15 +328,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     private @Nullable CommandError tableError(
             final Streams streams, final boolean exists, final @Nullable ScheduledMessage scheduled) {
-        if (idmpAt > 0
-                && IdmpOptions.isSentOnce(request, idmpAt)
-                && !streams.room().admitsOnceId()) {
-            return CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText()
-                    + " has no room for idempotent IDs of sendOnce (producers named once:...); wait until some expire, raise the"
-                    + " setting on all members, or lower IDMP-DURATION, which forgets the stream's IDs");
-        }
-        if (idmpAt > 0 && !streams.room().admits(TableRoom.Use.IDEMPOTENT_ID)) {
-            return ConfigCommand.noRoom(streams);
+        final CommandError noRoom = idmpAt == 0 ? null : IdmpOptions.roomError(request, idmpAt, streams);
+        if (noRoom != null) {
+            return noRoom;
         }
         if (scheduled != null && scheduled.replacesAnother()) {
             return null;

@@ -5,13 +5,18 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.stream.IdmpRows;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options {@code IDMP producer id} and {@code IDMPAUTO producer} of XADD. Producers and IDs may be of any length, so
@@ -51,8 +56,18 @@ public final class IdmpOptions {
         return true;
     }
 
+    /** The error if the selected stream has no room to remember the option at a position; otherwise null. */
+    public static @Nullable CommandError roomError(final Request request, final int at, final Streams streams) {
+        if (isSentOnce(request, at) && !streams.room().admitsOnceId()) {
+            return CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText()
+                    + " has no room for idempotent IDs of sendOnce (producers named once:...); wait until some expire, raise the"
+                    + " setting on all members, or lower IDMP-DURATION, which forgets the stream's IDs");
+        }
+        return streams.room().admits(TableRoom.Use.IDEMPOTENT_ID) ? null : ConfigCommand.noRoom(streams);
+    }
+
     /** Whether the option at a position has a producer of the job libraries' sendOnce, which uses a new one for each job. */
-    static boolean isSentOnce(final Request request, final int at) {
+    private static boolean isSentOnce(final Request request, final int at) {
         if (request.argumentLength(at + 1) < ONCE_PREFIX.length()) {
             return false;
         }
