@@ -147,6 +147,11 @@ public final class Admission {
         return context.streams().isLoaded() ? Outcome.POLL_TRANSACTION : Outcome.POLL_TABLE;
     }
 
+    /** For a transaction that has lacked room for a tracked job. */
+    public static boolean awaitsJobSweep(final CommandContext context) {
+        return context.node().ports().jobs().isMakingRoom();
+    }
+
     /** Returns null unless the command needs space on a disk or in the table that may soon be freed. */
     public static @Nullable Outcome awaitRoom(final Command command, final CommandContext context) {
         if (context.consensus().awaitsDisk(command.diskUse(), context.request().arrivedNs())) {

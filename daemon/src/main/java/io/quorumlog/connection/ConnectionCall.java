@@ -188,6 +188,11 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     }
 
     @Override
+    public long arrivedNs() {
+        return context.request().arrivedNs();
+    }
+
+    @Override
     public long termAt(final long index) {
         return index < ports.log().baseIndex() || index > lastIndex()
                 ? -1

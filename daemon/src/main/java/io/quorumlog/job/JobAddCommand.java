@@ -181,7 +181,7 @@ final class JobAddCommand extends JobWriteCommand {
     }
 
     private Step awaitRoomOrRefuse(final String error) {
-        return result -> sweeper.makeRoom() ? result.outcome(Outcome.POLL_TABLE) : result.error(error);
+        return result -> sweeper.makeRoom(call.arrivedNs()) ? result.outcome(Outcome.POLL_TABLE) : result.error(error);
     }
 
     /** IDMP remembers the whole reply, in the place of a message's ID. */

@@ -44,7 +44,7 @@ final class JobSweeper implements BackgroundTask {
     /** The start of the last round that has examined all rows. */
     private long sweptNs = Long.MIN_VALUE;
 
-    /** Until then, submissions do not wait, because the last round has evicted all that it could. */
+    /** Submissions that arrive before then do not wait, because the last round has evicted all that it could. */
     private long exhaustedUntilNs = Long.MIN_VALUE;
 
     private boolean isSweepWanted;
@@ -58,10 +58,14 @@ final class JobSweeper implements BackgroundTask {
     }
 
     /** A submission lacks room in the table. Returns whether it should wait, and ask again. */
-    boolean makeRoom() {
-        final boolean mayFind = term != raft.term() || iterationNs >= exhaustedUntilNs;
+    boolean makeRoom(final long arrivedNs) {
+        final boolean mayFind = term != raft.term() || arrivedNs >= exhaustedUntilNs;
         isRoomWanted |= mayFind;
         return mayFind;
+    }
+
+    boolean isMakingRoom() {
+        return isRoomWanted;
     }
 
     boolean sweepSince(final long timeNs) {

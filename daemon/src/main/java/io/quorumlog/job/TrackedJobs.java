@@ -57,6 +57,11 @@ public final class TrackedJobs {
         return sweeper.sweepSince(timeNs);
     }
 
+    /** Whether the leader is still freeing rows for a submission that waits. */
+    public boolean isMakingRoom() {
+        return sweeper.isMakingRoom();
+    }
+
     /** Null unless a queue has the setting JOBS. */
     public @Nullable JobFigures figures() {
         return streams.jobSettings().count() == 0 ? null : room.figures();

@@ -70,6 +70,9 @@ public interface Call {
     /** The index of the log's last entry, which may not be committed. */
     long lastIndex();
 
+    /** When the request was first attempted. */
+    long arrivedNs();
+
     /** The term of an entry; -1 if the log does not have that entry. */
     long termAt(long index);
 

@@ -59,6 +59,9 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
 
     private boolean hasLongReply;
 
+    /** Whether the last discarded attempt lacked room for a tracked job. */
+    boolean awaitsJobRoom;
+
     private long condition;
 
     private long writer;
@@ -85,6 +88,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         isOpen = true;
         isSupported = supported;
         spills = 0;
+        awaitsJobRoom = false;
         followUps.beginTransaction();
         failure = null;
         activeNs = nowNs;

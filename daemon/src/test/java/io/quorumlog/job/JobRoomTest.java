@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tracking never stalls a queue, whether its share, the table or the disk is full. */
@@ -136,6 +137,43 @@ class JobRoomTest extends TrackedQueueFixture {
                         .elements()
                         .size());
         assertEquals(SHARE_JOBS / 2, member.number("XLEN q"));
+    }
+
+    /** Each attempt holds the table, which stops the workers and the sweep itself. */
+    @ParameterizedTest
+    @CsvSource({"XADD q * f v, true", "XTRIM q MAXLEN 8100, true", "XTRIM q MAXLEN 7900, false"})
+    void transactionDoesNotRunAgainWhileTheLeaderMakesRoom(final String change, final boolean isRefused) {
+        restartWithTable(16 * TABLE_BYTES);
+        run(each(16 * SHARE_JOBS - 50, i -> "XJOBADD q k" + i + " FIELDS"));
+        run("ERASE CHECK");
+        run(change);
+        final long before = discards();
+
+        final ParsedReply reply = exec(each(280, i -> "XJOBADD q new" + i + " FIELDS"));
+
+        assertEquals(isRefused, reply.text().startsWith("-EXECABORT"), reply::text);
+        assertTrue(discards() - before <= 2, discards() - before + " attempts were discarded");
+    }
+
+    private long discards() {
+        return member.replica.sessions().node().ports().proposer().staged().discards();
+    }
+
+    @Test
+    void transactionThatTakesSecondsToFillTheShareIsRefused() {
+        run(each(SHARE_JOBS - 100, i -> "XJOBADD q k" + i + " FIELDS"));
+        member.limits = member.limits.withStreams(TABLE_BYTES, 16, 1);
+        member.restart();
+        run("MULTI", "XLEN q");
+        run(each(101, i -> "XJOBADD q new" + i + " FIELDS"));
+        member.client.send("EXEC");
+        // With these limits, an iteration runs one command. A pause of half its duration follows each attempt.
+        for (int i = 0; member.client.isBusy(); i++) {
+            assertTrue(i < 2000, "it starts over forever");
+            member.stall(40);
+            member.iterate();
+        }
+        assertError("EXECABORT", "table-bytes", ParsedReply.await(member.client).get(0));
     }
 
     @Test
