@@ -115,6 +115,7 @@ final class JobSweeper implements BackgroundTask {
     private void onElected() {
         term = raft.term();
         pass = null;
+        isRoomWanted = false; // A submission that still waits asks again.
         totals = new SweepTotals();
         roundStartNs = iterationNs;
         notBeforeNs = iterationNs;

@@ -69,7 +69,9 @@ final class QueueSurvey {
     boolean isUnknown(final JobRow row) {
         final JobRow.Pointer pointer = row.pointer();
         final Untouched range = untouched.computeIfAbsent(JobStream.of(pointer.place()), this::findUntouched);
-        return !range.contains(pointer) && queue.of(row).state() == JobState.UNKNOWN;
+        // An erasure must not miss any progress.
+        final boolean needsSearch = row.progress() != null || !range.contains(pointer);
+        return needsSearch && queue.of(row).state() == JobState.UNKNOWN;
     }
 
     private Untouched findUntouched(final JobStream stream) {

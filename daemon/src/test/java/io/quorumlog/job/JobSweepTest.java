@@ -82,6 +82,15 @@ class JobSweepTest extends TrackedQueueFixture {
         assertRowsRemain(0);
     }
 
+    @Test
+    void erasureFindsProgressInAGapThatAReplayHasYetToPass() {
+        jobIn("running", "first");
+        final String id = messageId(jobIn("running", "k"));
+        run("XJOBPROGRESS q g c " + id + " secret", "XACK q g " + id, "XTRIM q MAXLEN 0 ACKED", "XGROUP SETID q g 0");
+        awaitErasureCheck();
+        assertEquals(1, trackedJobs());
+    }
+
     private void assertRowsRemain(final int count) {
         declare("other"); // The metric exists only while a queue has the setting.
         assertEquals(count, trackedJobs());
