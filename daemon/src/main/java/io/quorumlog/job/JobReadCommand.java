@@ -40,11 +40,7 @@ abstract class JobReadCommand implements Handler, LongRequest {
 
     @Override
     public final Result poll(final Result result) {
-        // EXEC does not check the levels of its commands.
-        final String tooLow = call.levelError(command().name(), command().level());
-        if (tooLow != null) {
-            return result.error(tooLow);
-        }
+
         final JobQueue queue = JobQueue.open(name, call.streams());
         return queue == null ? result.error(JobQueue.notTracked(name)) : read(queue, result);
     }

@@ -40,15 +40,9 @@ abstract class JobWriteCommand implements Handler {
 
     @Override
     public final boolean prefetch(final Request request, final Call unused) {
-        // EXEC does not check the levels of its commands.
-        final String tooLow =
-                call.levelError(request.command().name(), request.command().level());
-        if (tooLow != null) {
-            step = refuse(tooLow);
-        } else {
-            final JobQueue queue = JobQueue.open(view(request, 1), streams);
-            step = queue == null ? planUntracked(request) : plan(request, queue);
-        }
+
+        final JobQueue queue = JobQueue.open(view(request, 1), streams);
+        step = queue == null ? planUntracked(request) : plan(request, queue);
         return true;
     }
 

@@ -1,5 +1,7 @@
 package io.quorumlog.job;
 
+import static io.quorumlog.job.JobWriteCommand.copy;
+
 import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
@@ -20,7 +22,6 @@ import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.Watches;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code XCFGSET queue JOBS group schedule outcomes}, and {@code XCFGSET queue JOBS OFF}. */
@@ -59,13 +60,9 @@ final class JobsOption implements Handler {
     public void authorizeChange(final Request request, final StreamAccess access) {
         access.require(StreamRight.MANAGE, request);
         if (!isOff) {
-            access.require(StreamRight.MANAGE, name(request, SCHEDULE_AT));
-            access.require(StreamRight.MANAGE, name(request, OUTCOMES_AT));
+            access.require(StreamRight.MANAGE, copy(request, SCHEDULE_AT));
+            access.require(StreamRight.MANAGE, copy(request, OUTCOMES_AT));
         }
-    }
-
-    private static UnsafeBuffer name(final Request request, final int at) {
-        return new UnsafeBuffer(request.argumentBytes(at));
     }
 
     @Override
@@ -79,10 +76,10 @@ final class JobsOption implements Handler {
         }
         final JobSettings named = new JobSettings(
                 streams.row().number,
-                name(request, 1),
-                name(request, GROUP_AT),
-                name(request, SCHEDULE_AT),
-                name(request, OUTCOMES_AT),
+                copy(request, 1),
+                copy(request, GROUP_AT),
+                copy(request, SCHEDULE_AT),
+                copy(request, OUTCOMES_AT),
                 current == null ? DEFAULT_MAX_AGE_MS : current.maxAgeMs());
         wanted = named;
         isRepeat = named.equals(current);
