@@ -1,8 +1,12 @@
 package io.quorumlog.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,11 +34,34 @@ final class StreamRightsIT {
         return ToolRun.run(cluster, builder, input);
     }
 
+    /** The console's route for scheduled messages does this. */
+    private void cancelWithoutTheRightRead(final RespClient admin) throws IOException {
+        admin.call("XCFGSET", "later", "SCHEDULE", "at", "secret", "REPLACEBY", "key");
+        final MessageId id = new MessageId(1, 0);
+        admin.call("XADD", "later", id.toString(), "at", "+1h", "key", "k");
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .user("billing", password)
+                .build()) {
+            assertTrue(new ScheduledJobs(client, "later".getBytes(UTF_8)).cancel(id));
+        }
+    }
+
     @Test
     @Tag("core")
     void userSeesOnlyItsStreamsAndItsDeedsAreLogged() throws IOException {
         final List<String> made = ToolRun.client(
-                        cluster, "", "user", "billing", "streams", "manage=orders*", "add=secret", "read=dead")
+                        cluster,
+                        "",
+                        "user",
+                        "billing",
+                        "streams",
+                        "manage=orders*",
+                        "add=secret",
+                        "read=dead",
+                        "add=later",
+                        "trim=later")
                 .output()
                 .lines()
                 .toList();
@@ -67,6 +94,7 @@ final class StreamRightsIT {
                     "dead-letter-deliveries",
                     1);
             client("", "requeue", "dead").expect(1, "trim=dead");
+            cancelWithoutTheRightRead(admin);
         }
         client("", "metrics").expect(1, "NOPERM");
         client("xlen secret\n".repeat(REFUSALS) + "del orders\n").expect(1, "\n1\n");

@@ -154,8 +154,12 @@ public final class ScheduledJobs {
 
     /** Returns false if the job is no longer scheduled. */
     public boolean cancel(final MessageId id) {
-        final Message message = settings.keyField() == null ? null : new StreamReader(client, stream).message(id);
-        final TrackedJobs tracked = message == null ? null : trackerOf(message);
+        final Reply reply = client.command(words("XRANGE", stream, id, id));
+        // Canceling a plain job needs only the right trim.
+        final boolean isDenied =
+                reply instanceof Reply.Failure failure && failure.code().equals("NOPERM");
+        final List<Message> found = isDenied ? List.of() : StreamReplies.messages(reply);
+        final TrackedJobs tracked = found.isEmpty() ? null : trackerOf(found.get(0));
         return tracked == null
                 ? StreamReplies.number(new StreamActions(client).change("XDEL", stream, id)) > 0
                 : tracked.cancel(JobPlace.SCHEDULED.at(id)).isChanged();
