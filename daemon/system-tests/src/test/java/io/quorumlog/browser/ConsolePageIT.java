@@ -763,13 +763,21 @@ final class ConsolePageIT {
 
         run("XJOBADD q unwanted FIELDS user 18");
         page.locator("#group-title a").click();
-        page.locator("#message-list .message-id")
-                .getByText(trackedJob("unwanted").messageId().toString())
-                .click();
-        button("Delete " + trackedJob("unwanted").messageId()).click();
+        cancelByDeletingItsMessage("unwanted");
+
+        run("XJOBADD q suspended AT +1h FIELDS user 19");
+        run("XCFGSET q:scheduled SCHEDULE OFF");
+        page.navigate(page.url().replace("stream=q", "stream=q:scheduled"));
+        cancelByDeletingItsMessage("suspended");
+    }
+
+    private void cancelByDeletingItsMessage(final String key) {
+        final String id = trackedJob(key).messageId().toString();
+        page.locator("#message-list .message-id").getByText(id).click();
+        button("Delete " + id).click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#outcome")).hasText("The message is deleted.");
-        assertEquals("canceled", trackedJob("unwanted").state());
+        assertEquals("canceled", trackedJob(key).state());
     }
 
     private static JobRecord trackedJob(final String key) {

@@ -2,6 +2,7 @@ package io.quorumlog.client.streams;
 
 import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.words;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class TrackedJobs {
     /** The most references that one lookup takes. */
     public static final int MAX_LOOKUPS = 100;
+
+    private static final String SCHEDULE_SUFFIX = ":scheduled";
 
     public final StreamSettings.Jobs settings;
 
@@ -36,6 +39,15 @@ public final class TrackedJobs {
     public static @Nullable TrackedJobs of(final QuorumLogClient client, final byte[] queue, final byte[] group) {
         final TrackedJobs jobs = of(client, queue);
         return jobs != null && Arrays.equals(jobs.settings.group(), group) ? jobs : null;
+    }
+
+    /** Finds the queue by the schedule's usual name, because a suspended schedule has no target. */
+    public static @Nullable TrackedJobs ofSchedule(final QuorumLogClient client, final byte[] schedule) {
+        if (!new String(schedule, ISO_8859_1).endsWith(SCHEDULE_SUFFIX)) {
+            return null;
+        }
+        final TrackedJobs jobs = of(client, Arrays.copyOf(schedule, schedule.length - SCHEDULE_SUFFIX.length()));
+        return jobs != null && Arrays.equals(jobs.settings.schedule(), schedule) ? jobs : null;
     }
 
     /** The records lack their messages. */

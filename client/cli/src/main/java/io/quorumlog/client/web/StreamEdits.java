@@ -112,13 +112,14 @@ final class StreamEdits {
 
     private static String deleteMessage(final QuorumLogClient client, final byte[] stream, final MessageId id)
             throws Refusal {
-        final TrackedJobs jobs = TrackedJobs.of(client, stream);
-        final String position = JobPlace.QUEUE.at(id);
+        final TrackedJobs ofSchedule = TrackedJobs.ofSchedule(client, stream);
+        final TrackedJobs jobs = ofSchedule == null ? TrackedJobs.of(client, stream) : ofSchedule;
+        final String position = (ofSchedule == null ? JobPlace.QUEUE : JobPlace.SCHEDULED).at(id);
         final StreamActions actions = new StreamActions(client);
         if (jobs == null || !jobs.get(position).isTracked()) {
             return deleted("message", actions.change("XDEL", stream, id));
         }
-        final JobVerdict verdict = jobs.cancel(position, "NOFIELDS", "ready", "running", "retrying");
+        final JobVerdict verdict = jobs.cancel(position, "NOFIELDS", "scheduled", "ready", "running", "retrying");
         // Canceling keeps a message that another group needs.
         actions.change("XDEL", stream, id);
         return "The message is deleted." + (verdict.isRefused() ? NOW_UNKNOWN : "");

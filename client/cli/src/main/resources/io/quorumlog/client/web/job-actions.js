@@ -81,11 +81,14 @@ export function jobActions(source, group, job) {
     return actions;
 }
 
-/** For all jobs that are in the state of this one and contain the text. @type {(source: Source, group: GroupDetails, job: Job, text: string) => Action[]} */
-export function bulkActions(source, group, job, text) {
-    const {state} = job;
+/** For all jobs that are in the state of the listed ones and contain the text. @type {(source: Source, group: GroupDetails, jobs: Job[], text: string) => Action[]} */
+export function bulkActions(source, group, jobs, text) {
+    // The consequences for a tracked job include those for a plain one.
+    const example = jobs.find(job => job.tracked) ?? jobs[0];
+    const {state} = example;
+    const allowed = changes(group, example).filter(({action}) => jobs.every(job => changes(group, job).some(change => change.action === action)));
     const caution = state === 'scheduled' ? ' Recurring rules stay.' : '';
-    return state === 'running' ? [] : changes(group, job).map(({action, verb, consequence}) =>
+    return state === 'running' ? [] : allowed.map(({action, verb, consequence}) =>
         bulkAction(source, 'select-jobs', {...targetOf(group), action, state, text}, {verb, noun: `${state} jobs`, consequence: consequence + caution}));
 }
 
@@ -94,11 +97,17 @@ export function pendingActions(source, group, job) {
     const {id, pending, tracked} = job;
     const target = {...targetOf(group), id};
     const effect = tracked ? 'It counts as canceled, not as done' : 'It counts as processed';
-    return !pending || !group.rights.includes('consume') ? [] : [{
+    if (!pending || !group.rights.includes('consume')) {
+        return [];
+    }
+    const acknowledge = {
         verb: 'Acknowledge', subject: subjectOf(job), consequence: `${effect}, even if a worker has it, and this group does not get it again.`,
         run: () => source.change('acknowledge', target),
-    }, {
+    };
+    /** @type {Action} */
+    const claim = {
         verb: 'Claim', subject: subjectOf(job), input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
         consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
-    }];
+    };
+    return tracked && !group.rights.includes('manage') ? [claim] : [acknowledge, claim];
 }

@@ -147,7 +147,7 @@ export class JobList {
         const text = textOf(here().text ?? '');
         const count = this.#listing.counts[state];
         const heading = make('h3', {}, text ? `${title}: ${whole.format(count)}` : title);
-        const forAll = count > 1 ? bulkActions(this.#source, details, jobs[0], text) : [];
+        const forAll = count > 1 ? bulkActions(this.#source, details, jobs, text) : [];
         const rows = jobs.map(job => jobRow(job, details,
             this.#buttons(jobActions(this.#source, details, job)), this.#buttons(pendingActions(this.#source, details, job))));
         return make('div', {id: `${state}-jobs`, class: 'job-section', 'data-key': state},

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {load} from './page.js';
+
+// The module imports dom.js, which calls this as it loads.
+Object.assign(globalThis, {matchMedia: () => ({})});
+const {bulkActions, pendingActions} = await load('job-actions.js');
+
+const NAME = {payload: btoa('q'), bytes: 1};
+const WORKER = ['read', 'consume', 'trim'];
+const MANAGER = [...WORKER, 'manage'];
+const PLAIN = {id: '1-0', state: 'retrying', rights: WORKER, pending: {}};
+const TRACKED = {...PLAIN, tracked: {key: NAME}};
+
+/** @param {string[]} rights */
+const groupWith = rights => ({stream: NAME, name: NAME, rights, policy: {redeliverMs: 1000, deadLetters: NAME}});
+
+/** @param {{verb: string}[]} actions */
+const verbs = actions => actions.map(({verb}) => verb).sort();
+
+test('a bulk action needs the rights for all listed jobs', () => {
+    const all = ['Dead-letter', 'Delete', 'Retry'];
+    for (const jobs of [[PLAIN, TRACKED], [TRACKED, PLAIN]]) {
+        assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), jobs, '')), ['Dead-letter']);
+        assert.deepEqual(verbs(bulkActions(null, groupWith(MANAGER), jobs, '')), all);
+    }
+    assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), [PLAIN, PLAIN], '')), all);
+});
+
+test('acknowledging needs the right manage only for a tracked job', () => {
+    assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), TRACKED)), ['Claim']);
+    assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), PLAIN)), ['Acknowledge', 'Claim']);
+    assert.deepEqual(verbs(pendingActions(null, groupWith(MANAGER), TRACKED)), ['Acknowledge', 'Claim']);
+});
