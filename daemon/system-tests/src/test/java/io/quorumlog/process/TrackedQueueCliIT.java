@@ -12,6 +12,7 @@ import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamSettings;
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
@@ -254,6 +255,66 @@ final class TrackedQueueCliIT {
         queue.call("XREADGROUP GROUP workers w STREAMS q >");
         assertEquals("deleted 1 of 1 job", change(JobAction.DELETE, matching("")));
         assertEquals(List.of("running", "canceled"), queue.states(ids));
+    }
+
+    @Test
+    void searchFindsAPayloadThatOnlyAnEndedMessageHas() {
+        queue.call("XJOBADD q large FIELDS data payload-of-large" + "x".repeat(70_000));
+        queue.call("XJOBDONE q workers " + queue.take());
+        queue.add("shared", "retrying");
+        queue.add("replaced", "dead");
+        queue.call("XJOBRETRY q key:replaced");
+        queue.call("XJOBADD q replaced REPLACE FIELDS data new");
+        queue.call("XGROUP CREATE q audit 0");
+        change(JobAction.DELETE, only("key:shared"));
+        for (final String key : List.of("large", "shared", "replaced")) {
+            assertEquals(List.of("ended plain"), search(matching("payload-of-" + key)), key);
+        }
+        assertEquals(List.of("ready replaced", "done large", "canceled shared"), search(matching("")));
+    }
+
+    @Test
+    void deleteReportsTheFieldsThatItCannotSearch() {
+        queue.add("small", "done");
+        assertEquals(List.of(), gapsOfDeletion());
+        queue.call("XJOBADD q large FIELDS data secret" + "x".repeat(70_000));
+        queue.call("XJOBDONE q workers " + queue.take());
+        assertTrue(String.join("", gapsOfDeletion()).startsWith("the dropped fields of done jobs"));
+    }
+
+    private List<String> gapsOfDeletion() {
+        final JobSearch search = new JobSelection(reader(), JobAction.DELETE).search(reader(), matching("secret"));
+        search.run(() -> true);
+        return search.uncovered();
+    }
+
+    @Test
+    void deleteCancelsAnExhaustedJobInAnyOrder() {
+        // No dead letter can follow the highest ID.
+        queue.call("XADD q:dead " + MessageId.END + " data last");
+        for (final String order : List.of("", " MAXPENDING 1", " ORDERBY user")) {
+            queue.call("XGROUP POLICY q workers REDELIVER 3600000 MAXDELIVER 3 DEADLETTER q:dead" + order);
+            final String id = queue.add("k", "ready");
+            final MessageId next = queue.get(queue.add("next", "ready")).messageId();
+            queue.failNext();
+            assertEquals("running", queue.state(id));
+            assertEquals("deleted 1 of 1 job", change(JobAction.DELETE, only(id)), order);
+            assertEquals("canceled", queue.state(id));
+            assertEquals(next, queue.take());
+            queue.call("XJOBDONE q workers " + next);
+        }
+    }
+
+    @Test
+    void cancelNeedsNoActiveSchedule() throws IOException {
+        final List<String> ids = queue.addAll(List.of("scheduled", "ready"));
+        queue.call("XCFGSET q:scheduled SCHEDULE OFF");
+        final String commands = """
+                queue cancel q --key scheduled
+                queue cancel q --id %s
+                queue cancel q --key plain""".formatted(ids.get(1));
+        cli(commands, 1, "line 3: 'q' has no stream for scheduled jobs");
+        assertEquals(List.of("canceled", "canceled"), queue.states(ids));
     }
 
     @Test

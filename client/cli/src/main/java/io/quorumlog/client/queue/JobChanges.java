@@ -83,7 +83,7 @@ final class JobChanges {
             result.refusal = "other groups get scheduled jobs too; to cancel one for all groups, use queue cancel";
             return;
         }
-        final List<MessageId> plain = tracked.apply(batch, batch.ids(), result);
+        final List<MessageId> plain = tracked.apply(batch, batch.ids(), List.of(), result);
         if (!plain.isEmpty()) {
             result.changed += number(send(List.of("XDEL", batch.stream()), plain));
         }
@@ -100,7 +100,7 @@ final class JobChanges {
 
     private void changeInGroup(final JobSelection.Batch batch, final ActionResult result) {
         unchanged(batch).forEach((condition, all) -> {
-            final List<MessageId> ids = tracked.apply(batch, all, result);
+            final List<MessageId> ids = tracked.apply(batch, all, guard(condition), result);
             if (ids.isEmpty()) {
                 return;
             }

@@ -60,6 +60,10 @@ public final class JobFilter {
         return id != null || reference != null;
     }
 
+    boolean selectsOnlyByState() {
+        return text.length == 0 && !namesOneJob();
+    }
+
     boolean allowsId(final Job job) {
         return id == null || id.equals(job.id);
     }

@@ -61,7 +61,7 @@ public final class JobSearch {
     public JobSearch(final QueueReader queue, final JobFilter filter, final Consumer<Job> onMatch) {
         this.queue = queue;
         this.filter = filter;
-        matches = new TrackedMatches(queue, onMatch);
+        matches = new TrackedMatches(queue, filter, onMatch);
         schedules = queue::schedules;
         filter.states.stream().filter(queue::has).forEach(unfinished::add);
     }
@@ -157,6 +157,8 @@ public final class JobSearch {
             matches.add(job);
         } else if (filter.allowsId(job) && job.hasUnknownError()) {
             unknownErrors.merge(job.state, 1L, Long::sum);
+        } else if (job.state == JobState.DONE && job.droppedFieldBytes > 0) {
+            gaps.add("the dropped fields of done jobs; a search of the ended jobs may still find them");
         }
     }
 

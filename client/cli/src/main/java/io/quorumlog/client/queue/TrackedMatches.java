@@ -17,12 +17,14 @@ final class TrackedMatches {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final QueueReader queue;
+    private final JobFilter filter;
     private final Consumer<Job> onMatch;
     private final List<Job> batch = new ArrayList<>();
     private long batchBytes;
 
-    TrackedMatches(final QueueReader queue, final Consumer<Job> onMatch) {
+    TrackedMatches(final QueueReader queue, final JobFilter filter, final Consumer<Job> onMatch) {
         this.queue = queue;
+        this.filter = filter;
         this.onMatch = onMatch;
     }
 
@@ -63,8 +65,18 @@ final class TrackedMatches {
         return queue.isTracked() && job.name == null ? JobName.of(job.fields) : null;
     }
 
+    /** An ended message can have fields that its job has lost, because they were replaced or dropped. */
+    private boolean matchesInItsOwnState(final Job ended) {
+        if (filter.selectsOnlyByState()) {
+            return true;
+        }
+        final JobName name = Objects.requireNonNull(JobName.of(ended.fields));
+        final TrackedLookup lookup = new TrackedLookup(queue, unused -> {});
+        return lookup.find(name.id()).filter(filter::matches).isPresent();
+    }
+
     private void confirm(final Job job, final JobRecord record) {
-        if (job.state == JobState.ENDED && record.isTracked()) {
+        if (job.state == JobState.ENDED && record.isTracked() && matchesInItsOwnState(job)) {
             return; // The job has left this message behind, and is listed in its own state.
         }
         final JobPlace place = queue.placeOf(job.stream);

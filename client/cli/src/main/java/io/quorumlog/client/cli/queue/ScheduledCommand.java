@@ -58,6 +58,9 @@ final class ScheduledCommand {
                 schedules.add(schedule);
             }
         });
+    }
+
+    private void requireSchedule() {
         if (schedules.isEmpty()) {
             throw new CommandFailure("'" + escaped(queue)
                     + "' has no stream for scheduled jobs that you may read; queue create --scheduled adds one");
@@ -65,6 +68,7 @@ final class ScheduledCommand {
     }
 
     void list() {
+        requireSchedule();
         for (final ScheduledJobs schedule : schedules) {
             if (options.has(KEY)) {
                 schedule.withKey(key()).ifPresent(job -> print(schedule.stream, job));
@@ -131,6 +135,7 @@ final class ScheduledCommand {
     }
 
     private Map.Entry<ScheduledJobs, Message> chosen() {
+        requireSchedule();
         final MessageId id =
                 options.value(ID).map(Words::text).map(MessageId::parse).orElse(null);
         if (options.has(KEY) ? options.has(ID) : id == null && jobName().isEmpty()) {
