@@ -230,6 +230,18 @@ final class TrackedQueueCliIT {
     }
 
     @Test
+    void deadJobWaitsForItsKeyAlsoWithSeveralGroups() {
+        final String dead = queue.add("k", "dead");
+        queue.add("k", "retrying");
+        queue.call("XGROUP CREATE q audit 0");
+        final String text = change(JobAction.REQUEUE, only(dead));
+        assertTrue(text.contains("another job with its key is unfinished"), text);
+        assertEquals("dead", queue.state(dead));
+        queue.call("XJOBCANCEL q key:k");
+        assertTrue(change(JobAction.REQUEUE, only(dead)).startsWith("requeued 1 of 1 job"));
+    }
+
+    @Test
     void deleteLeavesWhatOtherGroupsNeed() {
         queue.addAll(List.of("done", "ready"));
         queue.call("XGROUP CREATE q audit 0");

@@ -95,7 +95,7 @@ final class RequeuePlanner {
             throw new StreamException("dead letter " + message.id() + " is not the latest job with the key "
                     + quoted(name.key()) + "; requeue it by its ID, or delete it");
         }
-        if (!canStayTracked(letter)) {
+        if (returnsAsPlain(letter, latest)) {
             return planPlain(message, letter).losingIdentity();
         }
         final byte[][] retry = words("XJOBRETRY", letter.stream(), JobPlace.DEAD.at(message.id()));
@@ -116,9 +116,10 @@ final class RequeuePlanner {
                 : null;
     }
 
-    private boolean canStayTracked(final DeadLetter letter) {
+    /** While its key is held, a job must not return to its own queue in any form, and XJOBRETRY refuses that. */
+    private boolean returnsAsPlain(final DeadLetter letter, final JobRecord latest) {
         final boolean returnsToOrigin = options.target() == null || Arrays.equals(options.target(), letter.stream());
-        return returnsToOrigin && originGroups(letter).size() == 1;
+        return !returnsToOrigin || (originGroups(letter).size() > 1 && !latest.isUnfinished());
     }
 
     private List<GroupReader.Group> originGroups(final DeadLetter letter) {
