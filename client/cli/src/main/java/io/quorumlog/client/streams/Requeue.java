@@ -197,7 +197,12 @@ public final class Requeue {
             return alone(id, false);
         }
         if (move.tracked() != null) {
-            return retried(move, repliesToMoves(outcome));
+            final byte[][] lookup =
+                    words("XJOBGET", move.stream(), move.tracked().id());
+            final Iterator<Reply> replies = TrackedJobs.isAborted(outcome)
+                    ? TrackedJobs.oneByOne(client, move.command(), lookup).iterator()
+                    : repliesToMoves(outcome);
+            return retried(move, replies);
         }
         final boolean isTooLarge = move.original() == null
                 && letter.bytes() > BATCH_BYTES

@@ -79,11 +79,21 @@ public final class TrackedJobs {
         return JobVerdict.of(new StreamActions(client).change(request.toArray()));
     }
 
+    static boolean isAborted(final Reply outcome) {
+        return outcome instanceof Reply.Failure failure && failure.code().equals("EXECABORT");
+    }
+
+    /** For a job that exceeds a small node's transactions. The retry is still atomic, but the job may move on before the lookup. */
+    static List<Reply> oneByOne(final QuorumLogClient client, final byte[][] retry, final byte[][] lookup) {
+        return List.of(new StreamActions(client).change((Object[]) retry), client.command(lookup));
+    }
+
     /** Moves a scheduled job to the queue, and returns its message's ID there. */
     MessageId runNow(final MessageId id, final JobName name) {
-        final Reply outcome = client.transaction(
-                List.of(words("XJOBRETRY", queue, JobPlace.SCHEDULED.at(id)), words("XJOBGET", queue, name.id())));
-        final List<Reply> replies = array(outcome, 2);
+        final byte[][] retry = words("XJOBRETRY", queue, JobPlace.SCHEDULED.at(id));
+        final byte[][] lookup = words("XJOBGET", queue, name.id());
+        final Reply outcome = client.transaction(List.of(retry, lookup));
+        final List<Reply> replies = isAborted(outcome) ? oneByOne(client, retry, lookup) : array(outcome, 2);
         if (!JobVerdict.of(replies.get(0)).isChanged()) {
             throw ScheduledJobs.gone(id);
         }
