@@ -43,6 +43,8 @@ enum Feature {
     RECURRING_MODES(40),
     /** IFSTATE. It implies {@link #WORKERS}. See {@link SimJobOperator}. */
     JOB_ACTIONS(25),
+    /** The XJOB commands. See {@link SimTrackedJobs}. */
+    TRACKED_JOBS(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

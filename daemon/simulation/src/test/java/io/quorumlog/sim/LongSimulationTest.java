@@ -23,6 +23,8 @@ class LongSimulationTest {
     private static final Map<Enum<?>, Mix> LIKELIEST_MIXES = Map.of(
             Fault.UPGRADE_BROKEN_OFF, UPGRADES,
             Outcome.TAIL_TRIMMED, SLOW_TAILS,
+            Outcome.TRACKED_SHARE_FULL, Mix.of(Feature.TRACKED_JOBS),
+            Outcome.TRACKED_ROWS_SWEPT, Mix.of(Feature.TRACKED_JOBS),
             Outcome.RESERVE_USED, Mix.of(Feature.FINITE_DISKS));
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */

@@ -29,7 +29,8 @@ record Mix(Set<Feature> features) {
             Feature.QUEUES,
             Feature.BACKLOGS,
             Feature.WORKERS,
-            Feature.KEYED_JOBS);
+            Feature.KEYED_JOBS,
+            Feature.TRACKED_JOBS);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -114,12 +115,16 @@ record Mix(Set<Feature> features) {
 
     /** Whether any client uses streams. */
     boolean usesStreams() {
-        return has(Feature.BACKLOGS) || has(Feature.KEYED_JOBS) || hasOtherStreams();
+        return has(Feature.BACKLOGS) || has(Feature.KEYED_JOBS) || has(Feature.TRACKED_JOBS) || hasOtherStreams();
     }
 
-    /** Whether a backlog or a schedule can reach its share of the table. Other clients of streams do not expect the table to be small. */
-    boolean hasSmallTable() {
-        return has(Feature.BACKLOGS) != has(Feature.KEYED_JOBS) && !hasOtherStreams();
+    /** Whether a backlog, a schedule or tracked jobs can reach their share of the table. Other clients of streams do not expect the table to be small. */
+    boolean allowsSmallTable() {
+        return Stream.of(Feature.BACKLOGS, Feature.KEYED_JOBS, Feature.TRACKED_JOBS)
+                                .filter(this::has)
+                                .count()
+                        == 1
+                && !hasOtherStreams();
     }
 
     private boolean hasOtherStreams() {

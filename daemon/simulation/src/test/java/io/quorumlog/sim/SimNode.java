@@ -1140,6 +1140,7 @@ final class SimNode implements ReplicaHost {
     private boolean hasStagedBatch() {
         if (!isUp()
                 || !(simulation.has(Feature.TRANSACTIONS)
+                        || simulation.has(Feature.TRACKED_JOBS)
                         || simulation.has(Feature.PIPELINES)
                         || simulation.has(Feature.WORKERS))) {
             return false;

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** All chance that there is. Each part of the simulation has a stream of its own, so that one draws no other's numbers. */
@@ -68,5 +69,9 @@ final class SimRandom {
     /** The time to the next of events that come at random, on average this far apart. */
     long waitNs(final long meanNs) {
         return 1 + (long) (-StrictMath.log(1 - random.nextDouble()) * meanNs);
+    }
+
+    <T> T oneOf(final List<T> choices) {
+        return choices.get(below(choices.size()));
     }
 }

@@ -70,6 +70,7 @@ final class Simulation {
     private final List<SimQueueClient> queueClients = new ArrayList<>();
     private final List<SimKeyClient> keyClients = new ArrayList<>();
     private final List<SimRuleClient> ruleClients = new ArrayList<>();
+    private final List<SimTrackedJobs> trackedJobs = new ArrayList<>();
     private final List<SimWorker> workers = new ArrayList<>();
     private final List<SimBacklogClient> backlogClients = new ArrayList<>();
     private final List<SimScheduleClient> scheduleClients = new ArrayList<>();
@@ -182,6 +183,10 @@ final class Simulation {
         if (has(Feature.JOB_ACTIONS)) {
             queue.at(0, new SimJobOperator(this, ++id, random.split())::step);
         }
+        if (has(Feature.TRACKED_JOBS)) {
+            trackedJobs.add(new SimTrackedJobs(this, id + 1, random.split()));
+            id += SimTrackedJobs.CLIENTS;
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -223,6 +228,7 @@ final class Simulation {
             transactionClients.forEach(client -> queue.at(0, client::step));
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
+            trackedJobs.forEach(SimTrackedJobs::start);
             faults.start();
             runUntil(plan.durationNs);
             healed = true;
@@ -256,6 +262,7 @@ final class Simulation {
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
             ruleClients.forEach(SimRuleClient::finish);
+            trackedJobs.forEach(SimTrackedJobs::finish);
             keyClients.forEach(SimKeyClient::checkLiveness);
             if (has(Feature.QUEUES)) {
                 ScheduleLiveness.check(this);
@@ -638,6 +645,9 @@ final class Simulation {
                 || !ruleClients.stream().allMatch(SimRuleClient::isAnswered)
                 || !keyClients.stream().allMatch(SimKeyClient::isAnswered)) {
             return "a producer of scheduled messages is not answered";
+        }
+        if (!trackedJobs.stream().allMatch(SimTrackedJobs::isAnswered)) {
+            return "a request for a tracked job is not answered";
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {
             return "a transaction is not answered";

@@ -23,7 +23,9 @@ record WriterPlan(
     static WriterPlan draw(final Mix mix, final SimRandom random) {
         final boolean hasWriters = mix.has(Feature.WRITERS);
         final long gatherAfterMs = mix.has(Feature.GATHERING) ? random.betweenByMagnitude(20, 1_000) : 0;
-        final long tableBytes = mix.hasSmallTable() ? random.between(6_000, 10_000) : TableLimits.DEFAULT.tableBytes();
+        // A full share refuses most submissions, so tracked jobs also need runs with room.
+        final boolean isSmall = mix.allowsSmallTable() && (!mix.has(Feature.TRACKED_JOBS) || random.percent(40));
+        final long tableBytes = isSmall ? random.between(6_000, 10_000) : TableLimits.DEFAULT.tableBytes();
         return new WriterPlan(
                 hasWriters ? (int) random.between(1, 4) : 0,
                 (hasWriters ? random.below(3) : 0) + (mix.has(Feature.FAST_FAILOVERS) ? 1 : 0),
@@ -42,5 +44,9 @@ record WriterPlan(
                         .withStreams(tableBytes, (int) random.between(2, 4), (int) random.between(1, 5))
                         .withGatherAfterMs(gatherAfterMs),
                 random.percent(40) ? 1 + 150 * random.below(3) : Integer.MAX_VALUE);
+    }
+
+    boolean hasSmallTable() {
+        return limits.tableBytes() < TableLimits.DEFAULT.tableBytes();
     }
 }

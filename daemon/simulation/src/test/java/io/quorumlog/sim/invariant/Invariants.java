@@ -43,6 +43,7 @@ public final class Invariants {
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
     private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
+    private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -105,6 +106,7 @@ public final class Invariants {
             schedules,
             keys,
             modes,
+            trackedJobs,
             messages,
         };
     }
@@ -143,6 +145,10 @@ public final class Invariants {
 
     public RunsFollowTheirMode modes() {
         return modes;
+    }
+
+    public JobsKeepTheirIdentity trackedJobs() {
+        return trackedJobs;
     }
 
     public SchedulesKeepTheirTimes schedules() {

@@ -125,6 +125,9 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
     ObservedStream with(final Message message) {
         final List<Message> all = new ArrayList<>(messages);
         all.add(message);
+        if (message.trimming().equals("job-serial")) { // The first field of a tracked job trims nothing.
+            return new ObservedStream(message.id(), all, expiresAtMs);
+        }
         if (message.trimming().contains("-")) {
             all.removeIf(each -> each.compareTo(message.trimming()) < 0);
         } else if (!message.stream().equals(DeliveryIsAtLeastOnce.DEAD_LETTERS)) {

@@ -1,0 +1,59 @@
+package io.quorumlog.sim.invariant;
+
+import io.quorumlog.sim.invariant.JobSubmission.Answer;
+import io.quorumlog.sim.invariant.JobSubmission.Effect;
+import io.quorumlog.sim.invariant.JobSubmission.Mode;
+import java.util.Optional;
+
+/** A submission is a duplicate, or replaces a job, exactly if its key's latest job holds the key. Nothing else holds a key. */
+final class KeysAreHeldByJobs extends SimulationInvariant {
+    private final JobHistory history;
+
+    KeysAreHeldByJobs(final JobHistory history) {
+        this.history = history;
+    }
+
+    /** Checks a submission whose message is being committed, and returns the reply that it must get. */
+    Answer onStored(final JobSubmission submission, final ObservedJob job) {
+        final Optional<ObservedJob> holder = holder(submission, history.current());
+        if (holder.isEmpty()) {
+            if (history.current().jobs().containsKey(job.id())) {
+                throw broken(submission + " takes the place of " + job.id() + ", which does not hold the key");
+            }
+            return new Answer(Effect.ADDED, job.serial());
+        }
+        if (submission.mode() != Mode.REPLACE || !holder.get().id().equals(job.id())) {
+            throw broken(submission + " adds " + job + " beside " + holder.get());
+        }
+        return new Answer(Effect.REPLACED, job.serial());
+    }
+
+    void onDuplicate(final JobSubmission submission, final String serial) {
+        final boolean wasHeld = history.wasEver(
+                submission.since(),
+                state -> holder(submission, state).map(ObservedJob::serial).equals(Optional.of(serial)));
+        if (!wasHeld || submission.mode() == Mode.REPLACE) {
+            throw broken(submission + " is a duplicate of " + serial + ", but its key names "
+                    + history.current().latestOf(submission.key()));
+        }
+    }
+
+    void onKeyRefused(final JobSubmission submission) {
+        if (!history.wasEver(submission.since(), state -> state.plainKeys().contains(submission.key()))) {
+            throw broken(submission + " is refused, but no plain scheduled message had its key");
+        }
+    }
+
+    void onRequeued(final ObservedJob job) {
+        if (history.current().isUnfinished(job.key())) {
+            throw broken(job + " is requeued beside " + history.current().latestOf(job.key()));
+        }
+    }
+
+    private static Optional<ObservedJob> holder(final JobSubmission submission, final JobSnapshot state) {
+        return state.latestOf(submission.key())
+                .filter(job -> submission.mode() == Mode.UNTIL_ENDED
+                        ? job.state().isUnfinished()
+                        : job.state().isWaiting());
+    }
+}
