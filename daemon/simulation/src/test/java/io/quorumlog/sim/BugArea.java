@@ -13,7 +13,7 @@ enum BugArea {
     SESSION("session/ connection/ request/ command/"),
     FORWARDING("forward/"),
     STREAM("stream/"),
-    GROUP("stream/group/ stream/queue/"),
+    GROUP("stream/group/ stream/queue/ job/"),
     SPACE("space/ stream/cleaner/"),
     /** Also takes every package that no other area lists. */
     REPLICA("replica/");

@@ -19,6 +19,7 @@ import static io.quorumlog.sim.Feature.POLICIES;
 import static io.quorumlog.sim.Feature.QUEUES;
 import static io.quorumlog.sim.Feature.RECURRING_MODES;
 import static io.quorumlog.sim.Feature.STREAMS;
+import static io.quorumlog.sim.Feature.TRACKED_JOBS;
 import static io.quorumlog.sim.Feature.TRANSACTIONS;
 import static io.quorumlog.sim.Feature.UPGRADES;
 import static io.quorumlog.sim.Feature.WORKERS;
@@ -1513,7 +1514,118 @@ enum SourceDefect implements KnownMistake {
             Set.of("CopiesAreNeeded"),
             "stream/cleaner/Gatherer.java",
             " || hasWaited || hasMessageFrom(passYoungFrom)",
-            "");
+            ""),
+    KEY_THAT_A_DELETED_JOB_HOLDS(
+            "71",
+            "a submission trusts a row without looking for its message",
+            Mix.of(TRACKED_JOBS),
+            Set.of("KeysAreHeldByJobs"),
+            "job/JobAddCommand.java",
+            "final Job latest = queue.latest(hash);",
+            "final JobRow row = streams.jobs().latest(queue.settings.number(), hash);"
+                    + " final Job latest = row != null && !submission.replaces && queue.of(row) == Job.UNKNOWN"
+                    + " ? new Job(JobState.READY, row.pointer().message(), 0, row, null) : queue.of(row);"),
+    KEY_THAT_A_RUNNING_JOB_FREES(
+            "71",
+            "UNTIL ENDED adds a job beside a running one",
+            Mix.of(TRACKED_JOBS),
+            Set.of("KeysAreHeldByJobs"),
+            "job/Submission.java",
+            "latest.state().isUnfinished()",
+            "latest.state().isUnstarted()"),
+    REQUEUE_DESPITE_A_HOLDER(
+            "71",
+            "a dead job is requeued while another job holds its key",
+            Mix.of(TRACKED_JOBS),
+            Set.of("KeysAreHeldByJobs"),
+            "job/JobRetryCommand.java",
+            "return decline(\"taken\");",
+            ""),
+    ACKNOWLEDGMENT_THAT_READS_DONE(
+            "71",
+            "a job that was only acknowledged or skipped reads done",
+            Mix.of(TRACKED_JOBS),
+            Set.of("DoneMeansSuccess", "JobRepliesAreTrue"),
+            "job/JobQueue.java",
+            "new Job(JobState.READY, id, 0, row, null) : Job.UNKNOWN",
+            "new Job(JobState.READY, id, 0, row, null) : row == null ? Job.UNKNOWN : new Job(JobState.DONE, id, 0, row, null)"),
+    CANCELLATION_THAT_STORES_SUCCESS(
+            "71",
+            "a canceled job gets the outcome done",
+            Mix.of(TRACKED_JOBS),
+            Set.of("DoneMeansSuccess"),
+            "job/JobCancelCommand.java",
+            "JobPlace.CANCELED",
+            "JobPlace.DONE"),
+    DUPLICATE_THAT_IS_NOT_REMEMBERED(
+            "71",
+            "IDMP forgets a duplicate, so its repeat adds a job once the holder has ended",
+            Mix.of(TRACKED_JOBS),
+            Set.of("RepeatsHaveOneEffect"),
+            "job/JobAddCommand.java",
+            "if (token == null)",
+            "if (true)"),
+    REPEAT_THAT_IS_TOLD_DUPLICATE(
+            "71",
+            "IDMP remembers the serial, but not whether the job was added",
+            Mix.of(TRACKED_JOBS),
+            Set.of("RepeatsHaveOneEffect"),
+            "job/JobAddCommand.java",
+            "set(id.serial(), code)",
+            "set(id.serial(), DUPLICATE)"),
+    KEY_THAT_FALLS_BACK(
+            "71",
+            "the sweep of a key's latest job gives the key to an earlier one",
+            Mix.of(TRACKED_JOBS),
+            Set.of("KeysNameTheLatestJob", "KeysAreHeldByJobs", "JobRepliesAreTrue"),
+            "stream/JobRows.java",
+            "delete(job);",
+            "delete(job);" + " final JobRow next = rows.findAfter(buffer, 0, LATEST_KEY_LENGTH, row)"
+                    + " && row.buffer().getByte(row.keyOffset()) == TYPE ? decode(row) : null;"
+                    + " if (job.isLatest() && next != null && !next.isLatest() && next.id().key().equals(job.id().key())"
+                    + " && proposer.reserve(0, 0, PUT_LATEST_BYTES + FORGET_BYTES)) {"
+                    + " putLatest(next.queue(), next.id(), next.pointer()); }"),
+    EARLIER_JOB_THAT_LOSES_ITS_ROW(
+            "71",
+            "reusing a key forgets its previous job",
+            Mix.of(TRACKED_JOBS),
+            Set.of("JobRepliesAreTrue", "DoneMeansSuccess"),
+            "stream/JobRows.java",
+            "put(previous.asEarlier());",
+            ""),
+    COPY_THAT_TAKES_A_ROW(
+            "71",
+            "a message with the serial and the key of a job counts as that job",
+            Mix.of(TRACKED_JOBS),
+            Set.of("CopiesStayPlain", "JobRepliesAreTrue"),
+            "stream/JobRows.java",
+            "found.pointer().isAt(stream, message) ? found : null",
+            "found.pointer().stream() == stream"
+                    + " ? found.movedTo(new JobRow.Pointer(found.pointer().place(), stream, message.copy())) : null"),
+    RETRY_THAT_LEAVES_ITS_MESSAGE(
+            "71",
+            "a job that is requeued or made due also stays where it was",
+            Mix.of(TRACKED_JOBS),
+            Set.of("JobsKeepTheirIdentity"),
+            "job/JobRetryCommand.java",
+            "withdrawal.apply();",
+            ""),
+    LISTING_THAT_ENDS_AT_COLD_DATA(
+            "71",
+            "a page that has to wait for the disk ends the listing",
+            Mix.of(TRACKED_JOBS, DEFERRED_READS),
+            Set.of("JobRepliesAreTrue"),
+            "job/JobListCommand.java",
+            "throw e; } return false;",
+            "throw e; } return true;"),
+    SWEEP_THAT_WAITS_FOR_A_FULL_TABLE(
+            "71",
+            "the rows of unknown jobs stay while there is room",
+            Mix.of(TRACKED_JOBS),
+            Set.of("Liveness"),
+            "job/JobSweeper.java",
+            "iterationNs - roundStartNs >= PERIOD_NS",
+            "false");
 
     /** What to do about a row that no longer fits the product's code. */
     static final String ADVICE = "Update the row in SourceDefect. Never change the product to make a seeded bug match.";
