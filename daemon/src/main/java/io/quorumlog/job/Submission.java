@@ -76,9 +76,10 @@ final class Submission {
 
     /** Whether the key's latest job holds the key against this submission. */
     boolean isHeldBy(final Job latest) {
-        return isUntilStarted || replaces
-                ? latest.state().isUnstarted()
-                : latest.state().isUnfinished();
+        if (isUntilStarted || replaces) {
+            return latest.state().isUnstarted();
+        }
+        return latest.state().isUnfinished();
     }
 
     /** The token for {@link IdmpRows}; null without IDMP. It differs from that of XADD, which remembers another kind of reply. */
