@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.record.Level;
+import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ final class TrackedQueueSmallNodeIT {
     final ProcessCluster cluster = new ProcessCluster(1);
 
     @Test
-    void largeJobIsRunAndRequeuedWithItsIdentity() {
+    void largeJobIsRunAndRequeuedWithItsIdentity() throws IOException {
         cluster.start(1, Map.of("JAVA_OPTS", "-Xmx80m -XX:TieredStopAtLevel=1"));
         cluster.awaitLevel(Level.VERSION_0_9);
         try (TrackedQueue queue = new TrackedQueue(cluster)) {
