@@ -11,7 +11,7 @@ interface Backend {
     void declareNow(List<String> lazyQueues);
 
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
-    List<String> add(List<NewJob> jobs, @Nullable String deduplicationId);
+    List<Receipt> add(List<NewJob> jobs, @Nullable String deduplicationId);
 
     Overlap overlapOf(Rule rule);
 
@@ -20,6 +20,12 @@ interface Backend {
     List<ScheduledJob> scheduled(String queue, int most);
 
     JobCounts counts(String queue, @Nullable String group);
+
+    JobStore store(String queue);
+
+    void setPaused(String queue, @Nullable String group, boolean isPaused);
+
+    boolean isPaused(String queue, @Nullable String group);
 
     void ping();
 

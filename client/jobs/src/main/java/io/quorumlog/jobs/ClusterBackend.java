@@ -16,13 +16,18 @@ final class ClusterBackend implements Backend {
     private static final int PAGE = 100;
 
     private final Jobs jobs;
+    private final KeyCancellations cancellations;
 
     ClusterBackend(final Jobs jobs) {
         this.jobs = jobs;
+        cancellations = new KeyCancellations(jobs.link, jobs.setup);
     }
 
     @Override
     public void declare(final String queue, final QueueOptions options) {
+        if (options.isTracked()) {
+            cancellations.assumeTracked(queue);
+        }
         if (options.isLazy) {
             jobs.setup.declareLater(queue, options.values);
             return;
@@ -44,10 +49,13 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public List<String> add(final List<NewJob> all, final @Nullable String deduplicationId) {
-        final List<String> ids = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
+    public List<Receipt> add(final List<NewJob> all, final @Nullable String deduplicationId) {
+        if (!all.isEmpty() && all.get(0).isTracked()) {
+            cancellations.assumeTracked(all.get(0).queue());
+        }
+        final List<Receipt> receipts = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
         jobs.warnings.onAdded(all);
-        return ids;
+        return receipts;
     }
 
     @Override
@@ -61,18 +69,11 @@ final class ClusterBackend implements Backend {
 
     @Override
     public Cancellation cancel(final String queue, final String key) {
-        final boolean[] isUncertain = {false};
-        jobs.link.retry(() -> jobs.setup.checked(queue, true));
-        final Reply count =
-                jobs.link.retry(() -> jobs.link.call("XCANCEL", NewJob.scheduledStream(queue), key), failure -> {
-                    isUncertain[0] |= failure.isUncertain();
-                    return true;
-                });
-        if (Replies.number(count) > 0) {
-            return Cancellation.CANCELED;
+        final Cancellation result = cancellations.cancel(queue, key);
+        if (result != Cancellation.CANCELED) {
+            jobs.warnings.onNothingCanceled(queue, key);
         }
-        jobs.warnings.onNothingCanceled(queue, key);
-        return isUncertain[0] ? Cancellation.UNKNOWN : Cancellation.NOT_FOUND;
+        return result;
     }
 
     @Override
@@ -94,8 +95,8 @@ final class ClusterBackend implements Backend {
             for (final Reply entry : Replies.list(page.get(1))) {
                 final String id = Replies.text(Replies.list(entry).get(0));
                 for (final Reply message : Replies.list(messages.next())) {
-                    final Job job = new Job(
-                            queue, id, Fields.decode(Replies.list(message).get(1)), () -> 0);
+                    final Reply fields = Replies.list(message).get(1);
+                    final Job job = new Job(queue, Fields.jobId(id, fields), Fields.decode(fields), () -> 0);
                     found.put(id, describe(job, Replies.list(entry)));
                 }
             }
@@ -147,6 +148,24 @@ final class ClusterBackend implements Backend {
 
     private long length(final String stream) {
         return Replies.number(jobs.link.call("XLEN", stream));
+    }
+
+    @Override
+    public JobStore store(final String queue) {
+        return new ClusterStore(jobs.link, jobs.setup, queue);
+    }
+
+    @Override
+    public void setPaused(final String queue, final @Nullable String group, final boolean isPaused) {
+        final String action = isPaused ? "PAUSE" : "RESUME";
+        jobs.link.retry(() -> jobs.link.call("XGROUP", action, queue, jobs.setup.group(queue, group)));
+    }
+
+    @Override
+    public boolean isPaused(final String queue, final @Nullable String group) {
+        final Reply states = jobs.link.retry(
+                () -> jobs.link.call("XINFO", "WAITING", queue, jobs.setup.group(queue, group), "FULL"));
+        return Replies.number(Replies.map(states).get("paused-since")) != 0;
     }
 
     @Override

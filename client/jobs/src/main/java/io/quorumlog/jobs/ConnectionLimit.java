@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 final class ConnectionLimit {
     static final int FOR_SENDS = 32;
 
-    private static final Set<String> OF_WORKERS = Set.of("XREADGROUP", "XACK", "XNACK", "XCLAIM", "XPENDING");
+    private static final Set<String> OF_WORKERS =
+            Set.of("XREADGROUP", "XACK", "XNACK", "XCLAIM", "XPENDING", "XJOBDONE", "XJOBPROGRESS");
 
     // A node with a full disk holds sends back, and a worker must still be able to read its settings.
     private final Semaphore sends = new Semaphore(FOR_SENDS, true);

@@ -135,8 +135,8 @@ final class Fetcher {
             final String queue = Replies.text(Replies.list(stream).get(0));
             for (final Reply message : Replies.list(Replies.list(stream).get(1))) {
                 final List<Reply> parts = Replies.list(message);
-                jobs.add(new HeldJob(
-                        new HeldJob.Id(queue, Replies.text(parts.get(0))), Fields.decode(parts.get(1)), consumer));
+                final HeldJob.Id id = new HeldJob.Id(queue, Replies.text(parts.get(0)));
+                jobs.add(new HeldJob(id, Fields.jobId(id.id(), parts.get(1)), Fields.decode(parts.get(1)), consumer));
             }
             if (rotates) {
                 Collections.rotate(order, -1 - order.indexOf(queue));

@@ -6,7 +6,9 @@ import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a job's fields and times to what the cluster stores. */
@@ -15,6 +17,10 @@ final class Fields {
     static final String KEY = "job-key";
     static final String TYPE = "job-type";
     static final String DATA = "data";
+    static final String REASON = "dead-letter-reason";
+
+    private static final String SERIAL = "job-serial";
+    private static final Pattern SERIAL_VALUE = Pattern.compile("\\d+");
 
     /** The cluster takes a lower number for another unit. */
     private static final Instant FIRST_TIME = Instant.ofEpochMilli(1_000_000_000_000L);
@@ -46,10 +52,27 @@ final class Fields {
         return value instanceof CharSequence || value instanceof Number || value instanceof Boolean;
     }
 
-    static Map<String, byte[]> decode(final Reply words) {
+    /** Omits a tracked job's serial. In any other place, a field with that name is the user's. */
+    static Map<String, byte[]> decode(final Reply message) {
+        final List<Reply> words = Replies.list(message);
         final Map<String, byte[]> fields = new LinkedHashMap<>();
-        Replies.map(words).forEach((name, value) -> fields.put(name, ((Reply.Bulk) value).bytes()));
+        for (int i = looksTracked(words) ? 2 : 0; i + 1 < words.size(); i += 2) {
+            fields.put(Replies.text(words.get(i)), ((Reply.Bulk) words.get(i + 1)).bytes());
+        }
         return fields;
+    }
+
+    /** Returns SERIAL:KEY for a message that looks tracked, and otherwise its own ID. */
+    static String jobId(final String messageId, final Reply message) {
+        final List<Reply> words = Replies.list(message);
+        return looksTracked(words) ? Replies.text(words.get(1)) + ":" + Replies.text(words.get(3)) : messageId;
+    }
+
+    private static boolean looksTracked(final List<Reply> words) {
+        return words.size() >= 4
+                && Replies.text(words.get(0)).equals(SERIAL)
+                && SERIAL_VALUE.matcher(Replies.text(words.get(1))).matches()
+                && Replies.text(words.get(2)).equals(KEY);
     }
 
     /** Rounded up, so that nothing is early. */

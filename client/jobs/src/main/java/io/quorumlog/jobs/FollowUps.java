@@ -36,7 +36,7 @@ final class FollowUps {
         return bytes;
     }
 
-    private static long encodedSize(final List<Object> command) {
+    static long encodedSize(final List<Object> command) {
         long size = ("*" + command.size() + "\r\n").length();
         for (final Object word : command) {
             final int length = Link.bytesOf(word).length;

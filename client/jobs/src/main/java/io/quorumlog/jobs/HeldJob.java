@@ -52,6 +52,10 @@ final class HeldJob {
     record Renewal(HeldJob job, String consumer, int deliveries, State state, long sentNs) {}
 
     final Id id;
+
+    /** What the handler sees. Leases and reports use the message's ID, because a copy of a tracked job has the same one here. */
+    final String jobId;
+
     final Map<String, byte[]> fields;
     volatile String consumer;
     State state = State.WAITING;
@@ -83,7 +87,12 @@ final class HeldJob {
     PendingReport pendingReport;
 
     HeldJob(final Id id, final Map<String, byte[]> fields, final String consumer) {
+        this(id, id.id(), fields, consumer);
+    }
+
+    HeldJob(final Id id, final String jobId, final Map<String, byte[]> fields, final String consumer) {
         this.id = id;
+        this.jobId = jobId;
         this.fields = fields;
         this.consumer = consumer;
     }
@@ -103,6 +112,6 @@ final class HeldJob {
 
     @Override
     public String toString() {
-        return "job " + id.id() + " of '" + id.queue() + "'";
+        return "job " + jobId + " of '" + id.queue() + "'";
     }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a job. It is thread-safe. */
 public final class Job {
+    private static final int MAX_PROGRESS_BYTES = 256;
+
     final FollowUps followUps = new FollowUps();
     volatile boolean isCanceled;
     volatile boolean hasEnded;
@@ -30,11 +32,16 @@ public final class Job {
     /** This is kept here for {@link ScheduledJob}, because a further component would break record patterns. */
     volatile long skippedRuns;
 
+    volatile Runnable onProgress = () -> {};
+
     private final String queue;
     private final String id;
     private final Map<String, byte[]> stored;
     private final IntSupplier attempt;
     private final MiddlewareChain middleware;
+    private volatile @Nullable String result;
+    private volatile @Nullable String progress;
+    private volatile boolean hasSkippedProgress;
 
     Job(final String queue, final String id, final Map<String, byte[]> stored, final IntSupplier attempt) {
         this(queue, id, stored, attempt, MiddlewareChain.EMPTY);
@@ -68,9 +75,14 @@ public final class Job {
         return queue;
     }
 
-    /** Returns its ID in the queue, which all attempts share. */
+    /** Returns its ID in the queue, which all attempts share. A tracked job's equals {@link JobHandle#id}. */
     public String id() {
         return id;
+    }
+
+    /** Only a tracked job's ID has a colon. */
+    boolean isTracked() {
+        return id.indexOf(':') >= 0;
     }
 
     /** Returns a copy of its fields. */
@@ -115,7 +127,7 @@ public final class Job {
         return optionalText(Fields.TYPE);
     }
 
-    /** Returns the key under which it was scheduled. */
+    /** Returns the key under which it was scheduled or submitted. */
     public Optional<String> key() {
         return reserved(Fields.KEY);
     }
@@ -172,6 +184,54 @@ public final class Job {
         return followUps.jobs().stream()
                 .map(job -> new Job(job.queue(), "0-1", job.fields(), () -> 1))
                 .toList();
+    }
+
+    /**
+     * Sets the result, which is stored if this attempt succeeds. One above 64 KiB is dropped with a warning, and a plain job stores none.
+     *
+     * @throws IllegalStateException if the handler has ended
+     */
+    public void setResult(final String text) {
+        if (hasEnded) {
+            throw new IllegalStateException("the handler of " + this + " has ended, so it can't set a result");
+        }
+        result = Objects.requireNonNull(text, "text");
+    }
+
+    /** Does the same with JSON, which Python and JavaScript expect. */
+    public <T> void setResult(final T value, final JobCodec<T> codec) {
+        setResult(codec.encode(value, "the result"));
+    }
+
+    /**
+     * Sets this attempt's progress, without blocking. The latest value is sent at most once per second. One above 256 bytes is skipped
+     * with a warning, and a plain job stores none.
+     */
+    public void setProgress(final String text) {
+        final int bytes = text.getBytes(UTF_8).length;
+        if (bytes <= MAX_PROGRESS_BYTES || !isTracked()) {
+            progress = text;
+            onProgress.run();
+        } else if (!hasSkippedProgress) {
+            hasSkippedProgress = true;
+            Log.warn("the progress of " + this + " is skipped: it has " + bytes + " bytes, and the limit is "
+                    + MAX_PROGRESS_BYTES);
+        }
+    }
+
+    /** Does the same with JSON. */
+    public <T> void setProgress(final T value, final JobCodec<T> codec) {
+        setProgress(codec.encode(value, "the progress"));
+    }
+
+    /** Returns the result that this run has set last, for a test or for middleware. */
+    public Optional<String> result() {
+        return Optional.ofNullable(result);
+    }
+
+    /** Returns the progress that this run has set last, for a test or for middleware. */
+    public Optional<String> progress() {
+        return Optional.ofNullable(progress);
     }
 
     @Override

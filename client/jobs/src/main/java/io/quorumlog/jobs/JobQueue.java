@@ -3,24 +3,26 @@ package io.quorumlog.jobs;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends jobs to one queue. It is thread-safe.
+ * Sends jobs to one queue, and finds them. It is thread-safe.
  *
  * <p>A job is a map of fields. Text is stored as UTF-8, a {@code byte[]} as it is, and a number or a boolean as its text; other values
  * are refused. A method that sends returns the ID once a majority of the nodes has the job. It retries through a failover without
  * adding the job twice, and throws a {@link SendException} after the timeout.
  */
 public final class JobQueue {
-    /** The result of {@link #cancel}. */
+    /** The result of {@link #cancel} and {@link JobHandle#cancel}. */
     public enum Cancellation {
         /** The job will not run. */
         CANCELED,
-        /** No scheduled job had the key. It may be in the queue already, or have run. */
+        /** No such job was in a state to be canceled. It may be in the queue already, or have run. */
         NOT_FOUND,
         /** No job has the key now, but a reply was lost, so it is unknown whether this call has stopped one. */
         UNKNOWN
@@ -28,7 +30,7 @@ public final class JobQueue {
 
     final @Nullable String group;
 
-    private final Jobs jobs;
+    final Jobs jobs;
     private final String name;
 
     JobQueue(final Jobs jobs, final String name, final @Nullable String group) {
@@ -62,7 +64,7 @@ public final class JobQueue {
         final List<NewJob> batch = all.stream()
                 .map(fields -> jobs.middleware.send(name, fields, encoded -> new NewJob(name, encoded, null, null)))
                 .toList();
-        return jobs.backend.add(batch, null);
+        return Receipt.ids(jobs.backend.add(batch, null));
     }
 
     /**
@@ -112,10 +114,94 @@ public final class JobQueue {
     }
 
     private String store(final NewJob job, final @Nullable String deduplicationId) {
-        return jobs.backend.add(List.of(job), deduplicationId).get(0);
+        return jobs.backend.add(List.of(job), deduplicationId).get(0).id();
     }
 
-    /** Cancels the scheduled or recurring job with this key. After a {@link JobsException}, the job may or may not be canceled. */
+    /** Submits a tracked job with a random key. */
+    public JobHandle submit(final Map<String, ?> fields) {
+        return submit(Submission.of(fields));
+    }
+
+    /** Adds a tracked job, unless another one holds its key, which the handle then names. The queue needs {@link QueueOptions#tracked}. */
+    public JobHandle submit(final Submission submission) {
+        return jobs.middleware.send(
+                name,
+                submission.fields,
+                encoded ->
+                        storeTracked(List.of(submission.toJob(name, encoded))).get(0));
+    }
+
+    /** Submits jobs in their order, and returns a handle for each. After a failure, the exception has the IDs of the first ones. */
+    public List<JobHandle> submitAll(final List<Submission> all) {
+        return storeTracked(all.stream()
+                .map(each -> jobs.middleware.send(name, each.fields, encoded -> each.toJob(name, encoded)))
+                .toList());
+    }
+
+    private List<JobHandle> storeTracked(final List<NewJob> batch) {
+        final List<JobHandle> handles = new ArrayList<>();
+        for (final Receipt receipt : jobs.backend.add(batch, null)) {
+            jobs.warnings.onSubmitted(name, receipt.id());
+            handles.add(new JobHandle(this, JobReference.ofId(receipt.id()), receipt.isAdded()));
+        }
+        return List.copyOf(handles);
+    }
+
+    /** Returns a handle of the key's latest submitted or requeued job, without a request. */
+    public JobHandle job(final String key) {
+        return new JobHandle(this, JobReference.ofKey(key), null);
+    }
+
+    /** Returns a handle of the tracked job with this {@link JobHandle#id}, without a request. */
+    public JobHandle jobById(final String id) {
+        if (!JobReference.isId(id)) {
+            throw new IllegalArgumentException("'" + id + "' is not SERIAL:KEY, the ID of a job from submit;"
+                    + " jobs from send are not tracked, and job(key) takes a key");
+        }
+        return new JobHandle(this, JobReference.ofId(id), null);
+    }
+
+    /**
+     * Lists a tracked queue's jobs in these states, by default the unfinished and the dead ones, including plain jobs. The stream reads
+     * each page when it needs it. It never misses a job that stays within the states, but may return one twice.
+     */
+    public Stream<JobStatus> listJobs(final JobState... states) {
+        return list(false, JobState.selection(states));
+    }
+
+    /** Does the same for one state, newest first. It can miss a job that moves. */
+    public Stream<JobStatus> listNewestFirst(final JobState state) {
+        return list(true, JobState.selection(state));
+    }
+
+    private Stream<JobStatus> list(final boolean isNewestFirst, final List<JobState> states) {
+        return new JobPages(jobStore(), JobStore.MAX_RECORDS, isNewestFirst, states)
+                .jobs()
+                .map(job -> new JobStatus(this, job));
+    }
+
+    /** {@linkplain JobHandle#retry Retries} the jobs that are in this state now, oldest first. A dead job must be its key's latest. */
+    public BulkResult retryAll(final JobState state) {
+        return jobs.calls.track(new BulkActions(this, JobStore.Action.RETRY, state)::run);
+    }
+
+    /** {@linkplain JobHandle#cancel Cancels} the jobs that are in this state now, oldest first. */
+    public BulkResult cancelAll(final JobState state) {
+        return jobs.calls.track(new BulkActions(this, JobStore.Action.CANCEL, state)::run);
+    }
+
+    JobStore jobStore() {
+        return jobs.backend.store(name);
+    }
+
+    List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
+        return jobs.link.retry(() -> jobStore().get(references, isFull));
+    }
+
+    /**
+     * Cancels the scheduled or recurring job with this key, and the key's latest tracked job if that is scheduled, ready or retrying.
+     * After a {@link JobsException}, the job may or may not be canceled.
+     */
     public Cancellation cancel(final String key) {
         return jobs.calls.track(() -> jobs.backend.cancel(name, key));
     }
@@ -128,5 +214,20 @@ public final class JobQueue {
     /** Counts its jobs by state, without reading them. That needs the right {@code read} on its three streams. */
     public JobCounts counts() {
         return jobs.backend.counts(name, group);
+    }
+
+    /** Keeps all workers from receiving its jobs, while sends and running jobs continue. That needs the right {@code manage}. */
+    public void pause() {
+        jobs.backend.setPaused(name, group, true);
+    }
+
+    /** Ends a {@link #pause}. */
+    public void resume() {
+        jobs.backend.setPaused(name, group, false);
+    }
+
+    /** Returns whether it is paused. */
+    public boolean isPaused() {
+        return jobs.backend.isPaused(name, group);
     }
 }

@@ -22,6 +22,7 @@ final class JobRun implements Runnable {
     private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
     private HeldJob.@Nullable Cancellation cancellation;
+    private @Nullable Completion completion;
     private Duration duration = Duration.ZERO;
     private Set<String> targets = Set.of();
 
@@ -34,7 +35,10 @@ final class JobRun implements Runnable {
     JobRun(final Worker worker, final HeldJob held) {
         this.worker = worker;
         this.held = held;
-        job = new Job(held.id.queue(), held.id.id(), held.fields, this::attempt, worker.jobs.middleware);
+        job = new Job(held.id.queue(), held.jobId, held.fields, this::attempt, worker.jobs.middleware);
+        if (job.isTracked()) {
+            worker.progress.watch(held, job);
+        }
     }
 
     private int attempt() {
@@ -53,7 +57,7 @@ final class JobRun implements Runnable {
                 fail(error, cancellation);
             } else if (job.followUps.isEmpty()) {
                 outcome = Outcome.DONE;
-                report = Report.COMPLETE;
+                report = job.isTracked() ? Report.of(completion()) : Report.COMPLETE;
             } else {
                 isDeferred = !finishWithFollowUps();
             }
@@ -66,12 +70,19 @@ final class JobRun implements Runnable {
         }
     }
 
+    private Completion completion() {
+        if (completion == null) {
+            completion = new Completion(job);
+        }
+        return completion;
+    }
+
     private void callHandler() {
         worker.ledger.enterHandler(held);
         final long startNs = System.nanoTime();
         boolean hasReturnedInterrupted = false;
         try {
-            worker.handler.handle(job);
+            Warnings.callHandler(worker.handler, job);
             hasReturnedInterrupted = Thread.currentThread().isInterrupted();
         } catch (Throwable thrown) {
             error = thrown;
@@ -183,7 +194,7 @@ final class JobRun implements Runnable {
     void storeFollowUps() {
         final List<NewJob> followUps = job.followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
-        commands.add(List.of("XACK", job.queue(), worker.policies.group(), "IFOWNER", held.consumer, job.id()));
+        commands.add(completion().command(worker.policies.group(), held.id.id(), held.consumer));
         followUps.forEach(next -> commands.add(next.command()));
         boolean isSent = false;
         try {
@@ -199,6 +210,8 @@ final class JobRun implements Runnable {
             }
             if (e.hasCode("CONFLICT")) {
                 outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;
+            } else if (isSent && completion().adaptTo(e)) {
+                storeFollowUps();
             } else {
                 fail(e, null);
             }

@@ -30,6 +30,7 @@ public final class Jobs implements AutoCloseable {
     final MiddlewareChain middleware;
     final Backend backend;
     final Calls calls = new Calls();
+    final JobPoller poller = new JobPoller();
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
     final Set<OutboxRelay> relays = ConcurrentHashMap.newKeySet();
 
@@ -85,7 +86,8 @@ public final class Jobs implements AutoCloseable {
 
     /**
      * Creates what the queue lacks. It never changes what exists, so an operator's settings survive a deployment; it logs a difference
-     * instead. Many processes may call it at once. With {@link QueueOptions#lazy}, it does not wait for the cluster.
+     * instead. The one exception is {@link QueueOptions#tracked}. Many processes may call it at once.
+     * With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
         final JobQueue queue = new JobQueue(this, name, options.values.get("group"));
@@ -132,7 +134,8 @@ public final class Jobs implements AutoCloseable {
 
     /**
      * Closes its workers, waits for the sends in flight, and closes its connections. It returns at most five seconds after the workers'
-     * longest grace period, or after the default one if it has no worker. In a handler, it does not wait.
+     * longest grace period, or after the default one if it has no worker. In a handler, it does not wait. Waits for jobs end with
+     * the kind {@code CLOSED}.
      */
     @Override
     public void close() {
@@ -142,6 +145,7 @@ public final class Jobs implements AutoCloseable {
             return;
         }
         drain();
+        poller.close();
         relays.forEach(OutboxRelay::stop);
         backend.close();
     }

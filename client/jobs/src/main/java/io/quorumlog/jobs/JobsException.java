@@ -12,7 +12,7 @@ public class JobsException extends RuntimeException {
         UNAUTHENTICATED,
         /** The user lacks a right. */
         FORBIDDEN,
-        /** The queue, its consumer group or its stream for scheduled jobs does not exist. */
+        /** The queue, its consumer group or its stream for scheduled jobs does not exist, or the queue does not track jobs. */
         MISSING,
         /** The client is closed. */
         CLOSED,
@@ -38,6 +38,10 @@ public class JobsException extends RuntimeException {
         super(message);
         this.kind = kind;
         text = message.replace(ABORTED, "");
+    }
+
+    static JobsException closed() {
+        return new JobsException(Kind.CLOSED, "the client is closed");
     }
 
     private static Kind kindOf(final String text) {
@@ -72,6 +76,11 @@ public class JobsException extends RuntimeException {
     /** Returns whether the request may have run. */
     boolean isUncertain() {
         return hasCode("UNCERTAIN");
+    }
+
+    /** Returns whether the node's version or the cluster's feature level lacks the command. */
+    boolean isUnsupported() {
+        return text.startsWith("ERR unknown command") || text.startsWith("ERR the cluster is at feature level");
     }
 
     boolean isReplyTooLarge() {

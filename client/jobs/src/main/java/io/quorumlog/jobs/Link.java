@@ -57,7 +57,7 @@ class Link {
 
     /** Returns a reply for each command, which may be an error. */
     List<Reply> pipeline(final List<List<Object>> commands) {
-        return send(commands.get(0).get(0).toString(), commands);
+        return send(kindOf(commands), commands);
     }
 
     /** Does the same for any number of short commands, with one round trip per thousand. It throws if a reply tells of an outage. */
@@ -83,9 +83,15 @@ class Link {
         final List<List<Object>> all = new ArrayList<>(commands);
         all.add(0, List.of("MULTI"));
         all.add(List.of("EXEC"));
-        final List<Reply> replies = send(commands.get(0).get(0).toString(), all);
+        final List<Reply> replies = send(kindOf(commands), all);
         replies.forEach(Replies::checked);
         return Replies.list(replies.get(replies.size() - 1));
+    }
+
+    /** Submissions share their requests with sends, and so have the same connections and patience. */
+    private static String kindOf(final List<List<Object>> commands) {
+        final String name = commands.get(0).get(0).toString();
+        return name.equals("XJOBADD") ? "XADD" : name;
     }
 
     private static List<byte[][]> encode(final List<List<Object>> commands) {
@@ -104,7 +110,7 @@ class Link {
 
     void requireUsable() {
         if (isClosed) {
-            throw new JobsException(JobsException.Kind.CLOSED, "the client is closed");
+            throw JobsException.closed();
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new JobsException("the thread is interrupted");

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,23 +11,42 @@ import org.jspecify.annotations.Nullable;
  * A job that is about to be sent.
  *
  * @param time null unless it is scheduled
+ * @param mode null unless it is tracked
  */
 record NewJob(
         String queue,
         Map<String, byte[]> fields,
         @Nullable String time,
-        @Nullable String key) {
+        @Nullable String key,
+        Submission.@Nullable Mode mode) {
     /** What the framing adds to a field, and to the rest of the command. */
     private static final int FIELD_BYTES = 32;
 
     private static final int COMMAND_BYTES = 512;
 
+    NewJob(
+            final String queue,
+            final Map<String, byte[]> fields,
+            final @Nullable String time,
+            final @Nullable String key) {
+        this(queue, fields, time, key, null);
+    }
+
     static String scheduledStream(final String queue) {
         return queue + ":scheduled";
     }
 
+    boolean isTracked() {
+        return mode != null;
+    }
+
+    /** Even a delayed submission is sent to the queue, and uses its idempotent IDs. */
+    boolean isSentToSchedule() {
+        return time != null && !isTracked();
+    }
+
     String stream() {
-        return time == null ? queue : scheduledStream(queue);
+        return isSentToSchedule() ? scheduledStream(queue) : queue;
     }
 
     boolean has(final String field) {
@@ -39,12 +59,17 @@ record NewJob(
 
     long bytes() {
         return COMMAND_BYTES
+                + (key == null ? 0 : 3L * key.length())
                 + fields.entrySet().stream()
                         .mapToLong(field -> FIELD_BYTES + 3L * field.getKey().length() + field.getValue().length)
                         .sum();
     }
 
     List<Object> command(final Object... options) {
+        return isTracked() ? xjobadd(options) : xadd(options);
+    }
+
+    private List<Object> xadd(final Object... options) {
         final List<Object> words = new ArrayList<>(List.of("XADD", stream(), "NOMKSTREAM"));
         words.addAll(List.of(options));
         words.addAll(time != null && key == null ? List.of("NOKEY", "*") : List.of("*"));
@@ -57,5 +82,37 @@ record NewJob(
             words.addAll(List.of(Fields.KEY, key));
         }
         return words;
+    }
+
+    private List<Object> xjobadd(final Object... options) {
+        final List<Object> words = new ArrayList<>(List.of("XJOBADD", queue, Objects.requireNonNull(key)));
+        if (mode == Submission.Mode.REPLACE) {
+            words.add("REPLACE");
+        } else if (mode == Submission.Mode.UNTIL_STARTED) {
+            words.addAll(List.of("UNTIL", "STARTED"));
+        }
+        if (time != null) {
+            words.addAll(List.of("AT", time));
+        }
+        words.addAll(List.of(options));
+        words.add("FIELDS");
+        fields.forEach((name, value) -> words.addAll(List.of(name, value)));
+        return words;
+    }
+
+    /** Decodes the reply to its command, or throws that reply's error. */
+    Receipt receipt(final Reply reply) {
+        if (reply instanceof Reply.Nothing) {
+            throw QueueSetup.missing(stream(), queue);
+        }
+        if (!isTracked()) {
+            return new Receipt(Replies.text(reply), true);
+        }
+        final List<Reply> parts = Replies.list(reply);
+        return new Receipt(Replies.text(parts.get(1)) + ":" + key, Replies.number(parts.get(0)) == 1);
+    }
+
+    JobsException explain(final JobsException error) {
+        return isTracked() ? Remedies.explain(error, queue) : error;
     }
 }

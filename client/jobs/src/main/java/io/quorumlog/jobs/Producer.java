@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Adds each job once, under one of a few IDMP producer names. Thread-safe. */
@@ -22,36 +23,37 @@ final class Producer {
     }
 
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
-    List<String> send(final List<NewJob> jobs, final @Nullable String deduplicationId) {
+    List<Receipt> send(final List<NewJob> jobs, final @Nullable String deduplicationId) {
         return jobs.size() == 1 ? List.of(sendOne(new Send(jobs.get(0), deduplicationId))) : sendBatches(jobs);
     }
 
-    private String sendOne(final Send send) {
+    private Receipt sendOne(final Send send) {
         try {
-            return link.retry(() -> send.idFrom(shared.attempt(send)), failure -> send.isSafeToSend(link));
+            return link.retry(() -> send.job.receipt(shared.attempt(send)), failure -> send.isSafeToSend(link));
         } catch (JobsException e) {
-            throw new SendException(e, List.of(), send.isUncertain() ? 1 : 0);
+            throw new SendException(send.job.explain(e), List.of(), send.isUncertain() ? 1 : 0);
         }
     }
 
-    private List<String> sendBatches(final List<NewJob> jobs) {
-        final List<String> ids = new ArrayList<>();
-        while (ids.size() < jobs.size()) {
-            final Batch batch = new Batch(jobs.subList(ids.size(), jobs.size()));
+    private List<Receipt> sendBatches(final List<NewJob> jobs) {
+        final List<Receipt> receipts = new ArrayList<>();
+        while (receipts.size() < jobs.size()) {
+            final Batch batch = new Batch(jobs.subList(receipts.size(), jobs.size()));
             try {
-                ids.addAll(link.retry(batch::attempt, batch::mayRepeat));
+                receipts.addAll(link.retry(batch::attempt, batch::mayRepeat));
             } catch (JobsException e) {
-                throw new SendException(e, ids, batch.isUncertain ? batch.commands.size() : 0);
+                throw new SendException(
+                        jobs.get(0).explain(e), Receipt.ids(receipts), batch.isUncertain ? batch.commands.size() : 0);
             } finally {
                 if (!batch.isUncertain) {
                     names.put(batch.name);
                 }
             }
         }
-        return ids;
+        return receipts;
     }
 
-    /** As many jobs of sendAll as fit into one transaction. */
+    /** As many jobs of sendAll or submitAll as fit into one transaction. */
     private final class Batch {
         final ProducerNames.Name name = names.take();
         final List<List<Object>> commands = new ArrayList<>();
@@ -65,17 +67,16 @@ final class Producer {
             this.unsent = unsent;
         }
 
-        List<String> attempt() {
+        List<Receipt> attempt() {
             final NewJob first = unsent.get(0);
             if (commands.isEmpty()) {
-                choose(setup.checked(first.queue(), first.time() != null));
+                choose(setup.checked(first.queue(), first.isSentToSchedule()));
             }
             firstSentNs = isUncertain ? firstSentNs : System.nanoTime();
             final List<Reply> replies = commands.size() == 1 ? link.pipeline(commands) : link.transaction(commands);
-            if (replies.get(0) instanceof Reply.Nothing) {
-                throw QueueSetup.missing(first.stream(), first.queue());
-            }
-            return replies.stream().map(Replies::text).toList();
+            return IntStream.range(0, commands.size())
+                    .mapToObj(i -> unsent.get(i).receipt(replies.get(i)))
+                    .toList();
         }
 
         private void choose(final QueueSetup.Settings settings) {

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** How {@link Jobs#declare} creates a queue. It is immutable, and the defaults are those of the CLI's {@code queue create}. */
 public final class QueueOptions {
+    static final String TRACKED = "tracked";
+    static final String KEEP_RESULTS = "jobs-maxage";
+
     /** The values that were given, under the names that the cluster reports them with. */
     final Map<String, String> values;
 
@@ -78,6 +81,19 @@ public final class QueueOptions {
     }
 
     /**
+     * Enables {@link JobQueue#submit} and the calls that find jobs, also for a queue that exists. That needs feature level 11. Upgrade
+     * the workers first, because a tracked job that version 0.8 finishes becomes unknown.
+     */
+    public QueueOptions tracked() {
+        return with(TRACKED, "1");
+    }
+
+    /** Sets for how long, at most, a done or canceled job and its result are kept, by default for a day. It needs {@link #tracked}. */
+    public QueueOptions keepResults(final Duration longest) {
+        return positive(KEEP_RESULTS, "keepResults", longest.toMillis());
+    }
+
+    /**
      * Makes {@link Jobs#declare} return at once, so that an application can start during an outage. The client then declares the queue
      * at the first use of its name, which may also be a worker's start or a follow-up.
      */
@@ -85,7 +101,14 @@ public final class QueueOptions {
         return new QueueOptions(values, true);
     }
 
+    boolean isTracked() {
+        return values.containsKey(TRACKED);
+    }
+
     void validate() {
+        if (values.containsKey(KEEP_RESULTS) && !isTracked()) {
+            throw new IllegalArgumentException("only tracked jobs have results, so keepResults needs tracked");
+        }
         if (values.containsKey("unordered") && (!values.containsKey("maxpending") || values.containsKey("orderby"))) {
             throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
         }

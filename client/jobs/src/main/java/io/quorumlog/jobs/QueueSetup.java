@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.quorumlog.codec.resp.Reply;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,6 +22,13 @@ final class QueueSetup {
 
     /** The feature level with isolated jobs, skipped runs and limits without strict order. */
     static final int LEVEL_0_8 = 10;
+
+    /** The feature level with tracked jobs. */
+    static final int LEVEL_0_9 = 11;
+
+    private static final String TRACKED_GROUP = "jobs-group";
+    private static final Set<String> NOT_OF_POLICY =
+            Set.of("group", "trimacked", QueueOptions.TRACKED, QueueOptions.KEEP_RESULTS);
 
     private static final int LEVEL = 9;
     private static final int MAX_REMEMBERED = 10_000;
@@ -141,6 +150,12 @@ final class QueueSetup {
                 .orElse(Map.of());
     }
 
+    /** Asks the cluster. It returns false if the user may not see the queue. */
+    boolean isTracked(final String queue) {
+        return unless(JobsException.Kind.FORBIDDEN, () -> config(queue).containsKey(TRACKED_GROUP))
+                .orElse(false);
+    }
+
     static <T> Optional<T> unless(final JobsException.Kind kind, final Supplier<T> request) {
         try {
             return Optional.of(request.get());
@@ -172,7 +187,10 @@ final class QueueSetup {
     /** Checks the queue, and returns the named group, or else its only one. */
     String group(final String queue, final @Nullable String namedGroup) {
         checked(queue, false);
-        final List<String> groups = namedGroup == null ? groups(queue) : List.of(namedGroup);
+        return namedGroup == null ? onlyGroup(queue, groups(queue)) : namedGroup;
+    }
+
+    private static String onlyGroup(final String queue, final List<String> groups) {
         if (groups.isEmpty()) {
             throw new JobsException(
                     JobsException.Kind.MISSING, "the queue '" + queue + "' has 0 consumer groups; declare it");
@@ -310,6 +328,8 @@ final class QueueSetup {
         } else if (laterConfig != null) {
             checkPurpose(queue, laterConfig);
         }
+        final List<List<Object>> tracking = tracking(queue, groups == null ? List.of() : groups, config, options);
+        commands.addAll(tracking);
         if (commands.isEmpty()) {
             return;
         }
@@ -318,12 +338,42 @@ final class QueueSetup {
         commands.add(List.of("XREQUIRE", queue));
         try {
             link.transaction(commands);
+            if (!tracking.isEmpty() && !config.isEmpty()) {
+                Link.LOG.log(INFO, "the existing queue '" + queue + "' now tracks jobs");
+            }
         } catch (JobsException e) {
             if (!e.hasCode("BUSYGROUP")) {
                 throw e;
             }
             declare(queue, options);
         }
+    }
+
+    /** Returns the commands that turn tracking on, if that is wanted and needed. */
+    private List<List<Object>> tracking(
+            final String queue,
+            final List<String> groups,
+            final Map<String, Reply> config,
+            final Map<String, String> options) {
+        if (!options.containsKey(QueueOptions.TRACKED)) {
+            return List.of();
+        }
+        final Optional<String> named = Optional.ofNullable(options.get("group"));
+        final Optional<String> keepMs = Optional.ofNullable(options.get(QueueOptions.KEEP_RESULTS));
+        if (config.containsKey(TRACKED_GROUP)) {
+            named.ifPresent(group -> logDifference(queue, TRACKED_GROUP, group, config));
+            keepMs.ifPresent(ms -> logDifference(queue, QueueOptions.KEEP_RESULTS, ms, config));
+            return List.of();
+        }
+        if (knownLevel < LEVEL_0_9) {
+            throw Remedies.oldCluster();
+        }
+        final String group = named.orElseGet(() -> groups.isEmpty() ? "workers" : onlyGroup(queue, groups));
+        final String outcomes = queue + ":outcomes";
+        final List<List<Object>> commands = new ArrayList<>();
+        commands.add(List.of("XCFGSET", queue, "JOBS", group, NewJob.scheduledStream(queue), outcomes));
+        keepMs.ifPresent(ms -> commands.add(List.of("XCFGSET", outcomes, "MAXAGE", ms)));
+        return commands;
     }
 
     private List<List<Object>> newGroup(final String queue, final String group, final Map<String, String> options) {
@@ -356,7 +406,7 @@ final class QueueSetup {
             actual.putAll(Replies.map(reads.call("XINFO", "WAITING", queue, group, "FULL")));
         }
         options.forEach((name, wanted) -> {
-            if (!name.equals("group") && !name.equals("trimacked")) {
+            if (!NOT_OF_POLICY.contains(name)) {
                 logDifference(queue, name, wanted, actual);
             }
         });

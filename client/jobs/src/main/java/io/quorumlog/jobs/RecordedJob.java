@@ -15,14 +15,18 @@ public final class RecordedJob {
 
     final long number;
 
+    /** 0 for a plain job. */
+    final long serial;
+
     /** When it can run, which a recurring job never can. */
     final Instant readyAt;
 
     private final NewJob sent;
 
-    RecordedJob(final NewJob sent, final long number, final Instant now) {
+    RecordedJob(final NewJob sent, final long number, final long serial, final Instant now) {
         this.sent = sent;
         this.number = number;
+        this.serial = serial;
         readyAt = sent.time() == null ? now : parseTime(sent.time(), now);
     }
 
@@ -53,14 +57,32 @@ public final class RecordedJob {
     }
 
     Job job(final MiddlewareChain middleware) {
+        return new Job(queue(), id(), storedFields(), () -> 1, middleware);
+    }
+
+    Map<String, byte[]> storedFields() {
         final Map<String, byte[]> stored = new LinkedHashMap<>(sent.fields());
         key().ifPresent(key -> stored.put(Fields.KEY, Link.bytesOf(key)));
         dueAt().ifPresent(time -> stored.put(Fields.TIME, Link.bytesOf(time.toEpochMilli())));
-        return new Job(queue(), id(), stored, () -> 1, middleware);
+        return stored;
     }
 
     String id() {
-        return "0-" + number;
+        return isTracked() ? serial + ":" + sent.key() : "0-" + number;
+    }
+
+    boolean isTracked() {
+        return sent.isTracked();
+    }
+
+    boolean hasTime() {
+        return sent.time() != null;
+    }
+
+    /** Returns the same job as a new message without a time. */
+    RecordedJob moved(final long newNumber, final Instant now) {
+        return new RecordedJob(
+                new NewJob(queue(), sent.fields(), null, sent.key(), sent.mode()), newNumber, serial, now);
     }
 
     /** Returns its fields as text, including those from middleware. */
@@ -75,7 +97,7 @@ public final class RecordedJob {
         return sent.time() == null || rule().isPresent() ? Optional.empty() : Optional.of(readyAt);
     }
 
-    /** Returns the key under which it was scheduled. */
+    /** Returns the key under which it was scheduled or submitted. */
     public Optional<String> key() {
         return Optional.ofNullable(sent.key());
     }

@@ -31,6 +31,8 @@ final class RecordedQueue {
 
     final NavigableSet<RecordedJob> jobs = new TreeSet<>(BY_TIME);
     final Map<String, String> idsByDeduplicationId = new HashMap<>();
+    final RecordedStates states = new RecordedStates(this);
+    boolean isPaused;
 
     private final Map<String, RecordedJob> byKey = new HashMap<>();
     private final Map<String, List<Change>> changesByKey = new HashMap<>();
@@ -42,11 +44,12 @@ final class RecordedQueue {
         return job != null && job.isScheduledAfter(now) ? job : null;
     }
 
-    /** A recurring and a one-time job can't replace each other. */
+    /** A recurring and a one-time job can't replace each other, nor a tracked job. */
     boolean refuses(final RecordedJob job, final Instant now) {
         return job.key()
                 .map(key -> scheduled(key, now))
-                .filter(old -> old.rule().isPresent() != job.rule().isPresent())
+                .filter(old ->
+                        old.isTracked() || old.rule().isPresent() != job.rule().isPresent())
                 .isPresent();
     }
 
@@ -85,10 +88,10 @@ final class RecordedQueue {
         return changesByKey.computeIfAbsent(key, unused -> new ArrayList<>());
     }
 
-    private void add(final @Nullable RecordedJob job) {
+    void add(final @Nullable RecordedJob job) {
         if (job != null) {
             jobs.add(job);
-            job.key().ifPresent(key -> byKey.put(key, job));
+            job.key().filter(key -> job.hasTime()).ifPresent(key -> byKey.put(key, job));
         }
     }
 

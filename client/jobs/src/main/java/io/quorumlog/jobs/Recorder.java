@@ -5,33 +5,46 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the jobs of {@link TestJobs} in memory. */
 final class Recorder implements Backend {
+    record Run(RecordedJob recorded, Job job) {}
+
+    private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
     private long lastNumber;
+    private long lastSerial;
     private boolean isClosed;
 
     /** While a job runs before its time, delays count from that time, so that a job that sends itself again comes to an end. */
     private Instant runningAt = Instant.MIN;
 
-    private Instant now() {
+    Instant now() {
         final Instant real = Instant.now();
         return real.isAfter(runningAt) ? real : runningAt;
     }
 
-    private RecordedQueue contents(final String queue) {
+    RecordedQueue contents(final String queue) {
         return queues.computeIfAbsent(queue, name -> new RecordedQueue());
     }
 
     @Override
-    public void declare(final String queue, final QueueOptions options) {
+    public synchronized void declare(final String queue, final QueueOptions options) {
         ping();
+        if (options.isTracked()) {
+            trackedQueues.add(queue);
+        }
+    }
+
+    boolean isTracked(final String queue) {
+        return trackedQueues.contains(queue);
     }
 
     @Override
@@ -40,30 +53,35 @@ final class Recorder implements Backend {
     }
 
     @Override
-    public synchronized List<String> add(final List<NewJob> jobs, final @Nullable String deduplicationId) {
+    public synchronized List<Receipt> add(final List<NewJob> jobs, final @Nullable String deduplicationId) {
         if (jobs.isEmpty()) {
             return List.of();
         }
         if (isClosed) {
-            throw new SendException(closed(), List.of(), 0);
+            throw new SendException(JobsException.closed(), List.of(), 0);
         }
         if (!failures.isEmpty()) {
             throw new SendException(
                     new JobsException(failures.remove(), "the test has called failNextSend"), List.of(), 0);
         }
-        if (deduplicationId == null) {
-            return jobs.stream().map(this::record).toList();
+        final NewJob first = jobs.get(0);
+        if (first.isTracked()) {
+            return store(first.queue()).submit(jobs);
         }
-        final NewJob job = jobs.get(0);
-        return List.of(contents(job.queue()).idsByDeduplicationId.computeIfAbsent(deduplicationId, id -> record(job)));
+        if (deduplicationId == null) {
+            return jobs.stream().map(job -> new Receipt(record(job), true)).toList();
+        }
+        final Map<String, String> ids = contents(first.queue()).idsByDeduplicationId;
+        return List.of(new Receipt(ids.computeIfAbsent(deduplicationId, id -> record(first)), true));
     }
 
-    synchronized String record(final NewJob job) {
+    private String record(final NewJob job) {
         final RecordedJob recorded = numbered(job);
         final RecordedQueue contents = contents(job.queue());
         if (contents.refuses(recorded, now())) {
-            final JobsException refusal = new JobsException(
-                    "a recurring and a one-time job can't replace each other; use another key, or cancel it first");
+            final JobsException refusal =
+                    new JobsException("a recurring and a one-time job can't replace each other, nor a tracked job;"
+                            + " use another key, or cancel it first");
             throw new SendException(refusal, List.of(), 0);
         }
         contents.replace(job.key(), recorded, now());
@@ -91,8 +109,17 @@ final class Recorder implements Backend {
     }
 
     private RecordedJob numbered(final NewJob job) {
+        return new RecordedJob(job, nextNumber(), 0, now());
+    }
+
+    long nextNumber() {
         lastNumber++;
-        return new RecordedJob(job, lastNumber, now());
+        return lastNumber;
+    }
+
+    long nextSerial() {
+        lastSerial = Math.max(lastSerial + 1, System.currentTimeMillis() * RecordedStates.SERIALS_PER_MS);
+        return lastSerial;
     }
 
     /** Recurring jobs never run here, so their rules need no suffix. */
@@ -105,7 +132,8 @@ final class Recorder implements Backend {
     public synchronized Cancellation cancel(final String queue, final String key) {
         ping();
         final Instant now = now();
-        final boolean isFound = contents(queue).scheduled(key, now) != null;
+        final boolean isFound =
+                store(queue).cancelLatest(key) || contents(queue).scheduled(key, now) != null;
         contents(queue).replace(key, null, now);
         return isFound ? Cancellation.CANCELED : Cancellation.NOT_FOUND;
     }
@@ -124,7 +152,26 @@ final class Recorder implements Backend {
     @Override
     public synchronized JobCounts counts(final String queue, final @Nullable String group) {
         final long scheduled = scheduled(queue, Integer.MAX_VALUE).size();
-        return new JobCounts(scheduled, contents(queue).jobs.size() - scheduled, 0, 0, 0);
+        final long ready = contents(queue).jobs.size() - scheduled;
+        final RecordedStates states = contents(queue).states;
+        return new JobCounts(scheduled, ready, states.running.size(), 0, states.deadCount());
+    }
+
+    @Override
+    public RecordedStore store(final String queue) {
+        return new RecordedStore(this, queue);
+    }
+
+    @Override
+    public synchronized void setPaused(final String queue, final @Nullable String group, final boolean isPaused) {
+        ping();
+        contents(queue).isPaused = isPaused;
+    }
+
+    @Override
+    public synchronized boolean isPaused(final String queue, final @Nullable String group) {
+        ping();
+        return contents(queue).isPaused;
     }
 
     synchronized List<RecordedJob> recorded(final String queue) {
@@ -132,20 +179,31 @@ final class Recorder implements Backend {
     }
 
     /** Removes the first job that is due now or by the given time. Its run lasts until {@link #endRun}. */
-    synchronized Optional<RecordedJob> beginRun(final String queue, final Instant until) {
+    synchronized Optional<Run> beginRun(final String queue, final Instant until, final MiddlewareChain middleware) {
         final Instant now = now();
         final Optional<RecordedJob> first = contents(queue).jobs.stream()
                 .filter(job -> !job.isScheduledAfter(now) || !job.isScheduledAfter(until))
                 .findFirst();
-        if (first.isPresent()) {
-            final RecordedJob job = first.get();
-            contents(queue).remove(job);
-            runningAt = job.readyAt;
+        if (first.isEmpty() || contents(queue).isPaused) {
+            return Optional.empty();
         }
-        return first;
+        final RecordedJob recorded = first.get();
+        final Job job = recorded.job(middleware);
+        contents(queue).remove(recorded);
+        if (isTracked(queue)) {
+            contents(queue).states.running.put(recorded, job);
+        }
+        runningAt = recorded.readyAt;
+        return Optional.of(new Run(recorded, job));
     }
 
-    synchronized void endRun() {
+    synchronized void endRun(final Run run, final @Nullable Throwable error) {
+        final Job job = run.job();
+        job.hasEnded = true;
+        if (error == null && !job.isCanceled()) {
+            job.followUps.jobs().forEach(this::record);
+        }
+        store(job.queue()).endRun(run.recorded(), error);
         runningAt = Instant.MIN;
     }
 
@@ -161,12 +219,8 @@ final class Recorder implements Backend {
     @Override
     public synchronized void ping() {
         if (isClosed) {
-            throw closed();
+            throw JobsException.closed();
         }
-    }
-
-    private static JobsException closed() {
-        return new JobsException(JobsException.Kind.CLOSED, "the client is closed");
     }
 
     @Override

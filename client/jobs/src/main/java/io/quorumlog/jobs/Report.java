@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
  * What a worker tells the cluster about a job.
  *
  * @param delayMs the wait before the next run, or null for the queue's backoff
+ * @param completion only for a tracked job's success; it equals no other, so that each such job gets its own command
  */
-record Report(Kind kind, @Nullable Long delayMs, @Nullable String reason) {
+record Report(
+        Kind kind,
+        @Nullable Long delayMs,
+        @Nullable String reason,
+        @Nullable Completion completion) {
     enum Kind {
         /** The job is done. */
         COMPLETE,
@@ -25,7 +30,26 @@ record Report(Kind kind, @Nullable Long delayMs, @Nullable String reason) {
     static final Report FAIL = new Report(Kind.FAIL, null, null);
     static final Report RELEASE = new Report(Kind.RELEASE, null, null);
 
+    Report(final Kind kind, final @Nullable Long delayMs, final @Nullable String reason) {
+        this(kind, delayMs, reason, null);
+    }
+
+    static Report of(final Completion completion) {
+        return new Report(Kind.COMPLETE, null, null, completion);
+    }
+
+    /** Returns the size of its result or reason. */
+    int bytes() {
+        if (completion != null) {
+            return completion.resultBytes();
+        }
+        return reason == null ? 0 : Link.bytesOf(reason).length;
+    }
+
     List<Object> command(final QueueSetup.Policy policy, final String consumer, final List<String> ids) {
+        if (completion != null) {
+            return completion.command(policy.group(), ids.get(0), policy.isLimited() ? consumer : null);
+        }
         final List<Object> words = switch (kind) {
             case COMPLETE -> xack(policy, consumer);
             case FAIL -> xnack("FAIL", policy, consumer, ids.size());

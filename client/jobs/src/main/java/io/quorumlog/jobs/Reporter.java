@@ -7,9 +7,12 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Sends a worker's acknowledgments and failures in batches, and repeats them until they are confirmed. */
 final class Reporter {
+    private static final int PIPELINE_BYTES = 256 * 1024;
+
     /** The reports that share a command. */
     private record Batch(String queue, String consumer, Report report) {}
 
@@ -27,11 +30,7 @@ final class Reporter {
         if (!ledger.await(() -> !ledger.reports().isEmpty(), Duration.ofSeconds(1))) {
             return;
         }
-        final Map<Batch, List<HeldJob>> batches = new LinkedHashMap<>();
-        for (final HeldJob.PendingReport pending : ledger.reports()) {
-            final Batch batch = new Batch(pending.job().id.queue(), pending.consumer(), pending.report());
-            batches.computeIfAbsent(batch, unused -> new ArrayList<>()).add(pending.job());
-        }
+        final Map<Batch, List<HeldJob>> batches = nextBatches();
         if (batches.isEmpty()) {
             return;
         }
@@ -45,13 +44,37 @@ final class Reporter {
         }
     }
 
+    private Map<Batch, List<HeldJob>> nextBatches() {
+        final Map<Batch, List<HeldJob>> batches = new LinkedHashMap<>();
+        int bytes = 0;
+        for (final HeldJob.PendingReport pending : ledger.reports()) {
+            bytes += pending.report().bytes();
+            if (bytes > PIPELINE_BYTES) {
+                break;
+            }
+            final Batch batch = new Batch(pending.job().id.queue(), pending.consumer(), pending.report());
+            batches.computeIfAbsent(batch, unused -> new ArrayList<>()).add(pending.job());
+        }
+        return batches;
+    }
+
     private void send(final Map<Batch, List<HeldJob>> batches) {
         final List<List<Object>> commands = new ArrayList<>();
         batches.forEach((batch, jobs) -> commands.add(command(batch, jobs)));
-        final List<Reply> replies = link.pipeline(commands);
-        final Iterator<Reply> remaining = replies.iterator();
-        batches.forEach((batch, jobs) -> onReply(batch, jobs, remaining.next()));
-        replies.forEach(Replies::checked);
+        final Iterator<Reply> replies = link.pipeline(commands).iterator();
+        final List<HeldJob> confirmed = new ArrayList<>();
+        final List<JobsException> errors = new ArrayList<>();
+        batches.forEach((batch, jobs) -> {
+            if (replies.next() instanceof Reply.Failure failure) {
+                onError(batch, jobs, new JobsException(failure.text())).ifPresent(errors::add);
+            } else {
+                confirmed.addAll(jobs);
+            }
+        });
+        ledger.onConfirmed(confirmed);
+        if (!errors.isEmpty()) {
+            throw errors.get(0);
+        }
     }
 
     private List<Object> command(final Batch batch, final List<HeldJob> jobs) {
@@ -59,12 +82,17 @@ final class Reporter {
         return batch.report().command(policies.of(batch.queue()), batch.consumer(), ids);
     }
 
-    private void onReply(final Batch batch, final List<HeldJob> jobs, final Reply reply) {
-        final JobsException error = reply instanceof Reply.Failure failure ? new JobsException(failure.text()) : null;
-        if (error == null || !error.isRetriable()) {
+    /** Returns the error, unless the next step avoids it with another command. */
+    private Optional<JobsException> onError(final Batch batch, final List<HeldJob> jobs, final JobsException error) {
+        final Completion completion = batch.report().completion();
+        if (completion != null && completion.adaptTo(error)) {
+            return Optional.empty();
+        }
+        if (!error.isRetriable()) {
             ledger.onConfirmed(jobs);
         } else if (error.isUncertain()) {
             ledger.retire(batch.consumer());
         }
+        return Optional.of(error);
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlog.jobs;
 
-import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +49,5 @@ final class Send {
         final Unanswered earlier = unanswered;
         return earlier == null
                 || Link.since(earlier.sentNs()).plus(link.longestAttempt()).compareTo(earlier.remembered()) < 0;
-    }
-
-    /** Returns the job's ID, or throws the reply's error. */
-    String idFrom(final Reply reply) {
-        if (reply instanceof Reply.Nothing) {
-            throw QueueSetup.missing(job.stream(), job.queue());
-        }
-        return Replies.text(reply);
     }
 }

@@ -28,7 +28,7 @@ public final class SendException extends JobsException {
         return before + subject + " may or may not have been added";
     }
 
-    /** Returns the IDs of the first jobs of {@link JobQueue#sendAll}, which were added before the failure. */
+    /** Returns the IDs of the first jobs of {@link JobQueue#sendAll} or {@link JobQueue#submitAll}, which were accepted before the failure. */
     public List<String> added() {
         return List.of(added);
     }

@@ -23,7 +23,7 @@ final class SendPipeline {
     /** Returns a reply for each send, which may be an error. If it throws a {@link JobsException}, no job was sent. */
     List<Reply> attempt(final List<Send> sends) {
         final NewJob first = sends.get(0).job;
-        final QueueSetup.Settings settings = setup.checked(first.queue(), first.time() != null);
+        final QueueSetup.Settings settings = setup.checked(first.queue(), first.isSentToSchedule());
         final List<Send> safe = new ArrayList<>(sends);
         safe.removeIf(send -> !send.isSafeToSend(link));
         final Map<Send, Reply> replies = safe.isEmpty() ? Map.of() : exchange(safe, settings);

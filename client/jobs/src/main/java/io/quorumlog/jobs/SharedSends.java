@@ -10,8 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -40,9 +38,7 @@ final class SharedSends {
     private final QueueSetup setup;
     private final SendPipeline pipeline;
 
-    /** Its threads end after an idle second, so it needs no closing. */
-    private final Executor threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), SharedSends::newThread);
+    private final Executor threads = Threads.onDemand("send");
 
     /** The streams take turns, and none of them has an empty set. */
     private final Map<String, Set<Waiter>> waitersByStream = new LinkedHashMap<>();
@@ -53,12 +49,6 @@ final class SharedSends {
         this.link = link;
         this.setup = setup;
         pipeline = new SendPipeline(link, setup, names);
-    }
-
-    private static Thread newThread(final Runnable task) {
-        final Thread thread = new Thread(null, task, "quorumlog-send", 0, /* inheritThreadLocals= */ false);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Makes one attempt, and returns the job's reply, which may be an error. */

@@ -19,6 +19,9 @@ import java.util.Optional;
  * <p>Middleware and validation are the real ones. It does not imitate retries, rates or limits, nor the cluster's own checks: whether a
  * queue exists, a job is too large, or a rule is valid. Workers start and close, but run nothing.
  *
+ * <p>A queue that is declared with {@link QueueOptions#tracked} keeps keys, states, progress and results. A wait runs no job, and times
+ * out within a second.
+ *
  * <p>An {@link Outbox} inserts its real row, which the test client never deletes, and the job is recorded at once. It remains recorded
  * after a rollback, unless it was sent through Spring's {@code JobOutbox}.
  */
@@ -58,8 +61,9 @@ public final class TestJobs {
 
     /**
      * Runs a queue's due jobs in this thread, including those that they add to it, and returns their number. Recurring jobs don't run.
+     * Nothing runs while the queue is paused.
      *
-     * @throws Exception the first error of the handler; its job is removed, and that job's follow-ups are not recorded
+     * @throws Exception the first error of the handler; its job is removed, or dead if the queue is tracked, and leaves no follow-ups
      */
     public int drain(final String queue, final JobHandler handler) throws Exception {
         return drain(queue, Instant.MIN, handler);
@@ -70,27 +74,27 @@ public final class TestJobs {
         final JobHandler wrapped = jobs.middleware.around(Objects.requireNonNull(handler, "handler"));
         final int most = recorded(queue).size() + MAX_ADDED_RUNS;
         for (int runs = 0; runs <= most; runs++) {
-            final Optional<RecordedJob> next = recorder.beginRun(queue, until);
+            final Optional<Recorder.Run> next = recorder.beginRun(queue, until, jobs.middleware);
             if (next.isEmpty()) {
                 return runs;
             }
-            run(next.get().job(jobs.middleware), wrapped);
+            run(next.get(), wrapped);
         }
         throw new IllegalStateException(
                 "the jobs of '" + queue + "' have added over 100,000 others; check whether one adds itself forever");
     }
 
-    private void run(final Job job, final JobHandler handler) throws Exception {
+    private void run(final Recorder.Run run, final JobHandler handler) throws Exception {
         try {
-            handler.handle(job);
-            job.followUps.jobs().forEach(recorder::record);
-        } finally {
-            job.hasEnded = true;
-            recorder.endRun();
+            Warnings.callHandler(handler, run.job());
+        } catch (Throwable thrown) {
+            recorder.endRun(run, thrown);
+            throw thrown;
         }
+        recorder.endRun(run, null);
     }
 
-    /** Forgets all jobs, deduplication IDs and requested failures. */
+    /** Forgets all jobs, deduplication IDs, pauses and requested failures. Tracked queues stay tracked. */
     public void clear() {
         recorder.clear();
     }

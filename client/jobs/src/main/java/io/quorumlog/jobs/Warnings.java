@@ -6,11 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Warns once of calls that succeed, but probably don't do what was meant. Thread-safe. */
 final class Warnings {
     private static final int MAX_QUEUES = 10_000;
     private static final int MAX_GROUPS = 10;
+    private static final ThreadLocal<@Nullable Job> RUNNING = new ThreadLocal<>();
 
     private final Link link;
     private final QueueSetup setup;
@@ -19,6 +21,7 @@ final class Warnings {
     private final Map<String, Set<String>> orderFields = new ConcurrentHashMap<>();
 
     private final AtomicBoolean hasWarnedOfId = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfOwnKey = new AtomicBoolean();
 
     Warnings(final Link link, final QueueSetup setup) {
         this.link = link;
@@ -68,7 +71,26 @@ final class Warnings {
     void onNothingCanceled(final String queue, final String key) {
         if (key.matches("\\d{13}-\\d+") && !hasWarnedOfId.getAndSet(true)) {
             Log.warn("cancel found no job of '" + queue + "' with the key " + key
-                    + ", which looks like a job's ID; only the keys of schedule and repeat can be canceled");
+                    + ", which looks like a job's ID; only the keys of submit, schedule and repeat can be canceled");
+        }
+    }
+
+    /** Remembers this thread's job meanwhile, for {@link #onSubmitted}. */
+    static void callHandler(final JobHandler handler, final Job job) throws Exception {
+        final Job outer = RUNNING.get();
+        RUNNING.set(job);
+        try {
+            handler.handle(job);
+        } finally {
+            RUNNING.set(outer);
+        }
+    }
+
+    void onSubmitted(final String queue, final String id) {
+        final Job own = RUNNING.get();
+        if (own != null && own.id().equals(id) && own.queue().equals(queue) && !hasWarnedOfOwnKey.getAndSet(true)) {
+            Log.warn("the handler of " + own + " has submitted its own key, which adds nothing;"
+                    + " for another run, submit with until(Until.STARTED)");
         }
     }
 }

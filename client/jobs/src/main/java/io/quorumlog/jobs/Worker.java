@@ -63,6 +63,7 @@ public final class Worker implements AutoCloseable {
     final JobHandler handler;
     final Consumer<JobResult> listener;
     final DeferredRuns deferredRuns;
+    final ProgressReporter progress;
     final Jobs jobs;
     final Duration gracePeriod;
 
@@ -87,6 +88,7 @@ public final class Worker implements AutoCloseable {
         ledger = new Ledger(options.concurrency, this::startRun, System::nanoTime, ISOLATION_PERMIT);
         deferredRuns = new DeferredRuns(ledger);
         policies = new Policies(jobs.setup, options.queues);
+        progress = new ProgressReporter(link, policies);
         outages = new Outages("the worker of " + policies.queues());
         watchdog = new Watchdog(ledger, policies, options.timeLimit, options.failsWhenHung ? gracePeriod : null);
         fetcher = new Fetcher(link, ledger, policies, options.concurrency, options.rotates);
@@ -109,6 +111,7 @@ public final class Worker implements AutoCloseable {
         reader.start();
         startLoop("reporter", new Reporter(link, ledger, policies)::step);
         startLoop("renewer", new Renewer(link, ledger, policies)::step);
+        startLoop("progress", progress::step);
         startLoop("watchdog", watchdog::step);
         startLoop("follow-ups", () -> {
             // This thread calls the listener, which may close the worker.

@@ -10,15 +10,20 @@
  *   <li>The API: {@code Jobs}, {@code JobQueue}, {@code Job}, {@code JobType}, {@code JobRouter}, {@code Middleware},
  *       {@code TestJobs} and the other public types.
  *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
- *       {@code Replies}.
+ *       {@code Replies}, {@code Threads}.
  *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
  *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
- *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings}.
+ *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},
+ *       {@code Receipt}.
  *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code Worker}, {@code HeldJob},
  *       {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer}, {@code Watchdog}, {@code JobRun},
  *       {@code FollowUps}, {@code DeferredRuns}, {@code Attempts}, {@code ConsumerNames}, {@code Policies},
- *       {@code Outages}, {@code Reasons}.
+ *       {@code Outages}, {@code Reasons}, {@code Completion}, {@code ProgressReporter}.
+ *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
+ *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
+ *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},
+ *       {@code RecordedStates}.
  *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
  *       start with {@code Outbox}.
  * </ul>

@@ -1,0 +1,167 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.jobs.JobQueue.Cancellation;
+import io.quorumlog.jobs.JobStore.Action;
+import io.quorumlog.jobs.JobStore.Answer;
+import io.quorumlog.jobs.JobStore.Effect;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds, awaits, cancels and retries a job. It is immutable. With a handle from {@link JobQueue#job}, each call looks up the key's latest
+ * job, and keeps to that one.
+ */
+public final class JobHandle {
+    /** The result of {@link #retry}. */
+    public enum Retrial {
+        /** The job is due now. */
+        RETRIED,
+        /** The job is unknown, or in another state. */
+        NOT_FOUND,
+        /** A reply was lost, so it is unknown whether the job was retried. */
+        UNKNOWN
+    }
+
+    private final JobQueue queue;
+    private final JobReference reference;
+    private final @Nullable Boolean isAdded;
+
+    JobHandle(final JobQueue queue, final JobReference reference, final @Nullable Boolean isAdded) {
+        this.queue = queue;
+        this.reference = reference;
+        this.isAdded = isAdded;
+    }
+
+    /**
+     * Returns the ID for {@link JobQueue#jobById}, which equals {@link Job#id} in the handler.
+     *
+     * @throws IllegalStateException if the handle is from {@link JobQueue#job}
+     */
+    public String id() {
+        final String id = reference.id();
+        if (id == null) {
+            throw new IllegalStateException("the handle of a key has no ID; use status().id()");
+        }
+        return id;
+    }
+
+    /** Returns the job's key, which only a plain job from a listing can lack. */
+    public Optional<String> key() {
+        return Optional.ofNullable(reference.key());
+    }
+
+    /**
+     * Returns false if the submission was a duplicate or a replacement, so that this handle names the key's earlier job.
+     *
+     * @throws IllegalStateException unless the handle is from a submission
+     */
+    public boolean added() {
+        if (isAdded == null) {
+            throw new IllegalStateException("only a handle from submit has added(); use status().state()");
+        }
+        return isAdded;
+    }
+
+    /** Reads the job's status. If there is no such job, the state is {@link JobState#UNKNOWN}. */
+    public JobStatus status() {
+        return new JobStatus(queue, queue.find(List.of(reference), true).get(0));
+    }
+
+    /**
+     * Waits until the job is done, through any outage. Closing the client ends the wait with a {@link JobsException}.
+     *
+     * @throws JobNotDoneException if the job is dead, canceled or unknown
+     */
+    public JobStatus await() throws InterruptedException {
+        return await(JobWait.FOREVER);
+    }
+
+    /**
+     * Does the same with a timeout, after which the last poll can take one more second.
+     *
+     * @throws WaitTimeoutException if the job has not ended by then
+     */
+    public JobStatus await(final Duration timeout) throws InterruptedException {
+        return startWait(timeout).get();
+    }
+
+    /** Like {@link #await()}, but takes no thread. Canceling the future ends the wait, and does not affect the job. */
+    public CompletableFuture<JobStatus> awaitAsync() {
+        return awaitAsync(JobWait.FOREVER);
+    }
+
+    /** Does the same with a timeout, like {@link #await(Duration)}. */
+    public CompletableFuture<JobStatus> awaitAsync(final Duration timeout) {
+        return startWait(timeout).toFuture();
+    }
+
+    private JobWait startWait(final Duration timeout) {
+        final JobWait wait = new JobWait(queue, reference, timeout, System.nanoTime());
+        if (reference.isPlain()) {
+            wait.fail(new JobsException(this + " is not tracked, so it can't be awaited; add such jobs with submit"));
+        } else {
+            queue.jobs.poller.add(wait);
+        }
+        return wait;
+    }
+
+    /**
+     * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. A running job's handler is canceled
+     * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}.
+     *
+     * @throws JobRefusedException if that is refused, as for a running job unless that state is named
+     */
+    public Cancellation cancel(final JobState... states) {
+        return switch (change(Action.CANCEL, states)) {
+            case CHANGED -> Cancellation.CANCELED;
+            case UNCERTAIN -> Cancellation.UNKNOWN;
+            default -> Cancellation.NOT_FOUND;
+        };
+    }
+
+    /**
+     * Makes the job due now if it is in one of these states, by default scheduled, retrying or dead. That needs the right {@code manage}.
+     *
+     * @throws JobRefusedException if that is refused, as for a dead job whose key has an unfinished one
+     */
+    public Retrial retry(final JobState... states) {
+        return switch (change(Action.RETRY, states)) {
+            case CHANGED -> Retrial.RETRIED;
+            case UNCERTAIN -> Retrial.UNKNOWN;
+            default -> Retrial.NOT_FOUND;
+        };
+    }
+
+    private Effect change(final Action action, final JobState... states) {
+        final List<JobState> selected = action.checked(states);
+        final Answer answer = queue.jobs.calls.track(() -> send(action, selected));
+        if (answer.effect() == Effect.REFUSED) {
+            throw new JobRefusedException(this, answer.reason());
+        }
+        return answer.effect();
+    }
+
+    private Answer send(final Action action, final List<JobState> states) {
+        JobReference exact = reference;
+        if (reference.id() == null) {
+            // A repeat by key could reach the job's successor.
+            final JobRecord latest = queue.find(List.of(reference), false).get(0);
+            if (latest.state == JobState.UNKNOWN) {
+                return Answer.declined(latest.isUntracked ? JobRecord.UNTRACKED : latest.state.word());
+            }
+            exact = latest.reference;
+        }
+        final List<Answer> answers = new ArrayList<>();
+        queue.jobStore().change(action, List.of(exact), states, answers::add);
+        return answers.get(0);
+    }
+
+    @Override
+    public String toString() {
+        return "job " + reference.text() + " of '" + queue.name() + "'";
+    }
+}

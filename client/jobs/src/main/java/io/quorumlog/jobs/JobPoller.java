@@ -1,0 +1,116 @@
+package io.quorumlog.jobs;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Polls for all waits of a client, with one request in flight. Thread-safe. */
+final class JobPoller {
+    private static final int LOOKUPS_PER_SECOND = 2000;
+    private static final long LOOKUP_NS = TimeUnit.SECONDS.toNanos(1) / LOOKUPS_PER_SECOND;
+
+    /** A dead job's full record can have 1 MiB. */
+    private static final int MAX_FULL_RECORDS = 16;
+
+    private final Executor threads = Threads.onDemand("poller");
+    private final long originNs = System.nanoTime();
+    private final NavigableSet<JobWait> waits = new TreeSet<>(
+            Comparator.<JobWait>comparingLong(wait -> wait.dueNs - originNs).thenComparingLong(wait -> wait.number));
+
+    /** The waits of the request in flight, which are not among the others meanwhile. */
+    private List<JobWait> polled = List.of();
+
+    private long nextRequestNs = originNs;
+    private boolean isRunning;
+    private boolean isClosed;
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Removing a wait can't fail.
+    synchronized void add(final JobWait wait) {
+        if (isClosed) {
+            wait.fail(JobsException.closed());
+            return;
+        }
+        if (!isRunning) {
+            threads.execute(this::run);
+            isRunning = true;
+        }
+        waits.add(wait);
+        wait.ended.thenRun(() -> remove(wait));
+        notifyAll();
+    }
+
+    private synchronized void remove(final JobWait wait) {
+        waits.remove(wait);
+        notifyAll();
+    }
+
+    private void run() {
+        for (List<JobWait> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+            poll(batch);
+        }
+    }
+
+    /** Blocks until a request is due. If nobody waits, it returns an empty list, and the thread must end. */
+    private synchronized List<JobWait> nextBatch() {
+        polled.stream().filter(wait -> !wait.ended.isDone()).forEach(waits::add);
+        polled = List.of();
+        while (!waits.isEmpty()) {
+            final long nowNs = System.nanoTime();
+            final long leftNs = Math.max(waits.first().dueNs - nowNs, nextRequestNs - nowNs);
+            if (leftNs <= 0) {
+                return takeDue(nowNs);
+            }
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            } catch (InterruptedException e) {
+                failAll(new JobsException("the polling thread was interrupted").causedBy(e));
+            }
+        }
+        isRunning = false;
+        return List.of();
+    }
+
+    /** Takes the first wait, and the due ones that can share its command. */
+    private List<JobWait> takeDue(final long nowNs) {
+        final String queue = waits.first().queue.name();
+        final boolean isFull = waits.first().needsFullRecord();
+        polled = waits.stream()
+                .takeWhile(wait -> wait.dueNs - nowNs <= 0)
+                .filter(wait -> wait.queue.name().equals(queue) && wait.needsFullRecord() == isFull)
+                .limit(isFull ? MAX_FULL_RECORDS : JobStore.MAX_RECORDS)
+                .toList();
+        polled.forEach(waits::remove);
+        nextRequestNs = nowNs + polled.size() * LOOKUP_NS;
+        return polled;
+    }
+
+    private static void poll(final List<JobWait> batch) {
+        final JobWait first = batch.get(0);
+        final long sentNs = System.nanoTime();
+        try {
+            final List<JobReference> references =
+                    batch.stream().map(JobWait::reference).toList();
+            final List<JobRecord> jobs = first.queue.jobStore().get(references, first.needsFullRecord());
+            for (int i = 0; i < batch.size(); i++) {
+                batch.get(i).onAnswer(jobs.get(i), sentNs);
+            }
+        } catch (JobsException e) {
+            batch.forEach(wait -> wait.onError(e, sentNs));
+        } catch (RuntimeException | Error e) {
+            batch.forEach(wait -> wait.fail(new JobsException("the poll has failed with " + e).causedBy(e)));
+        }
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        failAll(JobsException.closed());
+    }
+
+    private void failAll(final JobsException error) {
+        polled.forEach(wait -> wait.fail(error));
+        List.copyOf(waits).forEach(wait -> wait.fail(error));
+    }
+}

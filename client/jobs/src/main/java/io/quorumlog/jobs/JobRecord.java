@@ -1,0 +1,67 @@
+package io.quorumlog.jobs;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link JobStore} knows of a job. It does not change once the store has returned it. */
+final class JobRecord {
+    /** What the cluster calls a key of {@code schedule} or {@code repeat}. */
+    static final String UNTRACKED = "untracked";
+
+    /** This names exactly the job that was found, or else what was asked for. */
+    final JobReference reference;
+
+    final JobState state;
+
+    /** Whether the job is unknown because a plain scheduled job has its key. */
+    boolean isUntracked;
+
+    String position = "";
+    int attempts;
+
+    @Nullable
+    String progress;
+
+    @Nullable
+    String error;
+
+    @Nullable
+    Instant submittedAt;
+
+    @Nullable
+    Instant nextRun;
+
+    @Nullable
+    Instant endedAt;
+
+    /** Null unless the record is full. If the fields are dropped, this still has the type. */
+    @Nullable
+    Map<String, byte[]> fields;
+
+    boolean areFieldsDropped;
+
+    @Nullable
+    String result;
+
+    boolean isResultDropped;
+
+    JobRecord(final JobReference reference, final JobState state) {
+        this.reference = reference;
+        this.state = state;
+    }
+
+    /** Compares two jobs in the same stream by their positions, such as {@code dead:1798931365842-0}. */
+    boolean isAfter(final JobRecord other) {
+        return Arrays.compareUnsigned(messageId(), other.messageId()) > 0;
+    }
+
+    private long[] messageId() {
+        return Stream.of(position.split("[:-]"))
+                .skip(1)
+                .mapToLong(Long::parseUnsignedLong)
+                .toArray();
+    }
+}

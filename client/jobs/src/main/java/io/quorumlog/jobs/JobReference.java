@@ -1,0 +1,53 @@
+package io.quorumlog.jobs;
+
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names a key's latest job, a tracked job by its ID, or a plain job by its position.
+ *
+ * @param text how a command names it
+ */
+record JobReference(
+        String text, @Nullable String id, @Nullable String key) {
+    private static final int MAX_KEY_BYTES = 1024;
+    private static final Pattern ID = Pattern.compile("\\d{1,18}:(.+)", Pattern.DOTALL);
+
+    static JobReference ofKey(final String key) {
+        return new JobReference("key:" + checkedKey(key), null, key);
+    }
+
+    static JobReference ofId(final String id) {
+        return new JobReference(id, id, afterColon(id));
+    }
+
+    static JobReference ofPosition(final String position, final @Nullable String key) {
+        return new JobReference(position, afterColon(position), key);
+    }
+
+    private static String afterColon(final String text) {
+        return text.substring(text.indexOf(':') + 1);
+    }
+
+    static boolean isId(final String text) {
+        final Matcher id = ID.matcher(text);
+        return id.matches() && isKey(id.group(1));
+    }
+
+    static boolean isKey(final String text) {
+        return !text.isEmpty() && Link.bytesOf(text).length <= MAX_KEY_BYTES;
+    }
+
+    static String checkedKey(final String key) {
+        if (!isKey(Objects.requireNonNull(key, "key"))) {
+            throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);
+        }
+        return key;
+    }
+
+    boolean isPlain() {
+        return id != null && !id.equals(text);
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorumlog.jobs;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Finds and changes the jobs of one tracked queue, in the cluster or in the test client. No states mean the default ones. Thread-safe. */
+interface JobStore {
+    /** The most jobs that one request can read. */
+    int MAX_RECORDS = 100;
+
+    /** The first and the last cursor of a listing. */
+    String START = "0";
+
+    record Page(String cursor, List<JobRecord> jobs) {}
+
+    enum Action {
+        CANCEL,
+        RETRY;
+
+        List<JobState> checked(final JobState... states) {
+            final List<JobState> selected = JobState.selection(states);
+            if (this == RETRY && !defaultStates().containsAll(selected)) {
+                throw new IllegalArgumentException(
+                        "a retry takes the states " + defaultStates() + ", but got " + selected);
+            }
+            return selected;
+        }
+
+        List<JobState> defaultStates() {
+            return List.of(JobState.SCHEDULED, JobState.RETRYING, this == CANCEL ? JobState.READY : JobState.DEAD);
+        }
+    }
+
+    enum Effect {
+        CHANGED,
+        /** The job is in none of the given states. */
+        NOT_FOUND,
+        REFUSED,
+        /** A reply was lost. */
+        UNCERTAIN
+    }
+
+    record Answer(Effect effect, String reason) {
+        static final Answer CHANGED = new Answer(Effect.CHANGED, "");
+        static final Answer UNCERTAIN = new Answer(Effect.UNCERTAIN, "");
+
+        static Answer declined(final String reason) {
+            return new Answer(JobRefusedException.isRefusal(reason) ? Effect.REFUSED : Effect.NOT_FOUND, reason);
+        }
+    }
+
+    /** Returns a record for each reference. It makes only one attempt, so that a wait can keep its own deadline. */
+    List<JobRecord> get(List<JobReference> references, boolean isFull);
+
+    /** Returns about this many full records. Even a page before the last can be empty. */
+    Page list(String cursor, int count, boolean isNewestFirst, List<JobState> states);
+
+    /** Cancels or retries jobs. The listener gets each job's answer, even if an error for another job is then thrown. */
+    void change(Action action, List<JobReference> references, List<JobState> states, Consumer<Answer> listener);
+}

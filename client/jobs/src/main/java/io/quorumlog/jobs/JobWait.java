@@ -1,0 +1,164 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** One wait for a job. It decides when the {@link JobPoller} asks next, and how the wait ends. */
+final class JobWait {
+    /** This is short enough for arithmetic in nanoseconds. */
+    static final Duration FOREVER = ChronoUnit.CENTURIES.getDuration();
+
+    private static final Duration LONGEST_IN_TESTS = Duration.ofMillis(900);
+    private static final long LAST_ANSWER_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int WAITED_PER_PAUSE = 10;
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
+    final JobQueue queue;
+    final long number = NUMBERS.incrementAndGet();
+
+    /** This has its own timeout, because a silent leader blocks the poller. Its value means nothing. */
+    final CompletableFuture<Boolean> ended;
+
+    /** When the next poll is due. It changes only while the poller has taken this wait out of its order. */
+    volatile long dueNs;
+
+    private final JobReference asked;
+    private final long startNs;
+    private final long timeoutNs;
+    private volatile @Nullable JobRecord last;
+    private volatile @Nullable JobsException outage;
+    private volatile @Nullable JobsException failure;
+
+    JobWait(final JobQueue queue, final JobReference asked, final Duration timeout, final long nowNs) {
+        this.queue = queue;
+        this.asked = asked;
+        final Duration longest = queue.jobs.backend.runsWorkers() ? FOREVER : LONGEST_IN_TESTS;
+        timeoutNs = timeout.isNegative()
+                ? 0
+                : Collections.min(List.of(timeout, longest)).toNanos();
+        startNs = nowNs;
+        dueNs = nowNs;
+        ended = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, timeoutNs + LAST_ANSWER_NS, TimeUnit.NANOSECONDS);
+    }
+
+    /** A wait for a key keeps to the first job that it finds. */
+    JobReference reference() {
+        final JobRecord job = last;
+        return job == null ? asked : job.reference;
+    }
+
+    boolean needsFullRecord() {
+        final JobRecord job = last;
+        return job != null && !job.state.isUnfinished();
+    }
+
+    void onAnswer(final JobRecord job, final long sentNs) {
+        last = job;
+        outage = null;
+        if (job.state.isUnfinished()) {
+            planNextPoll(sentNs);
+        } else if (isFinal(job)) {
+            end();
+        }
+        // Otherwise the wait stays due, and the full record decides.
+    }
+
+    private static boolean isFinal(final JobRecord job) {
+        return job.state == JobState.UNKNOWN || (!job.state.isUnfinished() && job.fields != null);
+    }
+
+    void onError(final JobsException error, final long sentNs) {
+        if (error.isRetriable()) {
+            outage = error;
+            planNextPoll(sentNs);
+        } else {
+            fail(error);
+        }
+    }
+
+    private void planNextPoll(final long sentNs) {
+        final long waitedNs = sentNs - startNs;
+        if (waitedNs >= timeoutNs) {
+            end();
+            return;
+        }
+        final long pauseNs = Math.max(SHORTEST_PAUSE_NS, Math.min(LONGEST_PAUSE_NS, waitedNs / WAITED_PER_PAUSE));
+        dueNs = startNs + Math.min(timeoutNs, waitedNs + pauseNs);
+    }
+
+    void fail(final JobsException error) {
+        if (!ended.isDone()) {
+            failure = error;
+            end();
+        }
+    }
+
+    private void end() {
+        ended.complete(true);
+    }
+
+    JobStatus get() throws InterruptedException {
+        try {
+            ended.get();
+            return outcome();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            end();
+        }
+    }
+
+    /** Another thread completes the future, so that its callbacks can't hold up the polls. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Ending a wait can't fail.
+    CompletableFuture<JobStatus> toFuture() {
+        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(unused -> outcome());
+        future.whenComplete((status, error) -> end());
+        return future;
+    }
+
+    /** The errors are created here, so that they have the caller's stack trace. */
+    private JobStatus outcome() {
+        final JobsException error = failure;
+        if (error != null) {
+            throw new JobsException(error.kind(), String.valueOf(error.getMessage())).causedBy(error);
+        }
+        final JobRecord job = last;
+        if (job == null || !isFinal(job)) {
+            throw timeout(job == null ? null : new JobStatus(queue, job));
+        }
+        final JobStatus status = new JobStatus(queue, job);
+        if (job.state != JobState.DONE) {
+            throw new JobNotDoneException(status);
+        }
+        return status;
+    }
+
+    private WaitTimeoutException timeout(final @Nullable JobStatus status) {
+        final List<String> parts = new ArrayList<>();
+        final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(timeoutNs);
+        parts.add("the wait for " + new JobHandle(queue, asked, null) + " has timed out after " + timeoutMs + " ms");
+        parts.add(
+                status == null
+                        ? "no poll was answered"
+                        : "the job was " + status.state().word());
+        final JobsException error = outage;
+        if (error != null) {
+            parts.add("the last error was: " + error.getMessage());
+        }
+        if (!queue.jobs.backend.runsWorkers()) {
+            parts.add("the test client runs jobs only in drain");
+        }
+        return new WaitTimeoutException(String.join("; ", parts), status);
+    }
+}

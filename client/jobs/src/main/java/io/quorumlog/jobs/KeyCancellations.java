@@ -1,0 +1,86 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.JobQueue.Cancellation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Cancels a key's scheduled job and, if the queue tracks jobs, its latest tracked one. Thread-safe. */
+final class KeyCancellations {
+    /** Another process may turn tracking on, and XCANCEL alone makes a scheduled tracked job unknown. */
+    private static final Duration TRUST_UNTRACKED = Duration.ofSeconds(1);
+
+    private static final int MAX_REMEMBERED = 10_000;
+
+    private record Setting(boolean isTracked, long readNs) {}
+
+    private final Link link;
+    private final QueueSetup setup;
+    private final Map<String, Setting> settings = new ConcurrentHashMap<>();
+
+    KeyCancellations(final Link link, final QueueSetup setup) {
+        this.link = link;
+        this.setup = setup;
+    }
+
+    Cancellation cancel(final String queue, final String key) {
+        link.retry(() -> setup.checked(queue, true));
+        final boolean isTracked = JobReference.isKey(key) && isTracked(queue);
+        final boolean[] isUncertain = {false};
+        final boolean isCanceled =
+                link.retry(() -> isTracked ? cancelBoth(queue, key) : cancelPlain(queue, key), failure -> {
+                    isUncertain[0] |= failure.isUncertain();
+                    return true;
+                });
+        if (isCanceled) {
+            return Cancellation.CANCELED;
+        }
+        return isUncertain[0] ? Cancellation.UNKNOWN : Cancellation.NOT_FOUND;
+    }
+
+    private boolean cancelPlain(final String queue, final String key) {
+        return Replies.number(link.call("XCANCEL", NewJob.scheduledStream(queue), key)) > 0;
+    }
+
+    private boolean cancelBoth(final String queue, final String key) {
+        try {
+            final List<Reply> replies = link.transaction(List.of(
+                    List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()),
+                    List.of("XCANCEL", NewJob.scheduledStream(queue), key)));
+            return Replies.number(Replies.list(replies.get(0)).get(0)) > 0 || Replies.number(replies.get(1)) > 0;
+        } catch (JobsException e) {
+            // A right on the schedule alone is enough for a plain job.
+            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM") && !e.isUnsupported()) {
+                throw e;
+            }
+            settings.remove(queue);
+            return cancelPlain(queue, key);
+        }
+    }
+
+    private boolean isTracked(final String queue) {
+        final Setting known = settings.get(queue);
+        if (known != null && (known.isTracked() || Link.since(known.readNs()).compareTo(TRUST_UNTRACKED) < 0)) {
+            return known.isTracked();
+        }
+        final long startNs = System.nanoTime();
+        final boolean isTracked = link.retry(() -> setup.isTracked(queue));
+        remember(queue, new Setting(isTracked, startNs));
+        return isTracked;
+    }
+
+    /** A wrong assumption costs only one request. */
+    void assumeTracked(final String queue) {
+        remember(queue, new Setting(true, System.nanoTime()));
+    }
+
+    private void remember(final String queue, final Setting setting) {
+        if (settings.size() >= MAX_REMEMBERED) {
+            settings.clear();
+        }
+        // A slow read must not undo what a submission has shown meanwhile.
+        settings.merge(queue, setting, (old, next) -> old.isTracked() ? old : next);
+    }
+}

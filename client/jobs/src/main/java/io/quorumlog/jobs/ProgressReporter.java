@@ -1,0 +1,110 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.codec.resp.Reply;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Sends the progress of a worker's jobs. It has its own thread, so that it delays no handler, report or renewal. Thread-safe. */
+final class ProgressReporter {
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_BATCH = 500;
+
+    private static final class Run {
+        final HeldJob held;
+        final Job job;
+        long dueNs = System.nanoTime();
+
+        Run(final HeldJob held, final Job job) {
+            this.held = held;
+            this.job = job;
+        }
+    }
+
+    private final Link link;
+    private final Policies policies;
+    private final Set<Run> unsent = new LinkedHashSet<>();
+    private boolean hasWarned;
+
+    ProgressReporter(final Link link, final Policies policies) {
+        this.link = link;
+        this.policies = policies;
+    }
+
+    void watch(final HeldJob held, final Job job) {
+        final Run run = new Run(held, job);
+        job.onProgress = () -> add(run);
+    }
+
+    private synchronized void add(final Run run) {
+        if (!run.job.hasEnded && unsent.add(run)) {
+            notifyAll();
+        }
+    }
+
+    /** No error of the cluster gets past it, because progress must not end a worker. */
+    void step() {
+        final List<Run> runs = takeDue();
+        if (runs.isEmpty()) {
+            awaitDue();
+            return;
+        }
+        try {
+            final List<Reply> replies =
+                    link.pipeline(runs.stream().map(this::command).toList());
+            for (int i = 0; i < runs.size(); i++) {
+                onReply(runs.get(i), replies.get(i));
+            }
+        } catch (JobsException e) {
+            runs.forEach(run -> onError(run, e));
+        }
+    }
+
+    private synchronized List<Run> takeDue() {
+        unsent.removeIf(run -> run.job.hasEnded);
+        final long nowNs = System.nanoTime();
+        final List<Run> due = unsent.stream()
+                .filter(run -> run.dueNs - nowNs <= 0)
+                .limit(MAX_BATCH)
+                .toList();
+        for (final Run run : due) {
+            unsent.remove(run);
+            run.dueNs = nowNs + INTERVAL_NS;
+        }
+        return due;
+    }
+
+    private synchronized void awaitDue() {
+        final long nowNs = System.nanoTime();
+        final long leftNs = unsent.stream().mapToLong(run -> run.dueNs - nowNs).reduce(INTERVAL_NS, Math::min);
+        try {
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("a worker's thread was interrupted", e);
+        }
+    }
+
+    private List<Object> command(final Run run) {
+        final String text = run.job.progress().orElseThrow();
+        return List.of("XJOBPROGRESS", run.job.queue(), policies.group(), run.held.consumer, run.held.id.id(), text);
+    }
+
+    private void onReply(final Run run, final Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            onError(run, new JobsException(failure.text()));
+        } else if (Replies.number(reply) == 0) {
+            // The cluster may have room later, or deliver the job to this worker again.
+            add(run);
+        }
+    }
+
+    private void onError(final Run run, final JobsException error) {
+        if (error.isRetriable()) {
+            add(run);
+        } else if (!hasWarned && !error.isUnsupported() && !run.job.hasEnded) {
+            hasWarned = true;
+            Log.warn("the progress of " + run.job + " is not stored: " + error.getMessage());
+        }
+    }
+}

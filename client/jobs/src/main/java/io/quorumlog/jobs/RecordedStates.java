@@ -1,0 +1,111 @@
+package io.quorumlog.jobs;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The states of a {@link RecordedQueue}'s jobs. As in the cluster, a job is unknown once its message is gone. */
+final class RecordedStates {
+    static final long SERIALS_PER_MS = 1000;
+
+    private static final int MAX_KEPT_FIELD_BYTES = 64 * 1024;
+
+    final Map<RecordedJob, Job> running = new HashMap<>();
+    private final Map<RecordedJob, JobRecord> ended = new LinkedHashMap<>();
+    private final Map<String, RecordedJob> byId = new HashMap<>();
+    private final Map<String, String> latestIdByKey = new HashMap<>();
+    private final RecordedQueue waiting;
+
+    RecordedStates(final RecordedQueue waiting) {
+        this.waiting = waiting;
+    }
+
+    /** Adds a waiting job. A tracked one becomes its key's latest. */
+    void add(final RecordedJob job) {
+        waiting.add(job);
+        if (job.isTracked()) {
+            byId.put(job.id(), job);
+            latestIdByKey.put(job.key().orElseThrow(), job.id());
+        }
+    }
+
+    void remove(final RecordedJob job) {
+        waiting.remove(job);
+        running.remove(job);
+        ended.remove(job);
+        byId.remove(job.id());
+    }
+
+    /** Replaces a job with its outcome or dead letter under a new number, and returns the record for the caller to complete. */
+    JobRecord end(final RecordedJob job, final JobState state, final long number, final Instant now) {
+        final RecordedJob moved = job.moved(number, now);
+        final JobRecord outcome = newRecord(moved, state);
+        outcome.attempts = running.containsKey(job) ? 1 : 0;
+        outcome.endedAt = now;
+        outcome.areFieldsDropped = state != JobState.DEAD && keptBytes(job) > MAX_KEPT_FIELD_BYTES;
+        remove(job);
+        if (job.isTracked() || state == JobState.DEAD) {
+            ended.put(moved, outcome);
+            byId.put(moved.id(), moved);
+        }
+        return outcome;
+    }
+
+    private static long keptBytes(final RecordedJob job) {
+        final List<Object> words = new ArrayList<>();
+        job.job().fields().forEach((name, value) -> words.addAll(List.of(JobRecords.FIELD_PREFIX + name, value)));
+        return FollowUps.encodedSize(words);
+    }
+
+    long deadCount() {
+        return ended.values().stream().filter(job -> job.state == JobState.DEAD).count();
+    }
+
+    Stream<RecordedJob> all() {
+        return Stream.of(waiting.jobs, running.keySet(), ended.keySet()).flatMap(Set::stream);
+    }
+
+    Optional<RecordedJob> find(final JobReference reference) {
+        if (reference.isPlain()) {
+            return all().filter(job -> job.id().equals(reference.id())).findFirst();
+        }
+        final String id = reference.id() == null ? latestIdByKey.get(reference.key()) : reference.id();
+        // An outbox can remove a scheduled job, and restore it at a rollback.
+        return Optional.ofNullable(byId.get(id))
+                .filter(job -> waiting.jobs.contains(job) || running.containsKey(job) || ended.containsKey(job));
+    }
+
+    JobRecord describe(final RecordedJob job, final Instant now) {
+        final JobRecord outcome = ended.get(job);
+        if (outcome != null) {
+            return outcome;
+        }
+        final Job run = running.get(job);
+        if (run == null) {
+            return newRecord(job, job.isScheduledAfter(now) ? JobState.SCHEDULED : JobState.READY);
+        }
+        final JobRecord found = newRecord(job, JobState.RUNNING);
+        found.attempts = 1;
+        found.progress = job.isTracked() ? run.progress().orElse(null) : null;
+        return found;
+    }
+
+    private static JobRecord newRecord(final RecordedJob job, final JobState state) {
+        final String position = "queue:0-" + job.number;
+        final JobReference reference = job.isTracked()
+                ? JobReference.ofId(job.id())
+                : JobReference.ofPosition(position, job.key().orElse(null));
+        final JobRecord found = new JobRecord(reference, state);
+        found.position = position;
+        found.fields = job.storedFields();
+        found.submittedAt = job.isTracked() ? Instant.ofEpochMilli(job.serial / SERIALS_PER_MS) : null;
+        found.nextRun = state == JobState.SCHEDULED ? job.dueAt().orElse(null) : null;
+        return found;
+    }
+}

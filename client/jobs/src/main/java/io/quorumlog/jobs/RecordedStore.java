@@ -1,0 +1,192 @@
+package io.quorumlog.jobs;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the cluster's rules for tracked jobs to one queue of a {@link Recorder}. Callers of its own methods hold the recorder's lock. */
+final class RecordedStore implements JobStore {
+    private final Recorder recorder;
+    private final String queue;
+
+    RecordedStore(final Recorder recorder, final String queue) {
+        this.recorder = recorder;
+        this.queue = queue;
+    }
+
+    private RecordedStates jobs() {
+        return recorder.contents(queue).states;
+    }
+
+    private JobRecord describe(final RecordedJob job) {
+        return jobs().describe(job, recorder.now());
+    }
+
+    private void requireTracked() {
+        recorder.ping();
+        if (!recorder.isTracked(queue)) {
+            throw Remedies.notTracked(queue);
+        }
+    }
+
+    /** Like a transaction, it adds all jobs or none. */
+    List<Receipt> submit(final List<NewJob> all) {
+        try {
+            requireTracked();
+            all.forEach(this::checkKey);
+        } catch (JobsException e) {
+            throw new SendException(e, List.of(), 0);
+        }
+        return all.stream().map(this::submitOne).toList();
+    }
+
+    private void checkKey(final NewJob job) {
+        if (isPlainKey(Objects.requireNonNull(job.key()))) {
+            throw new JobsException("this key belongs to schedule or repeat; use another key, or cancel it first");
+        }
+    }
+
+    private boolean isPlainKey(final String key) {
+        final RecordedJob scheduled = recorder.contents(queue).scheduled(key, recorder.now());
+        return scheduled != null && !scheduled.isTracked();
+    }
+
+    private Receipt submitOne(final NewJob job) {
+        final Optional<RecordedJob> holder = unfinished(Objects.requireNonNull(job.key()))
+                .filter(old -> job.mode() == Submission.Mode.UNTIL_ENDED || describe(old).state != JobState.RUNNING);
+        if (holder.isPresent() && job.mode() != Submission.Mode.REPLACE) {
+            return new Receipt(holder.get().id(), false);
+        }
+        holder.ifPresent(jobs()::remove);
+        final long serial = holder.map(old -> old.serial).orElseGet(recorder::nextSerial);
+        final RecordedJob added = new RecordedJob(job, recorder.nextNumber(), serial, recorder.now());
+        jobs().add(added);
+        return new Receipt(added.id(), holder.isEmpty());
+    }
+
+    /** Returns the key's latest job if that is unfinished. */
+    private Optional<RecordedJob> unfinished(final String key) {
+        return jobs().find(JobReference.ofKey(key))
+                .filter(job -> describe(job).state.isUnfinished());
+    }
+
+    @Override
+    public List<JobRecord> get(final List<JobReference> references, final boolean isFull) {
+        synchronized (recorder) {
+            requireTracked();
+            return references.stream()
+                    .map(reference -> lookUp(reference, isFull))
+                    .toList();
+        }
+    }
+
+    private JobRecord lookUp(final JobReference reference, final boolean isFull) {
+        final JobRecord unknown = new JobRecord(reference, JobState.UNKNOWN);
+        final JobRecord found = jobs().find(reference).map(this::describe).orElse(unknown);
+        if (found.state.isUnfinished()) {
+            // The status of a timeout must lack the fields, as it does with a cluster.
+            found.fields = isFull ? found.fields : null;
+            return found;
+        }
+        unknown.isUntracked = reference.id() == null && isPlainKey(Objects.requireNonNull(reference.key()));
+        return unknown.isUntracked ? unknown : found;
+    }
+
+    /** The jobs are in memory already, so one page has them all. */
+    @Override
+    public Page list(final String cursor, final int count, final boolean isNewestFirst, final List<JobState> states) {
+        final Set<JobState> wanted =
+                states.isEmpty() ? EnumSet.range(JobState.SCHEDULED, JobState.DEAD) : EnumSet.copyOf(states);
+        synchronized (recorder) {
+            requireTracked();
+            final List<JobRecord> found = jobs().all()
+                    .sorted(isNewestFirst ? RecordedQueue.BY_NUMBER.reversed() : RecordedQueue.BY_NUMBER)
+                    .map(this::describe)
+                    .filter(job -> wanted.contains(job.state))
+                    .toList();
+            return new Page(START, found);
+        }
+    }
+
+    @Override
+    public void change(
+            final Action action,
+            final List<JobReference> references,
+            final List<JobState> states,
+            final Consumer<Answer> listener) {
+        final List<JobState> wanted = states.isEmpty() ? action.defaultStates() : states;
+        synchronized (recorder) {
+            requireTracked();
+            references.forEach(reference -> listener.accept(changeOne(action, reference, wanted)));
+        }
+    }
+
+    /** Returns whether the key had a tracked job that was waiting. */
+    boolean cancelLatest(final String key) {
+        return JobReference.isKey(key)
+                && changeOne(Action.CANCEL, JobReference.ofKey(key), Action.CANCEL.defaultStates())
+                        .equals(Answer.CHANGED);
+    }
+
+    private Answer changeOne(final Action action, final JobReference reference, final List<JobState> states) {
+        final RecordedJob job = jobs().find(reference).orElse(null);
+        if (job == null) {
+            return Answer.declined(JobState.UNKNOWN.word());
+        }
+        if (job.rule().isPresent()) {
+            return Answer.declined("recurring");
+        }
+        final JobState state = describe(job).state;
+        if (!states.contains(state)) {
+            return Answer.declined(state.word());
+        }
+        return action == Action.CANCEL ? cancel(job, state) : retry(job, state);
+    }
+
+    private Answer cancel(final RecordedJob job, final JobState state) {
+        final Job run = jobs().running.get(job);
+        if (run != null) {
+            run.isCanceled = true;
+        }
+        if (state.isUnfinished()) {
+            end(job, JobState.CANCELED);
+        } else {
+            jobs().remove(job);
+        }
+        return Answer.CHANGED;
+    }
+
+    private Answer retry(final RecordedJob job, final JobState state) {
+        if (state == JobState.DEAD
+                && job.isTracked()
+                && job.key().flatMap(this::unfinished).isPresent()) {
+            return Answer.declined("taken");
+        }
+        jobs().remove(job);
+        jobs().add(job.moved(recorder.nextNumber(), recorder.now()));
+        return Answer.CHANGED;
+    }
+
+    /** Does nothing if the queue does not track jobs, or the job was canceled during its run. */
+    void endRun(final RecordedJob job, final @Nullable Throwable error) {
+        final Job run = jobs().running.get(job);
+        if (run == null) {
+            return;
+        }
+        final JobRecord outcome = end(job, error == null ? JobState.DONE : JobState.DEAD);
+        if (error == null) {
+            outcome.result = run.result().orElse(null);
+            outcome.isResultDropped = new Completion(run).isDropped();
+        } else {
+            outcome.error = Reasons.of(error);
+        }
+    }
+
+    private JobRecord end(final RecordedJob job, final JobState state) {
+        return jobs().end(job, state, recorder.nextNumber(), recorder.now());
+    }
+}

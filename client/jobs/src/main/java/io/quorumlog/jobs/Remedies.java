@@ -1,0 +1,26 @@
+package io.quorumlog.jobs;
+
+/** Tells the user what to do if a queue or a cluster can't track jobs. */
+final class Remedies {
+    private Remedies() {}
+
+    /** Returns the error of an XJOB command with its remedy, if it needs one. */
+    static JobsException explain(final JobsException error, final String queue) {
+        if (error.isUnsupported()) {
+            return oldCluster().causedBy(error);
+        }
+        return error.kind() == JobsException.Kind.MISSING ? notTracked(queue).causedBy(error) : error;
+    }
+
+    static JobsException notTracked(final String queue) {
+        return new JobsException(
+                JobsException.Kind.MISSING,
+                "the queue '" + queue + "' does not exist, or does not track jobs;"
+                        + " declare it with the option tracked, or run: queue create " + queue + " --tracked");
+    }
+
+    static JobsException oldCluster() {
+        return new JobsException("tracked jobs need feature level " + QueueSetup.LEVEL_0_9
+                + "; upgrade all members to 0.9 or later, and run: level " + QueueSetup.LEVEL_0_9);
+    }
+}

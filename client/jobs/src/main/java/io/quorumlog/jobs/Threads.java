@@ -1,0 +1,20 @@
+package io.quorumlog.jobs;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Provides a client's background threads. */
+final class Threads {
+    private Threads() {}
+
+    /** Its threads end after an idle second, so it needs no closing. */
+    static Executor onDemand(final String name) {
+        return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+            final Thread thread = new Thread(null, task, "quorumlog-" + name, 0, /* inheritThreadLocals= */ false);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+}
