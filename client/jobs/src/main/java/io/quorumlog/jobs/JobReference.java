@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 record JobReference(
         String text, @Nullable String id, @Nullable String key) {
     private static final int MAX_KEY_BYTES = 1024;
-    private static final Pattern ID = Pattern.compile("\\d{1,18}:(.+)", Pattern.DOTALL);
+
+    /** An ID that a node refuses would end all waits that share its request. */
+    private static final Pattern ID = Pattern.compile("[1-9]\\d{0,17}:(.+)", Pattern.DOTALL);
 
     static JobReference ofKey(final String key) {
         return new JobReference("key:" + checkedKey(key), null, key);

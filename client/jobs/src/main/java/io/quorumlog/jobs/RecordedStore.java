@@ -45,7 +45,9 @@ final class RecordedStore implements JobStore {
     }
 
     private void checkKey(final NewJob job) {
-        if (isPlainKey(Objects.requireNonNull(job.key()))) {
+        final boolean isDuplicate =
+                job.mode() != Submission.Mode.REPLACE && holder(job).isPresent();
+        if (!isDuplicate && isPlainKey(Objects.requireNonNull(job.key()))) {
             throw new JobsException("this key belongs to schedule or repeat; use another key, or cancel it first");
         }
     }
@@ -55,9 +57,13 @@ final class RecordedStore implements JobStore {
         return scheduled != null && !scheduled.isTracked();
     }
 
-    private Receipt submitOne(final NewJob job) {
-        final Optional<RecordedJob> holder = unfinished(Objects.requireNonNull(job.key()))
+    private Optional<RecordedJob> holder(final NewJob job) {
+        return unfinished(Objects.requireNonNull(job.key()))
                 .filter(old -> job.mode() == Submission.Mode.UNTIL_ENDED || describe(old).state != JobState.RUNNING);
+    }
+
+    private Receipt submitOne(final NewJob job) {
+        final Optional<RecordedJob> holder = holder(job);
         if (holder.isPresent() && job.mode() != Submission.Mode.REPLACE) {
             return new Receipt(holder.get().id(), false);
         }

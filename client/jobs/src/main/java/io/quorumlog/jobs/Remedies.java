@@ -1,6 +1,6 @@
 package io.quorumlog.jobs;
 
-/** Tells the user what to do if a queue or a cluster can't track jobs. */
+/** Tells the user what to do if a call for tracked jobs is refused. */
 final class Remedies {
     private Remedies() {}
 
@@ -8,6 +8,10 @@ final class Remedies {
     static JobsException explain(final JobsException error, final String queue) {
         if (error.isUnsupported()) {
             return oldCluster().causedBy(error);
+        }
+        // A node names a missing right on a stream, but not a missing role.
+        if (error.hasCode("NOPERM") && String.valueOf(error.getMessage()).endsWith("' command")) {
+            return new JobsException(error.getMessage() + "; give the user the role append").causedBy(error);
         }
         return error.kind() == JobsException.Kind.MISSING ? notTracked(queue).causedBy(error) : error;
     }

@@ -21,7 +21,7 @@ final class Warnings {
     private final Map<String, Set<String>> orderFields = new ConcurrentHashMap<>();
 
     private final AtomicBoolean hasWarnedOfId = new AtomicBoolean();
-    private final AtomicBoolean hasWarnedOfOwnKey = new AtomicBoolean();
+    final AtomicBoolean hasWarnedOfOwnKey = new AtomicBoolean();
 
     Warnings(final Link link, final QueueSetup setup) {
         this.link = link;
