@@ -1,0 +1,120 @@
+package io.quorumlog.jobs;
+
+import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SubmissionTest extends TrackedScriptedTest {
+    private static final Submission JOB = Submission.of(FIELDS).key("k");
+    private static final QueueOptions TRACKED =
+            QueueOptions.defaults().tracked().keepResults(Duration.ofSeconds(5));
+
+    @Test
+    void aLostReplyRepeatsTheSameCommandWithoutAskingForTheSchedule() {
+        link.once("XJOBADD", List.of(2, "7000"));
+        link.once("XJOBADD", LOST_REPLY);
+        final JobHandle handle = mail.submit(JOB.replace().delay(Duration.ofSeconds(3)));
+        assertEquals(ID, handle.id());
+        assertFalse(handle.added());
+        final List<String> sent = link.requests("XJOBADD|.*:scheduled");
+        assertLinesMatch(List.of("XJOBADD mail k REPLACE AT \\+3s IDMP \\S+ 1 FIELDS to ada", sent.get(0)), sent);
+    }
+
+    @Test
+    void aFailedBulkSubmissionHasTheIdsOfItsFirstJobs() {
+        link.once("MULTI XJOBADD", List.of(List.of(1, "7000"), List.of(0, "8000")));
+        link.once("XJOBADD", error("TOOBIG no"));
+        final List<Submission> all = List.of(JOB, JOB.key("l"), JOB.key("m"));
+        assertEquals(
+                List.of(ID, "8000:l"),
+                assertThrows(SendException.class, () -> mail.submitAll(all)).added());
+    }
+
+    @Test
+    void middlewareAppliesAndEachUseOfASubmissionGetsItsOwnKey() {
+        use(new Middleware() {
+            @Override
+            public void send(final OutgoingJob job, final Runnable next) {
+                job.fields().put("trace", 1);
+                next.run();
+            }
+        });
+        link.always("XJOBADD .* FIELDS to ada trace 1$", List.of(1, "7000"));
+        final Submission keyless = Submission.of(FIELDS);
+        assertNotEquals(
+                mail.submit(keyless).key(),
+                mail.submitAll(List.of(keyless)).get(0).key());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ERR unknown command,run: level 11",
+        "ERR the cluster is at feature level 10,run: level 11",
+        "NOPERM this user has no permissions to run the 'xjobadd' command,role append",
+        "NOGROUP no,queue create mail --tracked"
+    })
+    void aRefusalHasItsRemedyAndIsNotRemembered(final String refusal, final String remedy) {
+        link.always("XJOB", error(refusal));
+        assertFails(SendException.class, remedy, () -> mail.submit(JOB));
+        assertFails(JobsException.class, remedy, mail.jobById(ID)::await);
+        assertFails(JobsException.class, remedy, mail.jobById(ID)::cancel);
+        link.always("XJOBADD", List.of(1, "7000"));
+        assertTrue(mail.submit(JOB).added());
+    }
+
+    @Test
+    void misuseSendsNothing() {
+        final List<Submission> all = List.of(JOB, JOB.delay(Duration.ZERO).at(Instant.EPOCH));
+        assertFails(IllegalArgumentException.class, "delay or at", () -> mail.submitAll(all));
+        assertFails(IllegalArgumentException.class, "has 1026", () -> JOB.key("ä".repeat(513)));
+        assertFails(IllegalArgumentException.class, "reserved", () -> mail.submit(Map.of("dead-letter-reason", 1)));
+        assertFails(IllegalArgumentException.class, "submit", () -> mail.jobById("1798931365842-0"));
+        assertFails(IllegalArgumentException.class, "SERIAL:KEY", () -> mail.jobById("07:k"));
+        assertFails(IllegalStateException.class, "status()", mail.job("k")::id);
+        assertFails(IllegalStateException.class, "submit", mail.jobById(ID)::added);
+        final QueueOptions untracked = QueueOptions.defaults().keepResults(Duration.ofDays(1));
+        assertFails(IllegalArgumentException.class, "tracked", () -> jobs.declare("mail", untracked));
+        assertEquals(List.of(), link.requests(""));
+    }
+
+    @Test
+    void aSecondLazyDeclarationAddsTrackingOnceTheLevelAllowsIt() {
+        jobs.declare("mail", QueueOptions.defaults().lazy());
+        jobs.declare("mail", TRACKED.lazy());
+        assertFails(JobsException.class, "level 11", mail.job("k")::status);
+        link.always("LEVEL", List.of(11));
+        link.once("XJOBGET", List.of(full("ready")));
+        mail.job("k").status();
+        assertEquals(
+                List.of("MULTI XCFGSET mail JOBS workers mail:scheduled mail:outcomes;"
+                        + " XCFGSET mail:outcomes MAXAGE 5000; XREQUIRE mail"),
+                link.requests("MULTI"));
+    }
+
+    @Test
+    void aProducerCanDeclareATrackedQueueAndChangesNothing() {
+        link.always("XINFO CONFIG mail$", List.of("jobs-group", "workers", "jobs-maxage", 1));
+        link.always("XINFO GROUPS|XINFO CONFIG mail:", error("NOPERM no"));
+        jobs.declare("mail", TRACKED);
+        assertEquals(List.of(), link.requests("MULTI"));
+    }
+
+    @Test
+    void trackingDoesNotGuessAmongSeveralGroups() {
+        link.always("LEVEL", List.of(11));
+        link.always("XINFO GROUPS", List.of(List.of("name", "audit"), List.of("name", "workers")));
+        assertFails(JobsException.class, "name one", () -> jobs.declare("mail", TRACKED));
+    }
+}

@@ -1,0 +1,270 @@
+package io.quorumlog.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
+
+/** Interprets one case of tracked.txt, with the test client or a real node. */
+final class TrackedCases {
+    private static final String HUGE = "x".repeat(70_000);
+    private static final Duration LATER = Duration.ofHours(1);
+    private static final QueueOptions OPTIONS = QueueOptions.defaults().attempts(1);
+
+    /** Runs a queue's due jobs one by one. */
+    interface Drain {
+        void run(JobQueue queue, JobHandler handler) throws Exception;
+    }
+
+    private final Jobs jobs;
+    private final Drain drain;
+    private final JobQueue queue;
+    private final Map<String, JobHandle> handles = new ConcurrentHashMap<>();
+    private final List<String> during = new CopyOnWriteArrayList<>();
+    private @Nullable Job running;
+
+    private TrackedCases(final Jobs jobs, final Drain drain) {
+        this.jobs = jobs;
+        this.drain = drain;
+        queue = jobs.declare(UUID.randomUUID().toString(), OPTIONS);
+    }
+
+    static Map<String, Executable> byName(final Jobs jobs, final Drain drain) throws IOException {
+        final Map<String, Executable> cases = new LinkedHashMap<>();
+        for (final String text :
+                String.join("\n", SharedCases.lines("tracked.txt")).split("\n(?=case )", -1)) {
+            final List<String> lines = text.lines().toList();
+            cases.put(lines.get(0), () -> new TrackedCases(jobs, drain).run(lines.subList(1, lines.size())));
+        }
+        return cases;
+    }
+
+    private void run(final List<String> steps) throws Exception {
+        for (final String step : steps) {
+            if (step.startsWith("during ")) {
+                during.add(step.substring("during ".length()));
+            } else {
+                check(step);
+            }
+        }
+        assertEquals(List.of(), during, "no handler has run these steps");
+    }
+
+    private void check(final String step) throws Exception {
+        final String[] sides = step.split(" -> ", 2);
+        final List<String> words = List.of(sides[0].split(" "));
+        if (sides.length == 1) {
+            call(words);
+            return;
+        }
+        final String expected = sides[1];
+        if (step.startsWith("progress ")) {
+            ScriptedLink.until(() ->
+                    handle(words.get(1)).status().progress().orElse("none").equals(expected));
+        }
+        assertEquals(expected, answer(words, expected), step);
+    }
+
+    private String answer(final List<String> words, final String expected) throws Exception {
+        try {
+            return call(words).toString().replace(HUGE, "huge");
+        } catch (JobNotDoneException e) {
+            return "not-done " + e.status().state().word();
+        } catch (WaitTimeoutException e) {
+            return "timeout " + e.status().orElseThrow().state().word();
+        } catch (JobRefusedException e) {
+            return "refused " + e.reason();
+        } catch (IllegalArgumentException e) {
+            return "invalid";
+        } catch (JobsException e) {
+            final String word = expected.replaceFirst("^error ", "");
+            return "error " + (String.valueOf(e.getMessage()).contains(word) ? word : e.getMessage());
+        }
+    }
+
+    private Object call(final List<String> words) throws Exception {
+        final List<String> rest = words.subList(1, words.size());
+        switch (words.get(0)) {
+            case "track" -> jobs.declare(queue.name(), OPTIONS.tracked());
+            case "send" -> queue.send(fields(rest.get(0)));
+            case "schedule" -> queue.schedule(rest.get(0), LATER, fields(rest.get(1)));
+            case "repeat" -> queue.repeat(rest.get(0), Rule.every(Duration.ofDays(300)), fields(rest.get(1)));
+            case "take" -> handles.put(rest.get(0), first(state(rest.get(1))));
+            case "pause" -> queue.pause();
+            case "resume" -> queue.resume();
+            case "set-result" -> job().setResult(value(rest.get(0)));
+            case "set-progress" -> job().setProgress(rest.get(0));
+            case "follow-up" -> job().followUp(queue.name(), fields(rest.get(0)));
+            case "reject" -> throw JobFailure.reject(rest.get(0));
+            default -> {
+                return askQueue(words.get(0), rest);
+            }
+        }
+        return "no answer";
+    }
+
+    private Object askQueue(final String call, final List<String> rest) throws Exception {
+        return switch (call) {
+            case "submit" -> submit(rest.get(0), rest.get(1), rest.subList(2, rest.size()));
+            case "submit-all" -> submitAll(rest);
+            case "cancel-key" -> truth(queue.cancel(rest.get(0)));
+            case "list" ->
+                join(queue.listJobs(states(rest)).map(TrackedCases::describe).sorted());
+            case "newest" -> join(queue.listNewestFirst(state(rest.get(0))).map(TrackedCases::describe));
+            case "retry-all" -> describe(queue.retryAll(state(rest.get(0))));
+            case "cancel-all" -> describe(queue.cancelAll(state(rest.get(0))));
+            case "counts" -> describe(queue.counts());
+            case "paused" -> queue.isPaused();
+            case "drain" -> drain();
+            case "fields" -> join(job().fields().keySet().stream());
+            default -> askHandle(call, handle(rest.get(0)), rest.subList(1, rest.size()));
+        };
+    }
+
+    private Object askHandle(final String call, final JobHandle handle, final List<String> rest)
+            throws InterruptedException {
+        return switch (call) {
+            case "state" -> handle.status().state().word();
+            case "value" -> handle.status().job().text("v");
+            case "type" -> handle.status().type().orElse("none");
+            case "attempts" -> handle.status().attempts();
+            case "progress" -> handle.status().progress().orElse("none");
+            case "error" -> handle.status().error().orElse("none");
+            case "result" -> handle.status().result();
+            case "times" -> times(handle.status());
+            case "same" ->
+                handle.status().id().equals(handle(rest.get(0)).status().id());
+            case "wait" -> handle.await(Duration.ofMillis(50)).state().word();
+            case "cancel" -> truth(handle.cancel(states(rest)));
+            case "retry" -> truth(handle.retry(states(rest)));
+            case "is" -> job().id().equals(handle.id()) && job().key().equals(handle.key());
+            default -> throw new AssertionError("unknown call " + call);
+        };
+    }
+
+    private String submit(final String name, final String value, final List<String> options) {
+        final Map<String, String> fields = new HashMap<>(fields(value));
+        options.stream()
+                .filter(option -> option.startsWith("type="))
+                .forEach(option -> fields.put(Fields.TYPE, option.substring("type=".length())));
+        Submission submission = Submission.of(fields);
+        for (final String option : options) {
+            final String[] parts = option.split("=", 2);
+            submission = switch (parts[0]) {
+                case "key" -> submission.key(parts[1]);
+                case "until" -> submission.until(Until.valueOf(parts[1].toUpperCase(Locale.ROOT)));
+                case "replace" -> submission.replace();
+                case "later" -> submission.delay(LATER);
+                case "type" -> submission;
+                default -> throw new AssertionError("unknown option " + option);
+            };
+        }
+        handles.put(name, queue.submit(submission));
+        return describe(handle(name));
+    }
+
+    private String submitAll(final List<String> keys) {
+        final List<Submission> all =
+                keys.stream().map(key -> Submission.of(fields(key)).key(key)).toList();
+        return join(queue.submitAll(all).stream().map(TrackedCases::describe));
+    }
+
+    private String drain() throws Exception {
+        final List<String> values = new CopyOnWriteArrayList<>();
+        final List<Throwable> failures = new CopyOnWriteArrayList<>();
+        drain.run(queue, job -> {
+            values.add(job.text("v"));
+            running = job;
+            try {
+                while (!during.isEmpty()) {
+                    check(during.remove(0));
+                }
+            } catch (JobFailure rejection) {
+                throw rejection;
+            } catch (Exception | AssertionError e) {
+                failures.add(e);
+            }
+        });
+        assertEquals(List.of(), failures);
+        return join(values.stream());
+    }
+
+    private Job job() {
+        return Objects.requireNonNull(running);
+    }
+
+    private JobHandle first(final JobState state) {
+        return queue.listJobs(state).findFirst().orElseThrow().handle();
+    }
+
+    private JobHandle handle(final String name) {
+        final String[] parts = name.split(":", 2);
+        return switch (parts[0]) {
+            case "key" -> queue.job(parts[1]);
+            case "id" -> queue.jobById(handle(parts[1]).id());
+            default -> Objects.requireNonNull(handles.get(name));
+        };
+    }
+
+    private static String value(final String word) {
+        return word.equals("huge") ? HUGE : word;
+    }
+
+    private static Map<String, String> fields(final String word) {
+        return Map.of("v", value(word));
+    }
+
+    private static JobState state(final String word) {
+        return JobState.valueOf(word.toUpperCase(Locale.ROOT));
+    }
+
+    private static JobState[] states(final List<String> words) {
+        return words.stream().map(TrackedCases::state).toArray(JobState[]::new);
+    }
+
+    private static String truth(final Enum<?> result) {
+        return Map.of("CANCELED", "true", "RETRIED", "true", "NOT_FOUND", "false")
+                .getOrDefault(result.name(), "null");
+    }
+
+    private static String times(final JobStatus status) {
+        final Stream<Optional<String>> names = Stream.of(
+                status.submittedAt().map(time -> "submitted"),
+                status.nextRun().map(time -> "next-run"),
+                status.endedAt().map(time -> "ended"));
+        return join(names.flatMap(Optional::stream));
+    }
+
+    private static String describe(final JobHandle handle) {
+        return handle.added() ? "added" : "joined";
+    }
+
+    private static String describe(final JobStatus status) {
+        return status.job().text("v") + ":" + status.state().word();
+    }
+
+    private static String describe(final BulkResult result) {
+        return result.changed() + " " + result.refused() + " " + result.superseded();
+    }
+
+    private static String describe(final JobCounts counts) {
+        return counts.scheduled() + " " + counts.ready() + " " + counts.dead();
+    }
+
+    private static String join(final Stream<String> words) {
+        return words.reduce((left, right) -> left + " " + right).orElse("none");
+    }
+}

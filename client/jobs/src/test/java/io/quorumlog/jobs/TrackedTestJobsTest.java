@@ -1,0 +1,94 @@
+package io.quorumlog.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class TrackedTestJobsTest {
+    private static final JobCodec<Integer> NUMBER = JobCodec.of(Object::toString, Integer::valueOf);
+
+    private final TestJobs test = new TestJobs();
+    private final JobQueue queue =
+            test.jobs().declare("mail", QueueOptions.defaults().tracked());
+
+    @TestFactory
+    Stream<DynamicTest> sharedCases() throws IOException {
+        return TrackedCases.byName(test.jobs(), this::drain).entrySet().stream()
+                .map(each -> DynamicTest.dynamicTest(each.getKey(), each.getValue()));
+    }
+
+    private void drain(final JobQueue drained, final JobHandler handler) throws Exception {
+        try {
+            test.drain(drained.name(), handler);
+        } catch (JobFailure rejection) {
+            drain(drained, handler);
+        }
+    }
+
+    @Test
+    void aWaitRunsNothingAndNamesDrain() {
+        final JobHandle handle = queue.submit(Map.of());
+        final WaitTimeoutException error = assertThrows(WaitTimeoutException.class, handle::await);
+        assertTrue(error.toString().contains("drain"));
+        assertThrows(JobsException.class, error.status().orElseThrow()::fields);
+        assertEquals(handle.id(), test.recorded("mail").get(0).job().id());
+    }
+
+    @Test
+    void codecsConvertThePayloadTheProgressAndTheResult() throws Exception {
+        final JobType<Integer> square = JobType.of("square", NUMBER);
+        final JobHandle handle = queue.submit(square.job(7));
+        test.drain("mail", new JobRouter().on(square, (number, job) -> {
+                    job.setProgress(50, NUMBER);
+                    assertEquals(Optional.of(50), handle.status().progress(NUMBER));
+                    job.setResult(number * number, NUMBER);
+                }));
+        final JobStatus status = handle.awaitAsync().get();
+        assertEquals(List.of(7, 49), List.of(square.payload(status.job()), status.result(NUMBER)));
+        assertThrows(IllegalStateException.class, () -> status.job().setResult("late"));
+    }
+
+    @Test
+    void clearingKeepsOnlyTheTracking() {
+        final JobHandle handle = queue.submit(Map.of());
+        queue.pause();
+        test.clear();
+        assertEquals(JobState.UNKNOWN, handle.status().state());
+        assertFalse(queue.isPaused());
+    }
+
+    @Test
+    void onlyAHandlerThatDuplicatesItsOwnJobIsWarned() throws Exception {
+        final Submission own = Submission.of(Map.of()).key("own");
+        final Submission other = own.key("other").delay(Duration.ofHours(1));
+        queue.submitAll(List.of(own, own, other));
+        test.drain("mail", job -> {
+            queue.submit(other);
+            assertFalse(test.jobs().warnings.hasWarnedOfOwnKey.get());
+            queue.submit(own);
+        });
+        assertTrue(test.jobs().warnings.hasWarnedOfOwnKey.get());
+    }
+
+    @Test
+    void aDuplicateJoinsItsJobEvenIfAPlainOneHasTheKey() {
+        final Submission job = Submission.of(Map.of()).key("k");
+        queue.submit(job);
+        queue.schedule("k", Duration.ofHours(1), Map.of());
+        assertFalse(queue.submit(job).added());
+        assertThrows(SendException.class, () -> queue.submit(job.replace()));
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorumlog.jobs;
+
+import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WaitingTest extends TrackedScriptedTest {
+    private static final List<Object> DONE = full("done", "job-result", "7");
+
+    private final Semaphore answers = new Semaphore(0);
+    private final JobHandle handle = mail.jobById(ID);
+
+    @AfterEach
+    void releasePoller() {
+        answers.release();
+    }
+
+    private void holdNextPoll(final Object job) {
+        link.once("XJOBGET", (Supplier<Object>) () -> {
+            answers.acquireUninterruptibly();
+            return List.of(job);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,10", "2000,2200", "30000,31000", "59900,60000"})
+    void aPollIsDueAfterATenthOfTheWaitOrAtTheDeadline(final long sentMs, final long dueMs) {
+        final JobWait wait = new JobWait(mail, JobReference.ofId(ID), Duration.ofMinutes(1), 0);
+        assertEquals(0, wait.dueNs);
+        wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), TimeUnit.MILLISECONDS.toNanos(sentMs));
+        assertEquals(TimeUnit.MILLISECONDS.toNanos(dueMs), wait.dueNs);
+    }
+
+    @Test
+    void aWaitKeepsToItsFirstJobThroughAnOutageAndARequeuing() throws InterruptedException {
+        link.once("XJOBGET mail key:k", List.of(brief("dead")));
+        link.once("XJOBGET mail FULL 7000:k", List.of(DONE));
+        link.once("XJOBGET mail FULL 7000:k", List.of(full("ready")));
+        link.once("XJOBGET mail 7000:k", List.of(brief("done")));
+        link.once("XJOBGET mail 7000:k", LOST_REPLY);
+        assertEquals("7", mail.job("k").await(ChronoUnit.FOREVER.getDuration()).result());
+        assertEquals(5, link.requests("").size());
+    }
+
+    @Test
+    void aTimeoutNamesTheLastError() {
+        link.always("XJOBGET", error("NOLEADER none"));
+        assertFails(WaitTimeoutException.class, "NOLEADER none", () -> handle.await(Duration.ZERO));
+        assertEquals(1, link.requests("").size());
+    }
+
+    @Test
+    void aSilentLeaderHoldsUpNeitherATimeoutNorASendNorClosing() {
+        holdNextPoll(DONE);
+        final CompletableFuture<JobStatus> polled = handle.awaitAsync();
+        link.await("XJOBGET");
+        final CompletableFuture<JobStatus> queued = handle.awaitAsync();
+        final WaitTimeoutException timeout =
+                assertThrows(WaitTimeoutException.class, () -> handle.await(Duration.ZERO));
+        assertEquals(Optional.empty(), timeout.status());
+        mail.send(FIELDS);
+        jobs.close();
+        for (final CompletableFuture<JobStatus> wait : List.of(polled, queued, handle.awaitAsync())) {
+            final Throwable cause =
+                    assertThrows(ExecutionException.class, wait::get).getCause();
+            assertEquals(
+                    JobsException.Kind.CLOSED,
+                    assertInstanceOf(JobsException.class, cause).kind());
+        }
+        assertEquals(1, link.requests("XJOBGET").size());
+    }
+
+    @Test
+    void waitsShareBoundedRequestsAtALimitedRateAndAnErrorEndsOnlyItsOwn() throws Exception {
+        link.always("XJOBGET mail( 7000:k){1,100}$", Collections.nCopies(100, brief("done")));
+        link.always("XJOBGET mail FULL( 7000:k){1,16}$", Collections.nCopies(16, DONE));
+        link.always("XJOBGET audit 7000:k$", error("NOPERM no"));
+        holdNextPoll(brief("ready"));
+        final CompletableFuture<JobStatus> forbidden =
+                jobs.queue("audit").jobById(ID).awaitAsync();
+        link.await("XJOBGET");
+        final List<CompletableFuture<JobStatus>> waits =
+                Stream.generate(handle::awaitAsync).limit(300).toList();
+        final long startNs = System.nanoTime();
+        answers.release();
+        for (final CompletableFuture<JobStatus> wait : waits) {
+            assertEquals("7", wait.get().result());
+        }
+        assertTrue(Link.since(startNs).toMillis() >= (2 * 300 - 16) / 2, "over two lookups per millisecond");
+        assertEquals(3, link.requests("XJOBGET mail 7000").size());
+        assertFails(ExecutionException.class, "NOPERM", forbidden::get);
+    }
+
+    @Test
+    void canceledAndInterruptedWaitsAreNotPolledAndACallbackMayWait() throws Exception {
+        link.always("XJOBGET", List.of(DONE));
+        holdNextPoll(DONE);
+        final CompletableFuture<JobStatus> nested =
+                handle.awaitAsync().thenApply(status -> handle.awaitAsync().join());
+        link.await("XJOBGET");
+        mail.job("canceled").awaitAsync().cancel(false);
+        Thread.currentThread().interrupt();
+        assertThrows(InterruptedException.class, mail.job("interrupted")::await);
+        answers.release();
+        assertEquals("7", nested.get().result());
+        assertEquals(List.of(), link.requests(".*key:"));
+    }
+}
