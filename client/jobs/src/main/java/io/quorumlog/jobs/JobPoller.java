@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Polls for all waits of a client, with one request in flight. Thread-safe. */
 final class JobPoller {
-    private static final int LOOKUPS_PER_SECOND = 2000;
-    private static final long LOOKUP_NS = TimeUnit.SECONDS.toNanos(1) / LOOKUPS_PER_SECOND;
+    static final int LOOKUPS_PER_SECOND = 2000;
 
     /** A dead job's full record can have 1 MiB. */
     private static final int MAX_FULL_RECORDS = 16;
 
+    private final long lookupNs;
     private final Executor threads = Threads.onDemand("poller");
     private final long originNs = System.nanoTime();
     private final NavigableSet<JobWait> waits = new TreeSet<>(
@@ -26,6 +26,10 @@ final class JobPoller {
     private long nextRequestNs = originNs;
     private boolean isRunning;
     private boolean isClosed;
+
+    JobPoller(final int lookupsPerSecond) {
+        lookupNs = TimeUnit.SECONDS.toNanos(1) / lookupsPerSecond;
+    }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Removing a wait can't fail.
     synchronized void add(final JobWait wait) {
@@ -83,7 +87,7 @@ final class JobPoller {
                 .limit(isFull ? MAX_FULL_RECORDS : JobStore.MAX_RECORDS)
                 .toList();
         polled.forEach(waits::remove);
-        nextRequestNs = nowNs + polled.size() * LOOKUP_NS;
+        nextRequestNs = nowNs + polled.size() * lookupNs;
         return polled;
     }
 

@@ -30,7 +30,7 @@ public final class Jobs implements AutoCloseable {
     final MiddlewareChain middleware;
     final Backend backend;
     final Calls calls = new Calls();
-    final JobPoller poller = new JobPoller();
+    final JobPoller poller = new JobPoller(JobPoller.LOOKUPS_PER_SECOND);
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
     final Set<OutboxRelay> relays = ConcurrentHashMap.newKeySet();
 

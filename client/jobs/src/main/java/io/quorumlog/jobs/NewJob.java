@@ -113,6 +113,9 @@ record NewJob(
     }
 
     JobsException explain(final JobsException error) {
-        return isTracked() ? Remedies.explain(error, queue) : error;
+        if (!isTracked()) {
+            return error;
+        }
+        return Remedies.ifForbidden(Remedies.explain(error, queue), "a submission needs the right add=" + queue);
     }
 }

@@ -343,7 +343,7 @@ final class QueueSetup {
             }
         } catch (JobsException e) {
             if (!e.hasCode("BUSYGROUP")) {
-                throw e;
+                throw tracking.isEmpty() ? e : Remedies.explainDeclaration(e, queue);
             }
             declare(queue, options);
         }

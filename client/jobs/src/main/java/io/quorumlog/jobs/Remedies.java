@@ -10,10 +10,22 @@ final class Remedies {
             return oldCluster().causedBy(error);
         }
         // A node names a missing right on a stream, but not a missing role.
-        if (error.hasCode("NOPERM") && String.valueOf(error.getMessage()).endsWith("' command")) {
-            return new JobsException(error.getMessage() + "; give the user the role append").causedBy(error);
+        if (String.valueOf(error.getMessage()).endsWith("' command")) {
+            return ifForbidden(error, "give the user the role append");
         }
         return error.kind() == JobsException.Kind.MISSING ? notTracked(queue).causedBy(error) : error;
+    }
+
+    /** A node names only the right of the first command that it refuses, which may not be enough for the call. */
+    static JobsException ifForbidden(final JobsException error, final String remedy) {
+        return error.hasCode("NOPERM") ? new JobsException(error.getMessage() + "; " + remedy).causedBy(error) : error;
+    }
+
+    static JobsException explainDeclaration(final JobsException error, final String queue) {
+        return ifForbidden(
+                error,
+                "to turn tracking on, grant manage on " + queue + " and " + queue + ":*, or run: queue create " + queue
+                        + " --tracked");
     }
 
     static JobsException notTracked(final String queue) {

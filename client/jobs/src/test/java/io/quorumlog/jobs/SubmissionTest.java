@@ -117,4 +117,13 @@ class SubmissionTest extends TrackedScriptedTest {
         link.always("XINFO GROUPS", List.of(List.of("name", "audit"), List.of("name", "workers")));
         assertFails(JobsException.class, "name one", () -> jobs.declare("mail", TRACKED));
     }
+
+    @Test
+    void aForbiddenCallNamesItsOwnRight() {
+        link.always("LEVEL", List.of(11));
+        link.always("MULTI", error("NOPERM without the right read=mail"));
+        assertFails(JobsException.class, "grant manage", () -> jobs.declare("mail", TRACKED));
+        link.always("XINFO", error("NOPERM without the right read=mail"));
+        assertFails(SendException.class, "add=mail", () -> mail.submit(JOB));
+    }
 }

@@ -89,7 +89,7 @@ class WaitingTest extends TrackedScriptedTest {
     }
 
     @Test
-    void waitsShareBoundedRequestsAtALimitedRateAndAnErrorEndsOnlyItsOwn() throws Exception {
+    void waitsShareBoundedRequestsAndAnErrorEndsOnlyItsOwn() throws Exception {
         link.always("XJOBGET mail( 7000:k){1,100}$", Collections.nCopies(100, brief("done")));
         link.always("XJOBGET mail FULL( 7000:k){1,16}$", Collections.nCopies(16, DONE));
         link.always("XJOBGET audit 7000:k$", error("NOPERM no"));
@@ -99,12 +99,12 @@ class WaitingTest extends TrackedScriptedTest {
         link.await("XJOBGET");
         final List<CompletableFuture<JobStatus>> waits =
                 Stream.generate(handle::awaitAsync).limit(300).toList();
-        final long startNs = System.nanoTime();
+
         answers.release();
         for (final CompletableFuture<JobStatus> wait : waits) {
             assertEquals("7", wait.get().result());
         }
-        assertTrue(Link.since(startNs).toMillis() >= (2 * 300 - 16) / 2, "over two lookups per millisecond");
+
         assertEquals(3, link.requests("XJOBGET mail 7000").size());
         assertFails(ExecutionException.class, "NOPERM", forbidden::get);
     }
@@ -122,5 +122,16 @@ class WaitingTest extends TrackedScriptedTest {
         answers.release();
         assertEquals("7", nested.get().result());
         assertEquals(List.of(), link.requests(".*key:"));
+    }
+
+    @Test
+    void lookupsKeepToTheRate() throws InterruptedException {
+        link.once("XJOBGET mail 7000", List.of(brief("done")));
+        link.once("XJOBGET mail FULL", List.of(DONE));
+        final long startNs = System.nanoTime();
+        final JobWait wait = new JobWait(mail, JobReference.ofId(ID), JobWait.FOREVER, startNs);
+        new JobPoller(5).add(wait);
+        wait.get();
+        assertTrue(Link.since(startNs).toMillis() >= 200);
     }
 }
