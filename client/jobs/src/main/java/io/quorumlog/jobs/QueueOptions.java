@@ -105,6 +105,11 @@ public final class QueueOptions {
         return values.containsKey(TRACKED);
     }
 
+    boolean isOrdered() {
+        final boolean isStrict = "1".equals(values.get("maxpending")) && !values.containsKey("unordered");
+        return isStrict || values.containsKey("orderby");
+    }
+
     void validate() {
         if (values.containsKey(KEEP_RESULTS) && !isTracked()) {
             throw new IllegalArgumentException("only tracked jobs have results, so keepResults needs tracked");

@@ -156,6 +156,9 @@ final class RecordedStore implements JobStore {
     private Answer cancel(final RecordedJob job, final JobState state) {
         final Job run = jobs().running.get(job);
         if (run != null) {
+            if (recorder.isOrdered(queue)) {
+                return Answer.declined("ordered");
+            }
             run.isCanceled = true;
         }
         if (state.isUnfinished()) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Recorder implements Backend {
     record Run(RecordedJob recorded, Job job) {}
 
+    private final Map<String, QueueOptions> firstOptions = new HashMap<>();
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
@@ -38,9 +39,14 @@ final class Recorder implements Backend {
     @Override
     public synchronized void declare(final String queue, final QueueOptions options) {
         ping();
+        firstOptions.putIfAbsent(queue, options);
         if (options.isTracked()) {
             trackedQueues.add(queue);
         }
+    }
+
+    boolean isOrdered(final String queue) {
+        return firstOptions.getOrDefault(queue, QueueOptions.defaults()).isOrdered();
     }
 
     boolean isTracked(final String queue) {

@@ -31,7 +31,7 @@ final class TrackedCases {
 
     private final Jobs jobs;
     private final Drain drain;
-    private final JobQueue queue;
+    private JobQueue queue;
     private final Map<String, JobHandle> handles = new ConcurrentHashMap<>();
     private final List<String> during = new CopyOnWriteArrayList<>();
     private @Nullable Job running;
@@ -98,7 +98,7 @@ final class TrackedCases {
     private Object call(final List<String> words) throws Exception {
         final List<String> rest = words.subList(1, words.size());
         switch (words.get(0)) {
-            case "track" -> jobs.declare(queue.name(), OPTIONS.tracked());
+            case "track" -> track(rest.contains("ordered"));
             case "send" -> queue.send(fields(rest.get(0)));
             case "schedule" -> queue.schedule(rest.get(0), LATER, fields(rest.get(1)));
             case "repeat" -> queue.repeat(rest.get(0), Rule.every(Duration.ofDays(300)), fields(rest.get(1)));
@@ -153,6 +153,12 @@ final class TrackedCases {
             case "is" -> job().id().equals(handle.id()) && job().key().equals(handle.key());
             default -> throw new AssertionError("unknown call " + call);
         };
+    }
+
+    private void track(final boolean isOrdered) {
+        queue = isOrdered
+                ? jobs.declare(queue.name() + "-ordered", OPTIONS.tracked().orderBy(Fields.KEY))
+                : jobs.declare(queue.name(), OPTIONS.tracked());
     }
 
     private String submit(final String name, final String value, final List<String> options) {

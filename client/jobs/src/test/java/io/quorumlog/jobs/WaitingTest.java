@@ -76,6 +76,7 @@ class WaitingTest extends TrackedScriptedTest {
         final WaitTimeoutException timeout =
                 assertThrows(WaitTimeoutException.class, () -> handle.await(Duration.ZERO));
         assertEquals(Optional.empty(), timeout.status());
+        assertEquals(JobsException.Kind.UNAVAILABLE, timeout.kind());
         mail.send(FIELDS);
         jobs.close();
         for (final CompletableFuture<JobStatus> wait : List.of(polled, queued, handle.awaitAsync())) {
