@@ -59,7 +59,7 @@ final class HeldJob {
     final Map<String, byte[]> fields;
     volatile String consumer;
     State state = State.WAITING;
-    Ownership ownership = Ownership.OWNED;
+    volatile Ownership ownership = Ownership.OWNED;
 
     /** How often this worker has received it, which identifies an outdated renewal. */
     int deliveries = 1;

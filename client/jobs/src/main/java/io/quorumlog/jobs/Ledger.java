@@ -161,6 +161,8 @@ final class Ledger {
             waitOrRelease(job);
         } else if (job.state == State.RUNNING || job.state == State.DEFERRED) {
             job.ownership = Ownership.OWNED;
+            // The cluster forgets the progress when it delivers a job again.
+            Objects.requireNonNull(job.run).onProgress.run();
         } else {
             job.ownership = Ownership.REDELIVERED;
         }

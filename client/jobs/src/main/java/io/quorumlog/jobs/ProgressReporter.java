@@ -20,6 +20,11 @@ final class ProgressReporter {
             this.held = held;
             this.job = job;
         }
+
+        /** A handler that has lost its job must not report for the next run. */
+        boolean isOver() {
+            return job.hasEnded || held.ownership != HeldJob.Ownership.OWNED;
+        }
     }
 
     private final Link link;
@@ -38,7 +43,7 @@ final class ProgressReporter {
     }
 
     private synchronized void add(final Run run) {
-        if (!run.job.hasEnded && unsent.add(run)) {
+        if (!run.isOver() && run.job.progress().isPresent() && unsent.add(run)) {
             notifyAll();
         }
     }
@@ -62,7 +67,7 @@ final class ProgressReporter {
     }
 
     private synchronized List<Run> takeDue() {
-        unsent.removeIf(run -> run.job.hasEnded);
+        unsent.removeIf(Run::isOver);
         final long nowNs = System.nanoTime();
         final List<Run> due = unsent.stream()
                 .filter(run -> run.dueNs - nowNs <= 0)
@@ -94,7 +99,7 @@ final class ProgressReporter {
         if (reply instanceof Reply.Failure failure) {
             onError(run, new JobsException(failure.text()));
         } else if (Replies.number(reply) == 0) {
-            // The cluster may have room later, or deliver the job to this worker again.
+            // The cluster may have room later.
             add(run);
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -103,5 +104,32 @@ class TrackedWorkerTest extends TrackedScriptedTest {
             link.await(PROGRESS);
             link.awaitMore("XCLAIM mail workers c1 0 1-0", 1);
         }));
+    }
+
+    @Test
+    void progressIsSentAgainAfterARedelivery() {
+        link.policy(List.of("redeliver", 60_000));
+        worker().concurrency(2).start(job -> {
+            job.setProgress("1");
+            WAIT.handle(job);
+        });
+        link.await(PROGRESS);
+        link.once("XREADGROUP", List.of(List.of("mail", List.of(message()))));
+        ScriptedLink.until(() -> link.requests(PROGRESS + 1).size() == 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOST", "REDELIVERED"})
+    void aRunThatHasLostItsJobSendsNoProgress(final HeldJob.Ownership ownership) {
+        final ProgressReporter reporter = new ProgressReporter(link, worker().start(WAIT).policies);
+        for (final HeldJob.Ownership each : List.of(ownership, HeldJob.Ownership.OWNED)) {
+            final HeldJob held = new HeldJob(new HeldJob.Id("mail", "1-0"), ID, Map.of(), "c1");
+            final Job job = new Job("mail", ID, Map.of(), () -> 1);
+            reporter.watch(held, job);
+            job.setProgress(each.name());
+            held.ownership = each;
+        }
+        reporter.step();
+        assertEquals(List.of(PROGRESS + "OWNED"), link.requests(PROGRESS));
     }
 }
