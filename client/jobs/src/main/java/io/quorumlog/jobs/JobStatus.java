@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** A job at one moment. It is immutable. */
+/** A job at one moment. It is immutable. It has no getters for a JSON mapper, so copy what a response needs into a record. */
 public final class JobStatus {
     private final JobQueue queue;
     private final JobRecord found;

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -89,7 +90,7 @@ public final class Submission {
         if (at != null) {
             throw new IllegalArgumentException("a submission takes either delay or at, but has both");
         }
-        return Fields.time(delay);
+        return Fields.millis(delay) == 0 ? null : Fields.time(delay);
     }
 
     private Mode mode() {
@@ -103,5 +104,34 @@ public final class Submission {
             throw new IllegalArgumentException("a running job can't be replaced, so replace excludes Until.ENDED");
         }
         return Mode.REPLACE;
+    }
+
+    /** Compares the fields and the options, so that a mock can verify a call. A {@code byte[]} is compared by its content. */
+    @Override
+    public boolean equals(final @Nullable Object other) {
+        return other instanceof Submission that && parts().equals(that.parts());
+    }
+
+    @Override
+    public int hashCode() {
+        return parts().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "Submission" + parts();
+    }
+
+    private Map<String, @Nullable Object> parts() {
+        final Map<String, Object> comparable = new LinkedHashMap<>(fields);
+        comparable.replaceAll((name, value) -> value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value);
+        final Map<String, @Nullable Object> parts = new LinkedHashMap<>();
+        parts.put("fields", comparable);
+        parts.put("key", key);
+        parts.put("until", until);
+        parts.put("replace", replaces);
+        parts.put("delay", delay);
+        parts.put("at", at);
+        return parts;
     }
 }

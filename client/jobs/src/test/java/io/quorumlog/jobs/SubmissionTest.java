@@ -126,4 +126,26 @@ class SubmissionTest extends TrackedScriptedTest {
         link.always("XINFO", error("NOPERM without the right read=mail"));
         assertFails(SendException.class, "add=mail", () -> mail.submit(JOB));
     }
+
+    @ParameterizedTest
+    @CsvSource({"0", "-1"})
+    void aJobWithoutADelayBypassesTheSchedule(final long delayMs) {
+        link.always("XJOBADD", List.of(1, "7000"));
+        mail.submit(JOB.delay(Duration.ofMillis(delayMs)));
+        assertLinesMatch(List.of("XJOBADD mail k IDMP .*"), link.requests("XJOBADD"));
+    }
+
+    @Test
+    void aMockCanCompareAndPrintSubmissions() {
+        final Submission one = Submission.of(Map.of("data", new byte[] {1}));
+        final Submission same = Submission.of(Map.of("data", new byte[] {1}));
+        assertEquals(one, same);
+        assertEquals(one.hashCode(), same.hashCode());
+        assertNotEquals(JOB, Submission.of(Map.of()).key("k"));
+        final Submission all =
+                JOB.until(Until.STARTED).replace().delay(Duration.ZERO).at(Instant.EPOCH);
+        assertEquals(
+                "Submission{fields={to=ada}, key=k, until=STARTED, replace=true, delay=PT0S, at=1970-01-01T00:00:00Z}",
+                all.toString());
+    }
 }
