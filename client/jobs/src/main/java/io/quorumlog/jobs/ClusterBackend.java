@@ -69,11 +69,7 @@ final class ClusterBackend implements Backend {
 
     @Override
     public Cancellation cancel(final String queue, final String key) {
-        final Cancellation result = cancellations.cancel(queue, key);
-        if (result != Cancellation.CANCELED) {
-            jobs.warnings.onNothingCanceled(queue, key);
-        }
-        return result;
+        return cancellations.cancel(queue, key);
     }
 
     @Override

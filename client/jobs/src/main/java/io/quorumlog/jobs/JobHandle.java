@@ -89,7 +89,10 @@ public final class JobHandle {
         return startWait(timeout).get();
     }
 
-    /** Like {@link #await()}, but takes no thread. Canceling the future ends the wait, and does not affect the job. */
+    /**
+     * Like {@link #await()}, but takes no thread, and does not keep the JVM alive. Canceling this future ends the wait, and does not
+     * affect the job. Canceling one that is derived from it, or a timeout of {@code get}, leaves the wait running.
+     */
     public CompletableFuture<JobStatus> awaitAsync() {
         return awaitAsync(JobWait.FOREVER);
     }

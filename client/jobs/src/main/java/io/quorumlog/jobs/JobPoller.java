@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -77,27 +78,39 @@ final class JobPoller {
         return List.of();
     }
 
-    /** Takes the first wait, and the due ones that can share its command. */
+    /** Takes the most urgent wait, and the due ones that can share its command. */
     private List<JobWait> takeDue(final long nowNs) {
-        final String queue = waits.first().queue.name();
-        final boolean isFull = waits.first().needsFullRecord();
-        polled = waits.stream()
-                .takeWhile(wait -> wait.dueNs - nowNs <= 0)
-                .filter(wait -> wait.queue.name().equals(queue) && wait.needsFullRecord() == isFull)
-                .limit(isFull ? MAX_FULL_RECORDS : JobStore.MAX_RECORDS)
+        final List<JobWait> due =
+                waits.stream().takeWhile(wait -> wait.dueNs - nowNs <= 0).toList();
+        final Comparator<JobWait> byUrgency = Comparator.comparingDouble(wait -> wait.urgency(nowNs));
+        final String queue = Collections.max(due, byUrgency).queue.name();
+        polled = due.stream()
+                .filter(wait -> wait.queue.name().equals(queue))
+                .sorted(byUrgency.reversed())
+                .limit(JobStore.MAX_RECORDS)
                 .toList();
         polled.forEach(waits::remove);
         nextRequestNs = nowNs + polled.size() * lookupNs;
         return polled;
     }
 
+    /** Full records follow at once and outside the rate, so that no wait times out between its job's end and its result. */
     private static void poll(final List<JobWait> batch) {
+        lookUp(batch, false);
+        final List<JobWait> ended =
+                batch.stream().filter(JobWait::needsFullRecord).toList();
+        for (int start = 0; start < ended.size(); start += MAX_FULL_RECORDS) {
+            lookUp(ended.subList(start, Math.min(ended.size(), start + MAX_FULL_RECORDS)), true);
+        }
+    }
+
+    private static void lookUp(final List<JobWait> batch, final boolean isFull) {
         final JobWait first = batch.get(0);
         final long sentNs = System.nanoTime();
         try {
             final List<JobReference> references =
                     batch.stream().map(JobWait::reference).toList();
-            final List<JobRecord> jobs = first.queue.jobStore().get(references, first.needsFullRecord());
+            final List<JobRecord> jobs = first.queue.jobStore().get(references, isFull);
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).onAnswer(jobs.get(i), sentNs);
             }

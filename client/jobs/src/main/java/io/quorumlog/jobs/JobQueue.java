@@ -195,7 +195,9 @@ public final class JobQueue {
     }
 
     List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
-        return jobs.link.retry(() -> jobStore().get(references, isFull));
+        final List<JobRecord> found = jobs.link.retry(() -> jobStore().get(references, isFull));
+        found.forEach(job -> jobs.warnings.onLookedUp(name, job));
+        return found;
     }
 
     /**
@@ -203,7 +205,11 @@ public final class JobQueue {
      * After a {@link JobsException}, the job may or may not be canceled.
      */
     public Cancellation cancel(final String key) {
-        return jobs.calls.track(() -> jobs.backend.cancel(name, key));
+        final Cancellation result = jobs.calls.track(() -> jobs.backend.cancel(name, key));
+        if (result != Cancellation.CANCELED) {
+            jobs.warnings.onNothingCanceled(name, key);
+        }
+        return result;
     }
 
     /** Lists at most this many scheduled jobs, in the order of their times. */

@@ -7,7 +7,7 @@ public final class JobRefusedException extends JobsException {
     private static final long serialVersionUID = 1L;
 
     private static final Map<String, String> EXPLANATIONS = Map.of(
-            "running", "a worker has it; wait for its end, or call cancel(JobState.RUNNING)",
+            "running", "a worker has it; wait for its end, or call cancel(SCHEDULED, READY, RETRYING, RUNNING)",
             "taken", "another unfinished job has its key; wait for that job, or cancel it",
             "ordered", "it runs in order, so its successor would overlap it; wait for its end",
             "shared", "that would affect the stream's other consumer groups; use a queue with one group",

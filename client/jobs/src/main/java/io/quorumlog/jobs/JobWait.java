@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class JobWait {
     private static final int WAITED_PER_PAUSE = 10;
     private static final AtomicLong NUMBERS = new AtomicLong();
 
+    /** The common pool can be occupied by the application, and on two cores it is replaced by a new thread for each task. */
+    private static final Executor CALLBACKS = Threads.onDemand("callback");
+
     final JobQueue queue;
     final long number = NUMBERS.incrementAndGet();
 
@@ -35,6 +39,7 @@ final class JobWait {
     private final JobReference asked;
     private final long startNs;
     private final long timeoutNs;
+    private volatile long pauseNs;
     private volatile @Nullable JobRecord last;
     private volatile @Nullable JobsException outage;
     private volatile @Nullable JobsException failure;
@@ -60,7 +65,13 @@ final class JobWait {
 
     boolean needsFullRecord() {
         final JobRecord job = last;
-        return job != null && !job.state.isUnfinished();
+        return job != null && !job.state.isUnfinished() && outage == null && !ended.isDone();
+    }
+
+    /** In a backlog, first and last polls overtake the others, whose pauses all grow by the same factor. */
+    double urgency(final long nowNs) {
+        final boolean isFirstOrLast = pauseNs == 0 || nowNs - startNs >= timeoutNs;
+        return isFirstOrLast ? Double.POSITIVE_INFINITY : (double) (nowNs - dueNs) / pauseNs;
     }
 
     void onAnswer(final JobRecord job, final long sentNs) {
@@ -71,7 +82,7 @@ final class JobWait {
         } else if (isFinal(job)) {
             end();
         }
-        // Otherwise the wait stays due, and the full record decides.
+        // Otherwise the full record decides.
     }
 
     private static boolean isFinal(final JobRecord job) {
@@ -93,7 +104,7 @@ final class JobWait {
             end();
             return;
         }
-        final long pauseNs = Math.max(SHORTEST_PAUSE_NS, Math.min(LONGEST_PAUSE_NS, waitedNs / WAITED_PER_PAUSE));
+        pauseNs = Math.max(SHORTEST_PAUSE_NS, Math.min(LONGEST_PAUSE_NS, waitedNs / WAITED_PER_PAUSE));
         dueNs = startNs + Math.min(timeoutNs, waitedNs + pauseNs);
     }
 
@@ -122,7 +133,7 @@ final class JobWait {
     /** Another thread completes the future, so that its callbacks can't hold up the polls. */
     @SuppressWarnings("FutureReturnValueIgnored") // Ending a wait can't fail.
     CompletableFuture<JobStatus> toFuture() {
-        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(unused -> outcome());
+        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(unused -> outcome(), CALLBACKS);
         future.whenComplete((status, error) -> end());
         return future;
     }
@@ -137,6 +148,7 @@ final class JobWait {
         if (job == null || !isFinal(job)) {
             throw timeout(job == null ? null : new JobStatus(queue, job));
         }
+        queue.jobs.warnings.onLookedUp(queue.name(), job);
         final JobStatus status = new JobStatus(queue, job);
         if (job.state != JobState.DONE) {
             throw new JobNotDoneException(status);
@@ -155,6 +167,9 @@ final class JobWait {
         final JobsException error = outage;
         if (error != null) {
             parts.add("the last error was: " + error.getMessage());
+        } else if (status == null) {
+            parts.add("the leader is silent, or this client has too many waits for its " + JobPoller.LOOKUPS_PER_SECOND
+                    + " polls per second");
         }
         if (!queue.jobs.backend.runsWorkers()) {
             parts.add("the test client runs jobs only in drain");

@@ -3,15 +3,18 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Warns once of calls that succeed, but probably don't do what was meant. Thread-safe. */
 final class Warnings {
     private static final int MAX_QUEUES = 10_000;
     private static final int MAX_GROUPS = 10;
+    private static final Pattern TRACKED_ID = Pattern.compile("\\d{16}:");
     private static final ThreadLocal<@Nullable Job> RUNNING = new ThreadLocal<>();
 
     private final Link link;
@@ -21,6 +24,7 @@ final class Warnings {
     private final Map<String, Set<String>> orderFields = new ConcurrentHashMap<>();
 
     private final AtomicBoolean hasWarnedOfId = new AtomicBoolean();
+    final AtomicBoolean hasWarnedOfTrackedId = new AtomicBoolean();
     final AtomicBoolean hasWarnedOfOwnKey = new AtomicBoolean();
 
     Warnings(final Link link, final QueueSetup setup) {
@@ -69,9 +73,23 @@ final class Warnings {
     }
 
     void onNothingCanceled(final String queue, final String key) {
+        onUnknownKey(queue, key);
         if (key.matches("\\d{13}-\\d+") && !hasWarnedOfId.getAndSet(true)) {
             Log.warn("cancel found no job of '" + queue + "' with the key " + key
                     + ", which looks like a job's ID; only the keys of submit, schedule and repeat can be canceled");
+        }
+    }
+
+    void onLookedUp(final String queue, final JobRecord job) {
+        if (job.reference.id() == null) {
+            onUnknownKey(queue, Objects.requireNonNull(job.reference.key()));
+        }
+    }
+
+    private void onUnknownKey(final String queue, final String key) {
+        if (TRACKED_ID.matcher(key).lookingAt() && !hasWarnedOfTrackedId.getAndSet(true)) {
+            Log.warn("found no job of '" + queue + "' with the key " + key
+                    + ", which looks like a job's ID; for an ID, use jobById");
         }
     }
 

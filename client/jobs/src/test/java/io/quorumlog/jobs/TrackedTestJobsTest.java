@@ -10,11 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class TrackedTestJobsTest {
@@ -90,5 +93,31 @@ class TrackedTestJobsTest {
         queue.schedule("k", Duration.ofHours(1), Map.of());
         assertFalse(queue.submit(job).added());
         assertThrows(SendException.class, () -> queue.submit(job.replace()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"status", "await", "retry", "cancel"})
+    void anIdInPlaceOfAKeyIsWarnedOf(final String call) {
+        final Consumer<String> useKey = switch (call) {
+            case "status" -> key -> queue.job(key).status();
+            case "await" -> key -> assertThrows(JobNotDoneException.class, queue.job(key)::await);
+            case "retry" -> key -> queue.job(key).retry();
+            default -> queue::cancel;
+        };
+        final String id = queue.submit(Map.of()).id();
+        useKey.accept("17:export");
+        queue.jobById(id + "-unknown").status();
+        assertFalse(test.jobs().warnings.hasWarnedOfTrackedId.get());
+        useKey.accept(id);
+        assertTrue(test.jobs().warnings.hasWarnedOfTrackedId.get());
+    }
+
+    @Test
+    void theRemedyForARunningJobAlsoCancelsAWaitingOne() throws Exception {
+        final JobHandle handle = queue.submit(Map.of());
+        test.drain(
+                "mail",
+                job -> TrackedScriptedTest.assertFails(
+                        JobRefusedException.class, "cancel(SCHEDULED, READY, RETRYING, RUNNING)", handle::cancel));
     }
 }

@@ -74,7 +74,7 @@ class WaitingTest extends TrackedScriptedTest {
         link.await("XJOBGET");
         final CompletableFuture<JobStatus> queued = handle.awaitAsync();
         final WaitTimeoutException timeout =
-                assertThrows(WaitTimeoutException.class, () -> handle.await(Duration.ZERO));
+                assertFails(WaitTimeoutException.class, "silent, or", () -> handle.await(Duration.ZERO));
         assertEquals(Optional.empty(), timeout.status());
         assertEquals(JobsException.Kind.UNAVAILABLE, timeout.kind());
         mail.send(FIELDS);
@@ -128,11 +128,61 @@ class WaitingTest extends TrackedScriptedTest {
     @Test
     void lookupsKeepToTheRate() throws InterruptedException {
         link.once("XJOBGET mail 7000", List.of(brief("done")));
+        link.once("XJOBGET mail 7000", List.of(brief("ready")));
         link.once("XJOBGET mail FULL", List.of(DONE));
         final long startNs = System.nanoTime();
         final JobWait wait = new JobWait(mail, JobReference.ofId(ID), JobWait.FOREVER, startNs);
         new JobPoller(5).add(wait);
         wait.get();
         assertTrue(Link.since(startNs).toMillis() >= 200);
+    }
+
+    @Test
+    void aFullRecordIsReadBeforeAnyOtherPoll() throws Exception {
+        link.always("XJOBGET", List.of(DONE));
+        holdNextPoll(brief("done"));
+        final CompletableFuture<JobStatus> first = handle.awaitAsync();
+        link.await("XJOBGET");
+        final JobWait overdue = addPolledWait(Duration.ofMinutes(1), JobWait.FOREVER, "overdue");
+        answers.release();
+        first.get();
+        overdue.get();
+        assertEquals("XJOBGET mail FULL " + ID, link.requests("").get(1));
+    }
+
+    @Test
+    void firstAndLastPollsAndYoungWaitsOvertakeABacklog() throws Exception {
+        link.always("XJOBGET", List.of(DONE));
+        holdNextPoll(DONE);
+        final CompletableFuture<JobStatus> held = handle.awaitAsync();
+        link.await("XJOBGET");
+        final JobWait old = addPolledWait(Duration.ofMinutes(1), JobWait.FOREVER, "old");
+        addPolledWait(Duration.ofMinutes(1), Duration.ofSeconds(90), "last");
+        addPolledWait(Duration.ZERO, JobWait.FOREVER, "young");
+        final CompletableFuture<JobStatus> first =
+                jobs.queue("first").jobById(ID).awaitAsync();
+        answers.release();
+        CompletableFuture.allOf(held, first, old.ended).get();
+        final Stream<String> queues = link.requests("").stream().map(request -> request.split(" ", -1)[1]);
+        assertEquals(List.of("mail", "last", "first", "young", "old"), queues.toList());
+    }
+
+    /** Adds a wait that had lasted this long at its latest poll. The older it is, the longer it has been overdue. */
+    private JobWait addPolledWait(final Duration waited, final Duration timeout, final String queue) {
+        final long polledNs = System.nanoTime() - waited.plusMinutes(1).toNanos();
+        final JobWait wait =
+                new JobWait(jobs.queue(queue), JobReference.ofId(ID), timeout, polledNs - waited.toNanos());
+        wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), polledNs);
+        jobs.poller.add(wait);
+        return wait;
+    }
+
+    @Test
+    void aFutureDoesNotDependOnTheCommonPool() throws Exception {
+        holdNextPoll(DONE);
+        final CompletableFuture<String> thread =
+                handle.awaitAsync().thenApply(status -> Thread.currentThread().getName());
+        answers.release();
+        assertEquals("quorumlog-callback", thread.get());
     }
 }
