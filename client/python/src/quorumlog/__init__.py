@@ -10,7 +10,18 @@ of seconds. The library logs to the logger "quorumlog".
 """
 
 from ._counts import JobCounts
-from ._errors import Canceled, ErrorKind, JobsError, Postpone, Reject, Retry, SendError
+from ._errors import (
+    Canceled,
+    ErrorKind,
+    JobNotDone,
+    JobRefused,
+    JobsError,
+    Postpone,
+    Reject,
+    Retry,
+    SendError,
+    WaitTimeout,
+)
 from ._fields import as_json
 from ._job import Job, JobResult, ScheduledJob
 from ._job_type import JobType
@@ -19,15 +30,26 @@ from ._middleware import Middleware, OutgoingJob
 from ._producer.outbox import Outbox
 from ._queues.queue import Queue
 from ._router import JobRouter
+from ._tracked.bulk_actions import BulkResult
+from ._tracked.job_handle import JobHandle
+from ._tracked.job_record import JobState
+from ._tracked.job_status import JobStatus
+from ._tracked.submission import Submission
 from ._worker.worker import Worker
 
 __all__ = [
+    "BulkResult",
     "Canceled",
     "ErrorKind",
     "Job",
     "JobCounts",
+    "JobHandle",
+    "JobNotDone",
+    "JobRefused",
     "JobResult",
     "JobRouter",
+    "JobState",
+    "JobStatus",
     "JobType",
     "Jobs",
     "JobsError",
@@ -40,6 +62,8 @@ __all__ = [
     "Retry",
     "ScheduledJob",
     "SendError",
+    "Submission",
+    "WaitTimeout",
     "Worker",
     "as_json",
 ]

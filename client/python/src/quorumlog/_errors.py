@@ -2,9 +2,12 @@
 
 import time
 from collections.abc import Sequence
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from ._fields import Duration, seconds
+
+if TYPE_CHECKING:
+    from ._tracked.job_status import JobStatus
 
 ErrorKind = Literal["unavailable", "full", "unauthenticated", "forbidden", "missing", "closed", "other"]
 
@@ -31,7 +34,7 @@ class JobsError(Exception):
     - "full": The cluster lacks memory or disk space. This is retried like an outage.
     - "unauthenticated": The password is missing or wrong, or a certificate is not trusted.
     - "forbidden": The user lacks a right.
-    - "missing": The queue, its consumer group or its stream for scheduled jobs does not exist.
+    - "missing": The queue, its consumer group or its stream for scheduled jobs does not exist, or it is not tracked.
     - "closed": The client is closed.
     - "other": The message names the cause. Later versions may add kinds.
     """
@@ -48,7 +51,7 @@ class UnsafeRepeatError(JobsError):
 class SendError(JobsError):
     """A job was not added, or it is unknown whether it was.
 
-    `added` has the IDs of the first jobs of `send_all`, and `uncertain` says how many jobs after those may have been
+    `added` has the IDs of the first jobs of a bulk call, and `uncertain` says how many jobs after those may have been
     added. If it is 0, sending the rest again causes no duplicate.
     """
 
@@ -58,6 +61,36 @@ class SendError(JobsError):
         super().__init__(message, kind=kind)
         self.added = list(added)
         self.uncertain = uncertain
+
+
+class _WithStatus(JobsError):
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A status belongs to its client, so it can't follow the error to another process."""
+        return _restore, (type(self), self.args), {**self.__dict__, "status": None}
+
+
+class JobNotDone(_WithStatus):
+    """A job has no result, because it is not done. Its `status` has the state, and a dead job's error."""
+
+    def __init__(self, message: str, status: "JobStatus") -> None:
+        super().__init__(message, kind="other")
+        self.status = status
+
+
+class WaitTimeout(_WithStatus):
+    """A wait has ended before its job. `status` is that of the last poll, or None if no poll was answered."""
+
+    def __init__(self, message: str, status: "JobStatus | None" = None) -> None:
+        super().__init__(message, kind="unavailable" if status is None else "other")
+        self.status = status
+
+
+class JobRefused(JobsError):
+    """A job can't be canceled or retried. The `reason` is running, taken, ordered, shared, recurring or untracked."""
+
+    def __init__(self, message: str, reason: str = "") -> None:
+        super().__init__(message, kind="other")
+        self.reason = reason
 
 
 class _Delayed(Exception):

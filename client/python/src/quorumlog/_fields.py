@@ -45,6 +45,14 @@ def as_map(words: Sequence[Any] | None) -> dict[str, Any]:
     return {name.decode(errors="replace"): value for name, value in zip(pairs, pairs, strict=True)}
 
 
+def split_serial(words: Sequence[bytes] | None) -> tuple[str | None, dict[str, bytes]]:
+    """Returns a message's serial if it looks tracked, and its other fields. Elsewhere, job-serial is ordinary."""
+    match words:
+        case [b"job-serial", serial, b"job-key", *_] if serial.isdigit():
+            return serial.decode(), as_map(words[2:])
+    return None, as_map(words)
+
+
 def seconds(duration: Duration) -> float:
     value = duration.total_seconds() if isinstance(duration, timedelta) else float(duration)
     if math.isnan(value):
@@ -104,3 +112,6 @@ class NewJob:
         if self.time is not None or not self.fields:  # A message needs at least one field.
             words += [TIME, self.time or "0"]
         return words if self.key is None else [*words, KEY, self.key]
+
+    def id_from(self, reply: Any) -> str:
+        return str(reply, "ascii")

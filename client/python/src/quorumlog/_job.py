@@ -15,6 +15,7 @@ from ._awaitables import in_own_thread
 from ._errors import Canceled
 from ._fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
 from ._middleware import Chain
+from ._tracked.job_output import JobOutput, encode_json
 from ._worker.follow_ups import FollowUps
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
@@ -41,15 +42,22 @@ class _CancellationEvent(threading.Event):
 class Job:
     """One run of a job.
 
-    `fields` has its fields as bytes, and `key` the key under which it was scheduled. `canceled` is set when the handler
+    `fields` has its fields as bytes, and `key` its key from schedule or submit. `canceled` is set when the handler
     should stop, because it has lost the job or can't renew it, or its time limit or the grace period is over.
     """
 
-    def __init__(self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int]) -> None:
+    # For a test, these have what was last passed to `set_result` and `set_progress`.
+    result: Any = None
+    progress: Any = None
+
+    def __init__(
+        self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int], serial: str | None = None
+    ) -> None:
         self.queue = queue
-        self.id = job_id
         self.fields = {name: value for name, value in stored.items() if name not in (TIME, KEY)}
         self.key = stored[KEY].decode(errors="replace") if KEY in stored else None
+        self.id = job_id if serial is None else f"{serial}:{self.key}"
+        self._output = None if serial is None else JobOutput(repr(self))
         self._cancellation = _CancellationEvent()
         self.canceled: threading.Event = self._cancellation
         self._time = stored.get(TIME, b"").decode(errors="replace")
@@ -101,6 +109,30 @@ class Job:
         """Waits, and raises Canceled once the run is canceled. A long handler should call this now and then."""
         if self.canceled.wait(seconds(duration)):
             raise Canceled(f"{self} is canceled")
+
+    def set_result(self, value: object) -> None:
+        """Sets what `JobStatus.result` returns once the job is done. A plain job ignores it.
+
+        It is stored as JSON, like the payload of a JobType. Above 64 KiB, it is dropped with a warning.
+        """
+        if self._has_ended:
+            raise RuntimeError(f"the handler of {self} has ended, so it can't set a result")
+        if self._handler_pid not in (None, os.getpid()):
+            raise RuntimeError(f"a child process can't set the result of {self}; set it in the handler's process")
+        encoded = encode_json("the result", value)
+        self.result = value
+        if self._output is not None:
+            self._output.set_result(encoded)
+
+    def set_progress(self, value: object) -> None:
+        """Sets `JobStatus.progress` without blocking. A plain job ignores it.
+
+        It is sent as JSON, at most once per second. Above 256 bytes, it is skipped with a warning.
+        """
+        encoded = encode_json("the progress", value)
+        self.progress = value
+        if self._output is not None:
+            self._output.set_progress(encoded)
 
     def follow_up(self, queue: str, fields: Fields, *, delay: Duration | None = None) -> None:
         """Adds a job if the handler returns. That is atomic with finishing this job, so it happens once.

@@ -16,7 +16,8 @@ from ._job import JobResult
 from ._middleware import Chain, Middleware
 from ._producer.producer import Producer
 from ._queues.queue import Queue
-from ._queues.setup import Options, Setup
+from ._queues.setup import Options, Setup, check_tracking
+from ._tracked.job_poller import JobPoller
 from ._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
 
 _Self = TypeVar("_Self", bound="Jobs")
@@ -53,6 +54,7 @@ class Jobs:
         self._chain = Chain(middleware)
         self._setup = Setup(self._link)
         self._producer = Producer(self._link, self._setup)
+        self._poller = JobPoller()
         self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
 
     def declare(
@@ -68,9 +70,11 @@ class Jobs:
         order_by: str | None = None,
         rate: tuple[int, Duration] | None = None,
         keep_ended: int | None = None,
+        tracked: bool = False,
+        keep_results: Duration | None = None,
         lazy: bool = False,
     ) -> Queue:
-        """Creates what a queue lacks. It never changes what exists, and logs a difference instead.
+        """Creates what a queue lacks. Except for `tracked`, it never changes what exists, and logs a difference.
 
         A job that fails or whose worker dies is retried after the timeout, by default 30 seconds, which doubles up to
         the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead letter. `max_in_flight` and
@@ -82,6 +86,9 @@ class Jobs:
 
         The newest `keep_ended` jobs stay even if they have ended, so that an operator can find them. The default is 0.
 
+        `tracked` enables `submit`, handles and listings, and needs feature level 11. The status and result of a done or
+        canceled job stay for at most `keep_results`, by default one day.
+
         With `lazy`, this returns at once, and the client declares the queue when it first uses that name.
         """
         given: dict[str, str | int | None] = {
@@ -92,16 +99,22 @@ class Jobs:
             "unordered": None if strict_order else 1,
             "orderby": order_by,
             "trimacked": keep_ended,
+            "tracked": 1 if tracked else None,
+            "jobs-maxage": None if keep_results is None else millis(keep_results),
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
         options = {option: value for option, value in given.items() if value is not None}
+        check_tracking(options)
         if lazy:
-            self._setup.declare_later(name, group, options)
+            self._declare_later(name, group, options)
         else:
             self._declare(name, group, options)
         return self.queue(name, group)
 
     adeclare = awaitable(declare)
+
+    def _declare_later(self, name: str, group: str | None, options: Options) -> None:
+        self._setup.declare_later(name, group, options)
 
     def _declare(self, name: str, group: str | None, options: Options) -> None:
         def attempt() -> None:
@@ -112,7 +125,7 @@ class Jobs:
 
     def queue(self, name: str, group: str | None = None) -> Queue:
         """Opens a queue without creating anything. A worker needs the group only if the stream has several."""
-        return Queue(name, group, self._link, self._setup, self._producer, self._chain)
+        return Queue(name, group, self._link, self._setup, self._producer, self._chain, self._poller)
 
     def worker(
         self,
@@ -143,7 +156,7 @@ class Jobs:
         return worker
 
     def close(self) -> None:
-        """Closes its workers, waits for the sends in flight, and closes its connections.
+        """Closes its workers, ends all waits for jobs, waits for the sends in flight, and closes its connections.
 
         It returns at most five seconds after the workers' longest grace period, or after the default one if it has no
         worker. In a handler, it does not wait.
@@ -158,6 +171,7 @@ class Jobs:
             return
         for worker in workers:
             worker.close()
+        self._poller.close()
         self._producer.calls.wait(deadline)
         self._link.close()
 

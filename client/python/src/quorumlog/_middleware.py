@@ -4,6 +4,7 @@ import asyncio
 import inspect
 import threading
 from collections.abc import Callable, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Generic
@@ -15,6 +16,9 @@ from ._worker.reasons import is_caused_by
 
 if TYPE_CHECKING:
     from ._job import Handler, Job
+
+# Each run has a context of its own.
+running_job: "ContextVar[Job | None]" = ContextVar("running_job", default=None)
 
 
 @dataclass
@@ -38,7 +42,7 @@ class Middleware:
     def send(self, outgoing: OutgoingJob, call_next: Callable[[], None]) -> None:
         """Wraps the sending of each job, except a recurring one. A send's error is raised even if this catches it.
 
-        For `send_all` and for a follow-up, `call_next` only validates the job, which is stored later.
+        For `send_all`, `submit_all` and a follow-up, `call_next` only validates the job, which is stored later.
         """
         call_next()
 
@@ -83,6 +87,7 @@ class Chain:
         return call.result
 
     def run(self, job: "Job", handler: "Handler") -> None:
+        running_job.set(job)
         if not self._middleware:
             handler(job)
             return

@@ -21,16 +21,24 @@ from typing import Any, get_args
 from ._awaitables import in_own_thread
 from ._connection.link import Link
 from ._counts import JobCounts
-from ._errors import ErrorKind, JobsError, SendError, send_error
+from ._errors import ErrorKind, JobsError, send_error
 from ._fields import Command, Duration, NewJob, encode, time_text
 from ._job import Handler, Job, ScheduledJob, check_handler
 from ._jobs import Jobs
 from ._middleware import Middleware
 from ._producer.outbox_row import Row
 from ._queues.queue import Queue
-from ._queues.recording import RecordedJob, Recording, is_scheduled, parse_time
+from ._queues.recording import RecordedJob, is_scheduled, parse_time
 from ._queues.setup import Options, Overlap, check_options
+from ._tracked.job_record import CANCELABLE, JobState
+from ._tracked.job_store import CHANGED
+from ._tracked.memory_store import MemoryStore
+from ._tracked.reference import Reference
+from ._tracked.remedies import not_tracked
+from ._tracked.submission import NewTrackedJob
+from ._tracked.tracked_recording import TrackedRecording
 from ._worker.event_loop import HandlerCaller
+from ._worker.reasons import describe
 from ._worker.worker import Worker
 
 __all__ = ["FakeJobs", "RecordedJob"]
@@ -62,7 +70,8 @@ class FakeJobs(Jobs):
     """A client that records jobs instead of sending them. It is thread-safe, and its workers run nothing.
 
     It refuses what the library refuses, but not what only a cluster would, such as a wrong cron rule. Every queue
-    exists, and has no limits or retries.
+    exists, and has no limits or retries. Tracked jobs need `declare` with `tracked`. A wait runs no job, and times out
+    within a second.
 
     Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
     """
@@ -72,7 +81,8 @@ class FakeJobs(Jobs):
     def __init__(self, *, middleware: Sequence[Middleware] = ()) -> None:
         self._assemble(_NoLink(), middleware)
         self._lock = threading.RLock()
-        self._recordings: defaultdict[str, Recording] = defaultdict(Recording)
+        self._recordings: defaultdict[str, TrackedRecording] = defaultdict(TrackedRecording)
+        self._tracked_queues: set[str] = set()
         self._failures: deque[ErrorKind] = deque()
         self._skipped_time = timedelta()
 
@@ -95,7 +105,7 @@ class FakeJobs(Jobs):
 
         That includes the jobs that they add to this queue, but no recurring job. With `until`, a time or a delay, it
         also runs those that are due by then, and the delays that they give count from their own time. A handler's error
-        is raised, and its job is removed.
+        is raised, and its job is removed, or is dead if the queue is tracked. A paused queue runs nothing.
         """
         return self._drain(queue, handler, until, None)
 
@@ -105,15 +115,27 @@ class FakeJobs(Jobs):
         return await in_own_thread(lambda: self._drain(queue, handler, until, loop))
 
     def clear(self) -> None:
-        """Forgets all jobs, deduplication IDs and planned failures."""
+        """Forgets all jobs, deduplication IDs, pauses and planned failures. Tracked queues stay tracked."""
         with self._lock:
             self._recordings.clear()
             self._failures.clear()
 
     def _declare(self, name: str, group: str | None, options: Options) -> None:
         check_options(options)
+        if "tracked" in options:
+            self._tracked_queues.add(name)
 
-    def _recording(self, queue: Queue | str) -> Recording:
+    _declare_later = _declare
+
+    def _require_open(self) -> None:
+        if self._link._is_closed:
+            raise JobsError("the client is closed", kind="closed")
+
+    def _require_tracked(self, queue: str) -> None:
+        if queue not in self._tracked_queues:
+            raise not_tracked(queue)
+
+    def _recording(self, queue: Queue | str) -> TrackedRecording:
         return self._recordings[queue if isinstance(queue, str) else queue.name]
 
     def _now(self) -> datetime:
@@ -125,11 +147,20 @@ class FakeJobs(Jobs):
 
     def _send(self, jobs: Sequence[NewJob], deduplication_id: str | None) -> list[str]:
         with self._lock:
-            if self._link._is_closed:
-                raise send_error(JobsError("the client is closed", kind="closed"), [], 0)
-            if jobs and self._failures:
-                raise send_error(JobsError("the test has failed this send", kind=self._failures.popleft()), [], 0)
+            try:
+                self._check_send(jobs)
+            except JobsError as error:
+                raise send_error(error, [], 0) from error
             return self._record(jobs, deduplication_id)
+
+    def _check_send(self, jobs: Sequence[NewJob]) -> None:
+        self._require_open()
+        if jobs and self._failures:
+            raise JobsError("the test has failed this send", kind=self._failures.popleft())
+        for job in jobs:
+            if isinstance(job, NewTrackedJob):
+                self._require_tracked(job.queue)
+            self._recording(job.queue).check_key(job, self._now())
 
     def _drain(
         self, queue: Queue | str, handler: Handler, until: datetime | Duration, loop: asyncio.AbstractEventLoop | None
@@ -161,15 +192,32 @@ class FakeJobs(Jobs):
     def _run(self, job: Job, handler: Handler) -> None:
         try:
             copy_context().run(self._chain.run, job, handler)
-            self._record(job._follow_ups.jobs)
+        except BaseException as error:
+            self._fail(job, error)
+            raise
+        else:
+            self._finish(job)
         finally:
             job._has_ended = True
             self._skipped_time = timedelta()
 
+    def _fail(self, job: Job, error: BaseException) -> None:
+        with self._lock:
+            is_kept = job.queue in self._tracked_queues
+            self._recording(job.queue).end_run(job, self._now(), "dead" if is_kept else "unknown", describe(error))
+
+    def _finish(self, job: Job) -> None:
+        with self._lock:
+            recording = self._recording(job.queue)
+            if job not in recording.canceled_runs:
+                recording.end_run(job, self._now(), "done")
+                self._record(job._follow_ups.jobs)
+
 
 class _FakeQueue(Queue):
     def __init__(self, name: str, group: str | None, client: FakeJobs) -> None:
-        super().__init__(name, group, client._link, client._setup, client._producer, client._chain)
+        super().__init__(name, group, client._link, client._setup, client._producer, client._chain, client._poller)
+        self._job_store = MemoryStore(name, client)
         self._client = client
 
     def scheduled(self, most: int) -> list[ScheduledJob]:
@@ -180,7 +228,26 @@ class _FakeQueue(Queue):
     def counts(self) -> JobCounts:
         recorded = self._client.recorded(self)
         scheduled = sum(map(self._is_scheduled, recorded))
-        return JobCounts(scheduled=scheduled, ready=len(recorded) - scheduled)
+        running, dead = self._count("running"), self._count("dead")
+        return JobCounts(scheduled=scheduled, ready=len(recorded) - scheduled, running=running, dead=dead)
+
+    def _count(self, state: JobState) -> int:
+        if self.name not in self._client._tracked_queues:
+            return 0
+        with self._client._lock:
+            return len(self._client._recording(self).select([state], self._client._now()))
+
+    def pause(self) -> None:
+        with self._client._lock:
+            self._client._recording(self).is_paused = True
+
+    def resume(self) -> None:
+        with self._client._lock:
+            self._client._recording(self).is_paused = False
+
+    def is_paused(self) -> bool:
+        with self._client._lock:
+            return self._client._recording(self).is_paused
 
     def _is_scheduled(self, recorded: RecordedJob) -> bool:
         return is_scheduled(recorded, self._client._now())
@@ -192,11 +259,13 @@ class _FakeQueue(Queue):
         if row.fields is not None:
             when = row.run_at if row.delay_ms is None else timedelta(milliseconds=row.delay_ms)
             time = None if when is None else time_text(when)
-            # A row with a recurring job's key fails in the relay, and its sender sees no error.
-            with suppress(SendError):
-                self._client._record([NewJob(self.name, encode(json.loads(row.fields)), time, row.job_key)])
+            # A row with a recurring or tracked job's key fails in the relay, and its sender sees no error.
+            with self._client._lock, suppress(JobsError):
+                job = NewJob(self.name, encode(json.loads(row.fields)), time, row.job_key)
+                self._client._recording(self).check_key(job, self._client._now())
+                self._client._record([job])
         elif row.job_key is not None:
-            self._cancel(row.job_key)
+            self._unschedule(row.job_key)
 
     def _sends_need_thread(self) -> bool:
         return True
@@ -205,5 +274,11 @@ class _FakeQueue(Queue):
         return rule
 
     def _cancel(self, key: str) -> bool:
+        with self._client._lock:
+            latest = Reference("key", str(key).encode())
+            verdict = self._client._recording(self).cancel_job(latest, CANCELABLE, self._client._now())
+            return self._unschedule(key) or verdict == CHANGED
+
+    def _unschedule(self, key: str) -> bool:
         with self._client._lock:
             return self._client._recording(self).cancel(key, self._client._now())

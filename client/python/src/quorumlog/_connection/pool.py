@@ -22,10 +22,11 @@ from .settings import Settings
 
 SEND_CONNECTIONS = 32
 
+_OTHER_CONNECTIONS = 8
 _MAX_IDLE = 256
 _MAX_IDLE_TIME = 180  # Gateways commonly forget a connection after four idle minutes.
 _MEMBER_REFRESH = 1
-_OF_WORKERS = ("XREAD", "XREADGROUP", "XACK", "XNACK", "XCLAIM", "XPENDING")
+_OF_WORKERS = ("XREAD", "XREADGROUP", "XACK", "XNACK", "XCLAIM", "XPENDING", "XJOBDONE", "XJOBPROGRESS")
 _BUSY = "TRYAGAIN all connections of this client wait for replies"
 
 
@@ -50,8 +51,9 @@ class Pool:
         self._patience: dict[Word, Patience] = defaultdict(Patience)
         # A node with a full disk holds sends back, and a worker must still be able to read its settings.
         self._limits: dict[Word, ConnectionLimit] = dict.fromkeys(_OF_WORKERS, ConnectionLimit(math.inf))
-        self._limits["XADD"] = ConnectionLimit(SEND_CONNECTIONS)
-        self._other_limit = ConnectionLimit(8)
+        self._limits["XADD"] = self._limits["XJOBADD"] = ConnectionLimit(SEND_CONNECTIONS)
+        self._limits["XJOBGET"] = ConnectionLimit(_OTHER_CONNECTIONS)
+        self._other_limit = ConnectionLimit(_OTHER_CONNECTIONS)
         # On a busy machine, many TLS handshakes at once would all miss their deadline.
         self._openings = ConnectionLimit(4)
 

@@ -51,7 +51,7 @@ class _Batch:
 
     def _choose(self) -> None:
         first = self._jobs[0]
-        self._config = self._setup.checked(first.queue, first.time is not None)
+        self._config = self._setup.checked(first.queue, first.stream != first.queue)
         end = self._start + self._config["idmp-maxsize"]
         size = 0
         for job in self._jobs[self._start : end]:
@@ -67,7 +67,7 @@ class _Batch:
             replies = self._link.transaction(self._commands, self._safe_until)
         if replies[0] is None:
             raise missing(self._jobs[0].stream, self._jobs[0].queue)
-        return [checked(reply).decode() for reply in replies]
+        return [self._jobs[index].id_from(checked(reply)) for index, reply in enumerate(replies, self._start)]
 
 
 class _ProcessState(NamedTuple):

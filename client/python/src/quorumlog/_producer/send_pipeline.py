@@ -68,7 +68,7 @@ class SendPipeline:
 
     def _exchange(self, sends: Sequence[Send], not_after: float) -> dict[Send, Result]:
         first = sends[0].job
-        config = self._setup.checked(first.queue, first.time is not None)
+        config = self._setup.checked(first.queue, first.stream != first.queue)
         self._refuse_in_child(sends)
         name = self._names.take()
         # The name falls short only if the setting has just been lowered.
@@ -101,4 +101,4 @@ class SendPipeline:
 def _result(job: NewJob, reply: Any) -> Result:
     if reply is None:
         return missing(job.stream, job.queue)
-    return reply if isinstance(reply, JobsError) else reply.decode()
+    return reply if isinstance(reply, JobsError) else job.id_from(reply)

@@ -7,6 +7,7 @@ from contextlib import suppress
 from .._connection.link import Link, log
 from .._errors import JobsError
 from .._fields import NewJob, as_map
+from .._middleware import running_job
 from .._queues.setup import Setup, unless
 
 _MAX_QUEUES = 10_000
@@ -19,6 +20,7 @@ class Warnings:
         self._setup = setup
         self._order_fields: dict[str, set[str]] = {}  # For each queue, the ORDERBY fields that no job has lacked yet.
         self._has_warned_of_id = False
+        self._has_warned_of_own_key = False
 
     def on_added(self, jobs: Sequence[NewJob]) -> None:
         """This never fails, because the jobs are stored."""
@@ -47,10 +49,17 @@ class Warnings:
             if policy.get("orderby"):
                 fields.add(policy["orderby"].decode(errors="replace"))
 
+    def on_duplicate(self, queue: str, holder_id: str) -> None:
+        job = running_job.get()
+        is_own = job is not None and not job._has_ended and (job.queue, job.id) == (queue, holder_id)
+        if is_own and not self._has_warned_of_own_key:
+            self._has_warned_of_own_key = True
+            log.warning("the handler of %s has submitted its own key, which adds nothing; use until='started'", job)
+
     def on_nothing_canceled(self, queue: str, key: str) -> None:
-        if re.fullmatch(r"\d{13}-\d+", str(key)) and not self._has_warned_of_id:
+        if re.fullmatch(r"\d{13}-\d+|\d{16}:.+", str(key)) and not self._has_warned_of_id:
             self._has_warned_of_id = True
-            remedy = "only the keys of schedule and repeat can be canceled"
+            remedy = "only the keys of schedule, repeat and submit can be canceled, and job_by_id takes an ID"
             log.warning(
                 "cancel found no job of %r with the key %s, which looks like a job's ID; %s", queue, key, remedy
             )

@@ -1,21 +1,32 @@
-"""Sends the jobs of one queue."""
+"""Sends and finds the jobs of one queue."""
 
+import asyncio
 import re
-from collections.abc import Awaitable, Iterable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Iterable, Iterator, Sequence
 from datetime import datetime
 from functools import partial
-from typing import get_args
+from typing import Any, get_args
 
 from .._awaitables import awaitable, awaitable_send
 from .._connection.link import Link, checked
 from .._counts import JobCounts, read_counts
 from .._errors import JobsError, has_code, send_error
-from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, time_text, with_units
+from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, split_serial, time_text, with_units
 from .._job import Job, ScheduledJob, utc
 from .._middleware import Chain
 from .._producer.outbox import Outbox
 from .._producer.outbox_row import Row
 from .._producer.producer import Producer
+from .._tracked.bulk_actions import BulkActions, BulkResult
+from .._tracked.cluster_store import ClusterStore
+from .._tracked.job_handle import JobHandle, status_of
+from .._tracked.job_poller import JobPoller
+from .._tracked.job_record import JobRecord, JobState, check_states
+from .._tracked.job_status import JobStatus
+from .._tracked.job_store import JobStore
+from .._tracked.reference import Reference
+from .._tracked.remedies import explained, with_remedy
+from .._tracked.submission import HolderId, Submission, Until
 from .setup import LEVEL_0_8, Overlap, Setup
 
 
@@ -30,7 +41,14 @@ class Queue:
     """
 
     def __init__(
-        self, name: str, group: str | None, link: Link, setup: Setup, producer: Producer, chain: Chain
+        self,
+        name: str,
+        group: str | None,
+        link: Link,
+        setup: Setup,
+        producer: Producer,
+        chain: Chain,
+        poller: JobPoller,
     ) -> None:
         self.name = name
         self._group = group
@@ -38,6 +56,8 @@ class Queue:
         self._setup = setup
         self._producer = producer
         self._chain = chain
+        self._poller = poller
+        self._job_store: JobStore = ClusterStore(name, link, setup)
 
     def outbox(self, connection: object, *, schema: str | None = None) -> Outbox:
         """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits.
@@ -121,6 +141,8 @@ class Queue:
     def cancel(self, key: str) -> bool | None:
         """Cancels the scheduled or recurring job with this key, and returns whether there was one.
 
+        It also cancels the key's latest tracked job, if that is scheduled, ready or retrying.
+
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
         """
         return self._producer.calls.track(lambda: self._cancel(key))
@@ -128,7 +150,7 @@ class Queue:
     def _cancel(self, key: str) -> bool | None:
         failures: list[JobsError] = []
         self._link.retry(lambda: self._setup.checked(self.name, True))
-        if self._link.retry(lambda: self._link.call("XCANCEL", scheduled_stream(self.name), key), failures.append):
+        if self._link.retry(lambda: self._setup.key_cancellation.attempt(self.name, key), failures.append):
             return True
         self._producer.warnings.on_nothing_canceled(self.name, key)
         return None if any(has_code(error, "UNCERTAIN") for error in failures) else False
@@ -146,7 +168,8 @@ class Queue:
             messages = self._link.retry(partial(self._link.call_all, reads))
             for (job_id, *details), message in zip(page, messages, strict=True):
                 for _, words in checked(message):
-                    job = Job(self.name, job_id.decode(), as_map(words), lambda: 0)
+                    serial, stored = split_serial(words)
+                    job = Job(self.name, job_id.decode(), stored, lambda: 0, serial)
                     found[job_id] = _describe(job, *details)
             if cursor == b"0":
                 break
@@ -155,6 +178,120 @@ class Queue:
     def counts(self) -> JobCounts:
         """Counts its jobs by state. That needs the right to read the queue, its scheduled jobs and its dead letters."""
         return self._link.retry(lambda: read_counts(self._link, self.name, self._setup.group(self.name, self._group)))
+
+    def submit(
+        self,
+        fields: Fields,
+        *,
+        key: str | None = None,
+        until: Until | None = None,
+        replace: bool = False,
+        delay: Duration | None = None,
+        at: datetime | None = None,
+    ) -> JobHandle:
+        """Adds a tracked job, now, after a delay or at a time. The queue must be declared with `tracked`.
+
+        If the key's latest job is unfinished, it adds nothing, and the handle names that job. With `until="started"`,
+        only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. The default
+        key is random.
+        """
+        submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
+
+        def store(encoded: dict[str, bytes]) -> JobHandle:
+            return self._submit([submission._new_job(self.name, encoded)])[0]
+
+        return self._chain.send(self.name, fields, store)
+
+    def submit_all(self, submissions: Iterable[Submission]) -> list[JobHandle]:
+        """Submits jobs in their order, which is much faster than one by one. A SendError tells which were submitted."""
+        jobs = []
+        for each in submissions:
+            if not isinstance(each, Submission):
+                raise TypeError(f"submit_all needs Submission(fields) for each job, not a {type(each).__name__}")
+            jobs.append(self._chain.send(self.name, each.fields, partial(each._new_job, self.name)))
+        return self._submit(jobs)
+
+    def _submit(self, jobs: Sequence[NewJob]) -> list[JobHandle]:
+        with explained(self.name, "add"):
+            return [self._on_submitted(job_id) for job_id in self._store(jobs)]
+
+    def _on_submitted(self, job_id: str) -> JobHandle:
+        self._setup.key_cancellation.note_tracked(self.name)
+        is_added = not isinstance(job_id, HolderId)
+        if not is_added:
+            self._producer.warnings.on_duplicate(self.name, job_id)
+        return JobHandle(self, Reference.parse(job_id.encode()), is_added)
+
+    def job(self, key: str) -> JobHandle:
+        """Returns a handle for a key's latest tracked job, without a request."""
+        return JobHandle(self, Reference.of_key(key))
+
+    def job_by_id(self, job_id: str) -> JobHandle:
+        """Returns a handle for the tracked job with this ID, without a request."""
+        return JobHandle(self, Reference.of_id(job_id))
+
+    def list_jobs(self, *states: JobState, newest_first: bool = False) -> Iterator[JobStatus]:
+        """Iterates over a tracked queue's jobs, including plain ones. By default, those are unfinished or dead.
+
+        A job that stays within the states is never missed, but may appear twice. `newest_first` needs a single state,
+        and can miss a job that moves.
+        """
+        pages = self._pages(states, newest_first)
+        return (status_of(self, record) for page in pages for record in page)
+
+    def alist_jobs(self, *states: JobState, newest_first: bool = False) -> AsyncIterator[JobStatus]:
+        """Like `list_jobs`, for `async for`."""
+        return self._alist(self._pages(states, newest_first))
+
+    def _pages(self, states: Sequence[JobState], newest_first: bool) -> Iterator[list[JobRecord]]:
+        check_states(states)
+        if newest_first and len(set(states)) != 1:
+            raise ValueError("newest_first needs exactly one state")
+        return self._job_store.pages(states, newest_first)
+
+    async def _alist(self, pages: Iterator[list[JobRecord]]) -> AsyncIterator[JobStatus]:
+        while True:
+            page = await asyncio.wrap_future(self._producer.calls.submit(lambda: next(pages, None)))
+            if page is None:
+                return
+            for record in page:
+                yield status_of(self, record)
+
+    def retry_all(self, state: JobState) -> BulkResult:
+        """Retries the jobs that are now scheduled, retrying or dead. It requeues only each key's latest job."""
+        return self._producer.calls.track(BulkActions(self._job_store, state).retry_all)
+
+    def cancel_all(self, state: JobState) -> BulkResult:
+        """Cancels the jobs that are now in a state, or deletes them if they have ended."""
+        return self._producer.calls.track(BulkActions(self._job_store, state).cancel_all)
+
+    def pause(self) -> None:
+        """Stops the deliveries to all workers. Running jobs continue, and the queue still takes new ones."""
+        self._ask_group("manage", "XGROUP", "PAUSE")
+
+    def resume(self) -> None:
+        """Ends a pause."""
+        self._ask_group("manage", "XGROUP", "RESUME")
+
+    def is_paused(self) -> bool:
+        return bool(as_map(self._ask_group("read", "XINFO", "WAITING", "FULL"))["paused-since"])
+
+    def _ask_group(self, right: str, command: str, subcommand: str, *options: str) -> Any:
+        def attempt() -> Any:
+            group = self._setup.group(self.name, self._group)
+            return self._link.call(command, subcommand, self.name, group, *options)
+
+        try:
+            return self._link.retry(attempt)
+        except JobsError as error:
+            if error.kind == "forbidden":
+                raise with_remedy(error, self.name, right) from error
+            raise
+
+    async def _asubmit(self, fields: Fields, **options: Any) -> JobHandle:
+        job = Submission(fields, **options)._new_job(self.name, encode(fields))
+        with explained(self.name, "add"):
+            return self._on_submitted(await self._producer.asend(job, None))
 
     async def _asend(self, fields: Fields) -> str:
         return await self._aadd(fields)
@@ -176,11 +313,18 @@ class Queue:
     asend_in = awaitable_send(send_in, _asend_in)
     asend_at = awaitable_send(send_at, _asend_at)
     aschedule = awaitable_send(schedule, _aschedule)
+    asubmit = awaitable_send(submit, _asubmit)
     asend_all = awaitable(send_all)
     arepeat = awaitable(repeat)
     acancel = awaitable(cancel)
     ascheduled = awaitable(scheduled)
     acounts = awaitable(counts)
+    asubmit_all = awaitable(submit_all)
+    aretry_all = awaitable(retry_all)
+    acancel_all = awaitable(cancel_all)
+    apause = awaitable(pause)
+    aresume = awaitable(resume)
+    ais_paused = awaitable(is_paused)
 
     def _add(
         self, fields: Fields, time: str | None = None, key: str | None = None, deduplication_id: str | None = None

@@ -32,6 +32,7 @@ class Recording:
 
     def __init__(self) -> None:
         self.jobs: dict[int, RecordedJob] = {}
+        self.is_paused = False
         self._numbers = itertools.count(1)
         self._numbers_by_key: dict[str, int] = {}
         self._ids_by_deduplication_id: dict[str, str] = {}
@@ -42,20 +43,23 @@ class Recording:
         if deduplication_id in self._ids_by_deduplication_id:
             return self._ids_by_deduplication_id[deduplication_id]
         number = next(self._numbers)
-        recorded = _record(new, f"0-{number}", now)
+        recorded = to_recorded(new, f"0-{number}", now)
         if new.key is not None:
             old = self._scheduled(new.key, now)
             if old is not None and (old.rule is None) != (recorded.rule is None):
                 raise SendError(f"a recurring and a one-time job can't replace each other; cancel {new.key!r} first")
             self.cancel(new.key, now)
             self._numbers_by_key[new.key] = number
-        self.jobs[number] = recorded
         if deduplication_id is not None:
             self._ids_by_deduplication_id[deduplication_id] = recorded.job.id
+        self._insert(number, recorded, now)
+        return recorded.job.id
+
+    def _insert(self, number: int, recorded: RecordedJob, now: datetime) -> None:
+        self.jobs[number] = recorded
         if recorded.rule is None:
             ready_at = max(now, recorded.due_at or now)
             heapq.heappush(self._timeline if ready_at > now else self._ready, (ready_at, number))
-        return recorded.job.id
 
     def cancel(self, key: str, now: datetime) -> bool:
         if self._scheduled(key, now) is None:
@@ -73,11 +77,14 @@ class Recording:
             has_due = self._timeline and self._timeline[0][0] <= until
             is_earlier = has_due and (not self._ready or self._timeline[0] < self._ready[0])
             heap = self._timeline if is_earlier else self._ready
-            if not heap:
+            if not heap or self.is_paused:
                 return None
             ready_at, number = heapq.heappop(heap)
             if number in self.jobs:
-                return ready_at, self.jobs.pop(number).job
+                return ready_at, self._start(number)
+
+    def _start(self, number: int) -> Job:
+        return self.jobs.pop(number).job
 
 
 def is_scheduled(recorded: RecordedJob, now: datetime) -> bool:
@@ -94,7 +101,7 @@ def parse_time(text: str, now: datetime) -> datetime:
     return utc(0) if text == "0" else datetime.fromisoformat(text)
 
 
-def _record(new: NewJob, job_id: str, now: datetime) -> RecordedJob:
+def to_recorded(new: NewJob, job_id: str, now: datetime, serial: str | None = None) -> RecordedJob:
     stored = dict(new.fields)
     due_at = None
     rule = None
@@ -105,4 +112,4 @@ def _record(new: NewJob, job_id: str, now: datetime) -> RecordedJob:
         stored[TIME] = b"%d" % round(due_at.timestamp() * 1000)
     if new.key is not None:
         stored[KEY] = new.key.encode()
-    return RecordedJob(new.queue, Job(new.queue, job_id, stored, lambda: 1), due_at, new.key, rule)
+    return RecordedJob(new.queue, Job(new.queue, job_id, stored, lambda: 1, serial), due_at, new.key, rule)

@@ -10,13 +10,17 @@ from typing import Any, Literal
 from .._connection.link import Link, T, log
 from .._errors import ErrorKind, JobsError, has_code
 from .._fields import KEY, TIME, Command, as_map, scheduled_stream
+from .._tracked.remedies import OLD_CLUSTER
+from .key_cancellation import KeyCancellation
 from .read_ahead import ReadAhead
 
 REFRESH = 60
 LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
+_TRACKING_LEVEL = 11
 _MAX_REMEMBERED = 10_000
-_OUTSIDE_POLICY = ("rate", "rate-ms", "trimacked")
+_OF_STREAM = ("trimacked", "tracked", "jobs-maxage")
+_OUTSIDE_POLICY = ("rate", "rate-ms", *_OF_STREAM)
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 
@@ -78,6 +82,13 @@ def check_options(options: Options) -> None:
         raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
 
 
+def check_tracking(options: Options) -> None:
+    if "jobs-maxage" in options and "tracked" not in options:
+        raise JobsError("keep_results needs tracked=True")
+    if options.get("jobs-maxage") == 0:
+        raise JobsError("keep_results needs a positive duration")
+
+
 def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     check_options(options)
     timeout = int(options.get("redeliver", 30_000))
@@ -92,6 +103,16 @@ def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     return commands
 
 
+def _new_tracking(queue: str, groups: list[str], options: Options) -> list[Command]:
+    if len(groups) > 1:
+        raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name the one that runs tracked jobs")
+    outcomes = queue + ":outcomes"
+    commands: list[Command] = [["XCFGSET", queue, "JOBS", groups[0], scheduled_stream(queue), outcomes]]
+    if "jobs-maxage" in options:
+        commands.append(["XCFGSET", outcomes, "MAXAGE", options["jobs-maxage"]])
+    return commands
+
+
 def _log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
     value = _text(actual.get(name, b"off"))
     if value != str(wanted):
@@ -102,10 +123,12 @@ def _log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, 
 class Setup:
     def __init__(self, link: Link) -> None:
         self.known_level = 0  # The cluster's feature level as of the last check.
+        self.key_cancellation = KeyCancellation(link)
         self._link = link
         self._reads = ReadAhead(link)
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
-        self._lazy: dict[str, dict[str | None, Options]] = {}  # The pending declarations, by queue and group.
+        # The pending declarations by queue, and then by their group and whether they ask for tracking.
+        self._lazy: dict[str, dict[tuple[str | None, bool], Options]] = {}
 
     def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
         """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
@@ -173,15 +196,15 @@ class Setup:
 
     def declare_later(self, queue: str, group: str | None, options: Options) -> None:
         check_options(options)
-        self._lazy.setdefault(queue, {}).setdefault(group, options)
+        self._lazy.setdefault(queue, {}).setdefault((group, "tracked" in options), options)
 
     def declare_if_lazy(self, queue: str) -> None:
         """Several threads may declare a queue at once, as several processes may."""
         pending = self._lazy.get(queue)
         if pending:
-            for group, options in pending.copy().items():
+            for (group, is_tracked), options in pending.copy().items():
                 self.declare(queue, group, options)
-                pending.pop(group, None)
+                pending.pop((group, is_tracked), None)
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""
@@ -208,16 +231,45 @@ class Setup:
             _check_purpose(queue, config)
         elif config is not None:
             commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
-        if not commands:
-            return
+        tracking = self._tracking(queue, [named_group] if named_group else groups, options, settings)
+        if not self._create(queue, commands, tracking):
+            self.declare(queue, named_group, options)
+        elif tracking:
+            log.info("the queue %r now tracks jobs", queue)
+        if "tracked" in options or "jobs-group" in settings:
+            self.key_cancellation.note_tracked(queue)
+
+    def _tracking(
+        self, queue: str, groups: list[str] | None, options: Options, settings: dict[str, Any]
+    ) -> list[Command]:
+        """Returns the commands that turn tracking on, if it is wanted and off."""
+        if "tracked" not in options:
+            return []
+        if "jobs-group" in settings:
+            if groups and len(groups) == 1:
+                _log_difference(queue, "jobs-group", groups[0], settings)
+            if "jobs-maxage" in options:
+                _log_difference(queue, "jobs-maxage", options["jobs-maxage"], settings)
+            return []
+        if self.known_level < _TRACKING_LEVEL:
+            raise JobsError(OLD_CLUSTER)
+        return _new_tracking(queue, groups or ["workers"], options)
+
+    def _create(self, queue: str, commands: list[Command], tracking: list[Command]) -> bool:
+        """Returns False if another process has created the group first. With XREQUIRE, nothing has run then."""
+        if not commands and not tracking:
+            return True
         self._reads.forget(queue)
         try:
-            # With XREQUIRE, nothing runs if another process has created the group first.
-            self._link.transaction([*commands, ["XREQUIRE", queue]])
+            self._link.transaction([*commands, *tracking, ["XREQUIRE", queue]])
         except JobsError as error:
-            if not has_code(error, "BUSYGROUP"):
-                raise
-            self.declare(queue, named_group, options)
+            if has_code(error, "BUSYGROUP"):
+                return False
+            if tracking and error.kind == "forbidden":
+                remedy = f"grant manage on {queue} and {queue}:*, or run: queue create {queue} --tracked"
+                raise JobsError(f"{error}; to turn tracking on, {remedy}", kind="forbidden") from error
+            raise
+        return True
 
     def overlap(self, chosen: Overlap | None) -> Overlap:
         """Chooses the overlap of a rule that may name none."""
@@ -256,5 +308,5 @@ class Setup:
         if "rate" in options:
             actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
-            if name != "trimacked":
+            if name not in _OF_STREAM:
                 _log_difference(queue, name, wanted, actual)

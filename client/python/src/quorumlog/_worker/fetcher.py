@@ -5,7 +5,7 @@ from typing import Any
 
 from .._connection.link import Link, checked
 from .._errors import JobsError, has_code
-from .._fields import Command, Word, as_map
+from .._fields import Command, Word, split_serial
 from .held_job import HeldJob
 from .ledger import Ledger
 from .policies import Policies
@@ -85,7 +85,9 @@ class Fetcher:
         jobs = []
         for name, messages in reply or ():
             queue = name.decode()
-            jobs += [HeldJob(queue, job_id.decode(), as_map(words), consumer) for job_id, words in messages]
+            for job_id, words in messages:
+                serial, fields = split_serial(words)
+                jobs.append(HeldJob(queue, job_id.decode(), fields, consumer, serial))
             if self._rotates:
                 served = self._order.index(queue) + 1
                 self._order = self._order[served:] + self._order[:served]

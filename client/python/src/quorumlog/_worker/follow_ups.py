@@ -13,7 +13,7 @@ class FollowUps:
         self.size = 0
 
     def add(self, job: NewJob) -> None:
-        total = self.size + _encoded_size(job.command())
+        total = self.size + encoded_size(job.command())
         if len(self.jobs) >= _MAX_JOBS or total > _MAX_BYTES:
             limit = "a job's follow-ups and its acknowledgment are limited to 20,000 commands and 10 MiB"
             raise JobsError(f"{limit}; let a follow-up job add the rest")
@@ -21,7 +21,7 @@ class FollowUps:
         self.size = total
 
 
-def _encoded_size(command: Command) -> int:
+def encoded_size(command: Command) -> int:
     size = len(f"*{len(command)}\r\n")
     for word in command:
         length = len(word if isinstance(word, bytes) else str(word).encode())

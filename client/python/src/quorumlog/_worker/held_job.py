@@ -30,6 +30,7 @@ class HeldJob:
     id: str
     fields: dict[str, bytes]
     consumer: str
+    serial: str | None = None  # Only a message that looks tracked has one.
     state: State = "waiting"
     ownership: Ownership = "owned"
     deliveries: int = 1  # How often this worker has received it, which identifies an outdated renewal.

@@ -254,6 +254,10 @@ class Ledger:
                 reports.append(PendingReport(job, job.reports_as, report))
         return reports
 
+    def replace_report(self, job: HeldJob, report: Report) -> None:
+        with self._changed:
+            job.report = report
+
     def on_confirmed(self, jobs: Iterable[HeldJob]) -> None:
         with self._changed:
             for job in jobs:

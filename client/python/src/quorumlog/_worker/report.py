@@ -3,8 +3,11 @@
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
+from .._connection.link import log
+from .._errors import JobsError, has_code
 from .._fields import Command, Word
 from .._queues.setup import Policy
+from .._tracked.remedies import lacks_tracked_jobs
 from .reasons import MAX_BYTES
 
 _XNACK_MODES = {"fail": "FAIL", "release": "SILENT", "reject": "FATAL"}
@@ -16,18 +19,39 @@ class Report(NamedTuple):
     kind: Literal["complete", "fail", "release", "reject"]
     delay_ms: int | None = None  # Without it, the queue's backoff applies.
     reason: str | None = None
+    is_tracked: bool = False  # Such a completion has a command to itself.
+    result: bytes | int | None = None  # A number is the size of a dropped result.
 
     def command(self, policy: Policy, consumer: str, ids: Sequence[str]) -> Command:
         if self.kind == "complete":
             # Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
-            owner_check = ["IFOWNER", consumer] if policy.is_limited else []
-            return ["XACK", policy.queue, policy.group, *owner_check, *ids]
+            return self.completion(policy, consumer if policy.is_limited else None, ids)
         words: list[Word] = ["XNACK", policy.queue, policy.group, _XNACK_MODES[self.kind]]
         if self.delay_ms is not None:
             words += ["DELAY", self.delay_ms]
         if self.reason is not None:
             words += ["REASON", self.reason[:MAX_BYTES].encode(errors="replace")]
         return [*words, "IFOWNER", consumer, "IDS", len(ids), *ids]
+
+    def completion(self, policy: Policy, owner: str | None, ids: Sequence[str]) -> Command:
+        owner_check = [] if owner is None else ["IFOWNER", owner]
+        if not self.is_tracked:
+            return ["XACK", policy.queue, policy.group, *owner_check, *ids]
+        words: list[Word] = ["XJOBDONE", policy.queue, policy.group, *ids, *owner_check]
+        if self.result is not None:
+            words += ["RESULT" if isinstance(self.result, bytes) else "DROPPED", self.result]
+        return words
+
+    def fallback(self, job: object, reply: object) -> "Report | None":
+        """Returns what to send instead if a node has refused XJOBDONE, because finished work must not run again."""
+        if not self.is_tracked or not isinstance(reply, JobsError):
+            return None
+        if lacks_tracked_jobs(reply):
+            return COMPLETE
+        if isinstance(self.result, bytes) and reply.kind == "other" and not has_code(reply, "CONFLICT"):
+            log.warning("the result of %s is dropped, because the cluster has refused the report: %s", job, reply)
+            return self._replace(result=len(self.result))
+        return None
 
 
 COMPLETE = Report("complete")

@@ -26,7 +26,7 @@ _FATES: dict[Outcome, str] = {
 class JobRun:
     def __init__(self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object]) -> None:
         # The job does not refer to this object, because a cycle would keep its fields in memory for longer.
-        self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id))
+        self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id), held.serial)
         self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
         self._held = held
         self._receiver = receiver
@@ -34,6 +34,7 @@ class JobRun:
         self._outcome: Outcome = "failed"
         self._error: BaseException | None = None
         self._report: Report | None = FAIL  # This stays if the process runs out of memory.
+        self._completion = COMPLETE
         self._cancellation: Cancellation | None = None
         self._duration = 0.0
         self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
@@ -49,7 +50,7 @@ class JobRun:
                 refusal = self._finish_with_follow_ups()
             else:
                 self._outcome = "done"
-                self._report = COMPLETE
+                self._report = self._completion
         except BaseException as error:
             log.warning("could not process the result of %s: %s", self.job, describe(error), exc_info=True)
         finally:
@@ -65,6 +66,8 @@ class JobRun:
             self._error = error
         self._duration = time.monotonic() - started
         self._cancellation = self._receiver.ledger.leave_handler(self._held)
+        if self.job._output is not None:
+            self._completion = Report("complete", is_tracked=True, result=self.job._output.result)
 
     def release(self) -> None:
         self._outcome = "postponed"
@@ -121,7 +124,8 @@ class JobRun:
         """
         held = self._held
         follow_ups = self.job._follow_ups.jobs
-        acknowledgment = ["XACK", held.queue, self._receiver.policies.group, "IFOWNER", held.consumer, held.id]
+        policy = self._receiver.policies.by_queue[held.queue]
+        acknowledgment = self._completion.completion(policy, held.consumer, [held.id])
         additions = [job.command() for job in follow_ups]
         is_sent = False
         try:
@@ -135,6 +139,9 @@ class JobRun:
                 raise
             if has_code(error, "CONFLICT"):
                 self._end_without_report("done" if self._may_be_stored else "lost")
+            elif is_sent and (fallback := self._completion.fallback(self.job, error)):
+                self._completion = fallback
+                self.store_follow_ups()
             else:
                 self._fail(error, None)
         else:

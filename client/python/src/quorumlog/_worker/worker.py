@@ -15,6 +15,7 @@ from .._awaitables import in_own_thread
 from .._errors import JobsError
 from .._job import Handler, Job, JobResult, check_handler
 from .._queues.queue import Queue
+from .._tracked.progress_reporter import ProgressReporter
 from .deferred_runs import DeferredRuns
 from .event_loop import HandlerCaller, running_loop
 from .held_job import ACTIVE, HeldJob
@@ -55,6 +56,7 @@ class Worker:
         self._ledger = Ledger(concurrency, self._start_run)
         self._receiver = Receiver(queues, self._ledger, rotates, time_limit, grace_period if fails_when_hung else None)
         self._deferred_runs = DeferredRuns(self._ledger)
+        self._progress = ProgressReporter(self._receiver.link, self._ledger, self._receiver.policies)
         self._grace_period = grace_period
         self._listener = listener
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
@@ -92,6 +94,7 @@ class Worker:
         for _ in range(self._ledger.slots):
             spawn("job", lambda: self._serve(handler))
         spawn("follow-ups", self._serve_deferred_runs)
+        spawn("progress", lambda: self._receiver.repeat(self._progress.step, self._receiver.ended.is_set))
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
 
@@ -191,6 +194,8 @@ class Worker:
 
     def _start_run(self, held: HeldJob) -> Job:
         run = JobRun(held, self._receiver, self._listener)
+        if run.job._output is not None:
+            run.job._output.on_first_progress = self._progress.wake
         self._runs.put(run)
         return run.job
 

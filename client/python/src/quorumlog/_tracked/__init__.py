@@ -1,0 +1,1 @@
+"""Submits, finds, awaits and changes tracked jobs. Start reading at `job_handle`."""

@@ -1,0 +1,128 @@
+"""Looks up, awaits, cancels and retries one job."""
+
+import math
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from .._awaitables import awaitable
+from .._errors import JobRefused, JobsError, WaitTimeout, checked
+from .._fields import Duration, seconds
+from .job_record import RETRIABLE, JobRecord, JobState, check_states
+from .job_status import JobStatus
+from .job_store import CHANGED, UNCERTAIN, Verdict
+from .reference import Reference
+from .remedies import REFUSALS
+from .wait import Wait
+
+if TYPE_CHECKING:
+    from .._queues.queue import Queue
+
+_Action = Callable[[Sequence[Reference], Sequence[JobState]], list[Verdict]]
+
+
+class JobHandle:
+    """Names one job, or a key's latest job. Each call keeps to the first job that it finds. It is thread-safe."""
+
+    __slots__ = ("__dict__", "_added", "_producer", "_queue", "_reference")  # vars() must not lead to the password.
+
+    def __init__(self, queue: "Queue", reference: Reference, added: bool | None = None) -> None:
+        self.key = reference.key
+        self._queue = queue
+        self._producer = queue._producer
+        self._reference = reference
+        self._added = added
+
+    @property
+    def id(self) -> str:
+        """The ID that the handler sees as `job.id`, and that `Queue.job_by_id` takes."""
+        job_id = self._reference.id
+        if job_id is None:
+            raise JobsError("a handle from queue.job(key) has no fixed ID; use status().id")
+        return job_id
+
+    @property
+    def added(self) -> bool:
+        """Whether the submission has added a job. It is False for a duplicate or a replacement."""
+        if self._added is None:
+            raise JobsError("only a handle from submit knows whether its job was added; use status().state")
+        return self._added
+
+    def status(self) -> JobStatus:
+        """Asks the cluster for the job. If there is none, the state is "unknown"."""
+        [record] = self._queue._job_store.get([self._reference], is_full=True)
+        return status_of(self._queue, record)
+
+    def wait(self, timeout: Duration | None = None) -> JobStatus:
+        """Waits through any outage until the job is done.
+
+        It raises JobNotDone if the job is dead, canceled or unknown, and WaitTimeout after the timeout. In a handler,
+        it raises Canceled as `Job.sleep` does.
+        """
+        wait = self._start_wait(timeout)
+        wait.block()
+        return self._end_wait(wait)
+
+    async def wait_async(self, timeout: Duration | None = None) -> JobStatus:
+        """Like `wait`, but it takes no thread. Canceling its task ends the wait, and leaves the job."""
+        wait = self._start_wait(timeout)
+        await wait.suspend()
+        return self._end_wait(wait)
+
+    def cancel(self, *states: JobState) -> bool | None:
+        """Cancels the job if it is in one of the states, by default scheduled, ready or retrying.
+
+        It returns whether it has done so, or None if a reply was lost. It raises JobRefused for a running job, unless
+        that state is given. With the state of an ended job, it deletes what is left of that.
+        """
+        check_states(states)
+        return self._change("canceled", self._queue._job_store.cancel, states)
+
+    def retry(self, *states: JobState) -> bool | None:
+        """Makes a scheduled or retrying job due, or requeues a dead one. It returns and raises as `cancel` does."""
+        check_states(states, RETRIABLE)
+        return self._change("retried", self._queue._job_store.retry, states)
+
+    astatus = awaitable(status)
+    acancel = awaitable(cancel)
+    aretry = awaitable(retry)
+
+    def _start_wait(self, timeout: Duration | None) -> Wait:
+        if self._reference.key is None:
+            raise JobsError(f"{self} is a plain job, which can't be awaited; add it with submit")
+        wait = Wait(self._queue._job_store, self._reference, math.inf if timeout is None else seconds(timeout))
+        self._queue._poller.add(wait)
+        return wait
+
+    def _end_wait(self, wait: Wait) -> JobStatus:
+        final = wait.final_record()
+        if final is None:
+            raise self._timeout(wait)
+        status = status_of(self._queue, final)
+        status._require_done()
+        return status
+
+    def _timeout(self, wait: Wait) -> WaitTimeout:
+        status = None if wait.record is None else status_of(self._queue, wait.record)
+        state = "no poll was answered" if status is None else f"the job was {status.state}"
+        outage = "" if wait.outage is None else f"; the last error was: {wait.outage}"
+        return WaitTimeout(f"the wait for {self} has timed out, and {state}{outage}{wait.store.timeout_advice}", status)
+
+    def _change(self, participle: str, action: _Action, states: Sequence[JobState]) -> bool | None:
+        verdict = checked(self._producer.calls.track(lambda: self._apply(action, states)))
+        if verdict in REFUSALS:
+            raise JobRefused(f"{self} can't be {participle}, because {REFUSALS[verdict]}", verdict)
+        return None if verdict == UNCERTAIN else verdict == CHANGED
+
+    def _apply(self, action: _Action, states: Sequence[JobState]) -> Verdict:
+        """It acts by ID, because a repeat by key could reach the job's successor."""
+        if not self._reference.is_key:
+            return action([self._reference], states)[0]
+        [record] = self._queue._job_store.get([self._reference], is_full=False)
+        return action([record.reference], states)[0] if record.reference.is_id else record.state
+
+    def __repr__(self) -> str:
+        return f"job {self._reference} of {self._queue.name!r}"
+
+
+def status_of(queue: "Queue", record: JobRecord) -> JobStatus:
+    return JobStatus(record, JobHandle(queue, record.reference))

@@ -1,0 +1,50 @@
+"""Reads and changes the jobs of a queue in the test client."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from .job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
+from .job_store import MAX_RECORDS, JobStore, Verdict
+from .reference import Reference
+from .tracked_recording import TrackedRecording
+
+if TYPE_CHECKING:
+    from ..testing import FakeJobs
+
+
+class MemoryStore(JobStore):
+    longest_wait = 0.9
+    timeout_advice = "; the test client runs jobs only in drain"
+
+    def __init__(self, queue: str, client: "FakeJobs") -> None:
+        super().__init__(queue)
+        self._client = client
+
+    def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
+        with self._locked() as (recording, now):
+            return [replace(recording.find(each, now), is_full=is_full) for each in references]
+
+    def pages(
+        self, states: Sequence[JobState], newest_first: bool = False, size: int = MAX_RECORDS
+    ) -> Iterator[list[JobRecord]]:
+        with self._locked() as (recording, now):
+            records = recording.select(states or (*UNFINISHED, "dead"), now)
+        yield records[::-1] if newest_first else records
+
+    def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
+        with self._locked() as (recording, now):
+            return [recording.cancel_job(each, states or CANCELABLE, now) for each in references]
+
+    def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
+        with self._locked() as (recording, now):
+            return [recording.retry_job(self.queue, each, states or RETRIABLE, now) for each in references]
+
+    @contextmanager
+    def _locked(self) -> Iterator[tuple[TrackedRecording, datetime]]:
+        with self._client._lock:
+            self._client._require_open()
+            self._client._require_tracked(self.queue)
+            yield self._client._recording(self.queue), self._client._now()

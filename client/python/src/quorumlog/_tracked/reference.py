@@ -1,0 +1,58 @@
+"""How a request names a job."""
+
+import re
+from typing import NamedTuple
+
+MAX_KEY_BYTES = 1024
+
+
+class Reference(NamedTuple):
+    """It is key:KEY, the ID SERIAL:KEY, or a position such as dead:ID. Another client's key need not be UTF-8."""
+
+    prefix: str
+    name: bytes
+
+    @staticmethod
+    def parse(word: bytes) -> "Reference":
+        prefix, _, name = word.partition(b":")
+        return Reference(prefix.decode(), name)
+
+    @staticmethod
+    def of_key(key: object) -> "Reference":
+        if not isinstance(key, str) or not 0 < len(key.encode()) <= MAX_KEY_BYTES:
+            raise ValueError(f"a job's key must be text of 1 to {MAX_KEY_BYTES} bytes, not {key!r:.80}")
+        return Reference("key", key.encode())
+
+    @staticmethod
+    def of_id(job_id: object) -> "Reference":
+        """It is strict, because the cluster refuses a whole poll that has one invalid reference."""
+        found = re.fullmatch(r"(?s)([1-9][0-9]{0,17}):(.+)", job_id) if isinstance(job_id, str) else None
+        if not found:
+            remedy = "only submit returns such an ID, and queue.job takes a key"
+            raise ValueError(f"a tracked job's ID has the form SERIAL:KEY, unlike {job_id!r:.80}; {remedy}")
+        return Reference(found[1], Reference.of_key(found[2]).name)
+
+    @property
+    def is_key(self) -> bool:
+        return self.prefix == "key"
+
+    @property
+    def is_id(self) -> bool:
+        return self.prefix.isdecimal()
+
+    @property
+    def key(self) -> str | None:
+        return self.name.decode(errors="replace") if self.is_key or self.is_id else None
+
+    @property
+    def id(self) -> str | None:
+        """A plain job has its message's ID."""
+        if self.is_key:
+            return None
+        return str(self) if self.is_id else self.name.decode()
+
+    def __bytes__(self) -> bytes:
+        return self.prefix.encode() + b":" + self.name
+
+    def __str__(self) -> str:
+        return bytes(self).decode(errors="replace")

@@ -1,0 +1,86 @@
+"""Describes a tracked job that is to be added."""
+
+import uuid
+from dataclasses import KW_ONLY, dataclass
+from datetime import datetime
+from typing import Any, Literal, get_args
+
+from .._fields import Command, Duration, Fields, NewJob, Word, seconds, time_text
+from .job_record import DEAD_REASON
+from .reference import Reference
+
+Until = Literal["ended", "started"]
+
+_ADDED = 1  # The other codes of XJOBADD mean a duplicate and a replacement.
+
+
+@dataclass(frozen=True)
+class Submission:
+    """One job of `Queue.submit_all`, with the options of `Queue.submit`."""
+
+    fields: Fields
+    _: KW_ONLY
+    key: str | None = None
+    until: Until | None = None
+    replace: bool = False
+    delay: Duration | None = None
+    at: datetime | None = None
+
+    def __post_init__(self) -> None:
+        if self.key is not None:
+            Reference.of_key(self.key)
+        if self.until not in (None, *get_args(Until)):
+            raise ValueError(f"until must be one of {get_args(Until)}, not {self.until!r}")
+        if self.replace and self.key is None:
+            raise ValueError("replace needs the key of the job to replace")
+        if self.replace and self.until == "ended":
+            raise ValueError("only a job that has not started can be replaced; remove until='ended'")
+        if self.delay is not None and self.at is not None:
+            raise ValueError("a submission takes either delay or at, but not both")
+        if not isinstance(self.at, datetime | None) or isinstance(self.delay, datetime):
+            raise TypeError("at needs a datetime, and delay needs a timedelta or a number of seconds")
+
+    def _new_job(self, queue: str, encoded: dict[str, bytes]) -> "NewTrackedJob":
+        if DEAD_REASON in encoded:
+            raise ValueError(f"the field name {DEAD_REASON!r} is reserved in a tracked job; rename it")
+        when = self.at if self.delay is None else seconds(self.delay)
+        time = None if when is None else time_text(when)
+        until = self.until or ("started" if self.replace else "ended")
+        return NewTrackedJob(queue, encoded, time, self.key or uuid.uuid4().hex, until, self.replace)
+
+
+class HolderId(str):
+    """The ID that a submission returns if it has added no job, because its key had a holder."""
+
+
+@dataclass(frozen=True)
+class NewTrackedJob(NewJob):
+    key: str = ""
+    until: Until = "ended"
+    replace: bool = False
+
+    @property
+    def stream(self) -> str:
+        """The queue's own stream remembers the IDMP IDs, even of delayed jobs."""
+        return self.queue
+
+    def size(self) -> int:
+        return super().size() + len(self.key.encode())
+
+    def command(self, *options: Word) -> Command:
+        words: list[Word] = ["XJOBADD", self.queue, self.key]
+        if self.replace:
+            words.append("REPLACE")
+        elif self.until == "started":
+            words += ["UNTIL", "STARTED"]
+        if self.time is not None:
+            words += ["AT", self.time]
+        words += [*options, "FIELDS"]
+        for field in self.fields.items():
+            words += field
+        return words
+
+    def id_from(self, reply: Any) -> str:
+        code, serial = reply
+        job_id = f"{serial.decode()}:{self.key}"
+        return job_id if code == _ADDED else HolderId(job_id)

@@ -1,0 +1,177 @@
+"""Adds keys, states, progress and results to a queue of the test client."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from .._errors import JobsError
+from .._fields import KEY, TIME, NewJob
+from .._job import Job, utc
+from .._queues.recording import RecordedJob, Recording, is_scheduled, to_recorded
+from .._worker.follow_ups import encoded_size
+from .job_record import UNFINISHED, JobRecord, JobState
+from .job_store import CHANGED
+from .reference import Reference
+from .submission import HolderId, NewTrackedJob
+
+_MAX_KEPT_FIELD_BYTES = 64 * 1024
+_SERIALS_PER_MS = 1000
+_HOLDING = {"ended": UNFINISHED, "started": ("scheduled", "ready")}
+
+
+class TrackedRecording(Recording):
+    """Its caller holds a lock. A job gets a new number where the cluster would give it a new message."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.canceled_runs: set[Job] = set()
+        self._taken: dict[int, JobRecord] = {}  # The jobs that run or have ended.
+        self._runs: dict[int, Job] = {}
+        self._numbers_by_reference: dict[Reference, int] = {}
+        self._latest_by_key: dict[str, Reference] = {}
+        self._last_serial = 0
+
+    # Adding.
+
+    def check_key(self, new: NewJob, now: datetime) -> None:
+        holder = None if new.key is None else self._scheduled(new.key, now)
+        if holder is not None and _is_tracked(holder.job) != isinstance(new, NewTrackedJob):
+            kind = "a tracked job" if _is_tracked(holder.job) else "a job of schedule or repeat"
+            raise JobsError(f"the key {new.key!r} belongs to {kind}; use another key, or cancel it first")
+
+    def add(self, new: NewJob, now: datetime, deduplication_id: str | None = None) -> str:
+        if not isinstance(new, NewTrackedJob):
+            return super().add(new, now, deduplication_id)
+        holder = self.find(Reference.of_key(new.key), now)
+        if holder.state not in _HOLDING[new.until]:
+            self._last_serial = max(self._last_serial + 1, int(now.timestamp() * 1000 * _SERIALS_PER_MS))
+            return self._submit(new, str(self._last_serial), now)
+        if new.replace:
+            self._remove(holder)
+            self._submit(new, holder.reference.prefix, now)
+        return HolderId(holder.reference)
+
+    def _submit(self, new: NewTrackedJob, serial: str, now: datetime) -> str:
+        number = next(self._numbers)
+        recorded = to_recorded(new, f"0-{number}", now, serial)
+        self._numbers_by_key[new.key] = number
+        self._insert(number, recorded, now)
+        return recorded.job.id
+
+    def _insert(self, number: int, recorded: RecordedJob, now: datetime) -> None:
+        super()._insert(number, recorded, now)
+        reference = _reference(recorded.job)
+        self._numbers_by_reference[reference] = number
+        if reference.key is not None:
+            self._latest_by_key[reference.key] = reference
+
+    # Reading.
+
+    def find(self, reference: Reference, now: datetime) -> JobRecord:
+        if not reference.is_key:
+            return self._describe(self._numbers_by_reference.get(reference, 0), now) or JobRecord(reference, "unknown")
+        key = reference.name.decode()
+        latest = self.find(self._latest_by_key[key], now) if key in self._latest_by_key else None
+        if self._scheduled(key, now) and not (latest and latest.state in UNFINISHED):
+            return JobRecord(reference, "untracked")
+        return latest if latest and latest.state != "unknown" else JobRecord(reference, "unknown")
+
+    def select(self, states: Sequence[JobState], now: datetime) -> list[JobRecord]:
+        records = (self._describe(number, now) for number in sorted([*self.jobs, *self._taken]))
+        return [record for record in records if record and record.state in states]
+
+    def _describe(self, number: int, now: datetime) -> JobRecord | None:
+        if number in self.jobs:
+            recorded = self.jobs[number]
+            record = _ready_record(number, recorded.job)
+            if is_scheduled(recorded, now):
+                return replace(record, state="scheduled", next_run=recorded.due_at)
+            return record
+        output = self._runs[number]._output if number in self._runs else None
+        return replace(self._taken[number], progress=output.progress) if output else self._taken.get(number)
+
+    # Running.
+
+    def _start(self, number: int) -> Job:
+        job = super()._start(number)
+        self._runs[number] = job
+        self._taken[number] = replace(_ready_record(number, job), state="running", attempts=1)
+        return job
+
+    def end_run(self, job: Job, now: datetime, state: JobState, error: str | None = None) -> None:
+        number = self._numbers_by_reference.get(_reference(job), 0)
+        if self._runs.get(number) is not job:  # It was canceled or cleared during its run.
+            return
+        result = job._output.result if job._output else None
+        self._end(replace(self._taken[number], error=error, result=result), state, now)
+
+    def _end(self, record: JobRecord, state: JobState, now: datetime) -> None:
+        self._remove(record)
+        if state != "dead" and not record.reference.is_id:
+            return
+        number = next(self._numbers)
+        ended = replace(record, state=state, order=(number,), progress=None, next_run=None, ended_at=now)
+        size = encoded_size([word for field in record.stored.items() for word in field])
+        ended.has_dropped_fields = state != "dead" and size > _MAX_KEPT_FIELD_BYTES
+        if not record.reference.is_id:
+            ended.reference = Reference("dead", b"0-%d" % number)
+        self._taken[number] = ended
+        self._numbers_by_reference[ended.reference] = number
+
+    def _remove(self, record: JobRecord) -> None:
+        number = self._numbers_by_reference.pop(record.reference)
+        self.jobs.pop(number, None)
+        self._taken.pop(number, None)
+        self._runs.pop(number, None)
+
+    # Canceling and retrying.
+
+    def cancel_job(self, reference: Reference, states: Sequence[JobState], now: datetime) -> str:
+        record = self.find(reference, now)
+        if obstacle := self._obstacle(record, states):
+            return obstacle
+        if record.state == "running":
+            job = self._runs[self._numbers_by_reference[record.reference]]
+            self.canceled_runs.add(job)
+            job.canceled.set()
+        if record.state in UNFINISHED:
+            self._end(record, "canceled", now)
+        else:
+            self._remove(record)
+        return CHANGED
+
+    def retry_job(self, queue: str, reference: Reference, states: Sequence[JobState], now: datetime) -> str:
+        record = self.find(reference, now)
+        if obstacle := self._obstacle(record, states):
+            return obstacle
+        is_requeued_with_key = record.state == "dead" and reference.is_id
+        if is_requeued_with_key and self.find(Reference.of_key(reference.key), now).state in UNFINISHED:
+            return "taken"
+        self._remove(record)
+        number = next(self._numbers)
+        job = Job(queue, f"0-{number}", record.stored, lambda: 1, reference.prefix if reference.is_id else None)
+        self._insert(number, RecordedJob(queue, job, None, job.key, None), now)
+        return CHANGED
+
+    def _obstacle(self, record: JobRecord, states: Sequence[JobState]) -> str | None:
+        recorded = self.jobs.get(self._numbers_by_reference.get(record.reference, 0))
+        if recorded is not None and recorded.rule is not None:
+            return "recurring"
+        return None if record.state in states else record.state
+
+
+def _is_tracked(job: Job) -> bool:
+    return job._output is not None
+
+
+def _reference(job: Job) -> Reference:
+    return Reference.parse(job.id.encode()) if _is_tracked(job) else Reference("queue", job.id.encode())
+
+
+def _ready_record(number: int, job: Job) -> JobRecord:
+    reference = _reference(job)
+    stored = {**job.fields, TIME: job._time.encode()}
+    if job.key is not None:
+        stored[KEY] = job.key.encode()
+    submitted_at = utc(int(reference.prefix) // _SERIALS_PER_MS) if reference.is_id else None
+    return JobRecord(reference, "ready", (number,), submitted_at=submitted_at, stored=stored)
