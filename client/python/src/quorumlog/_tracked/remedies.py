@@ -37,7 +37,10 @@ def with_remedy(error: JobsError, queue: str, right: str) -> JobsError:
     if lacks_tracked_jobs(error):
         return JobsError(OLD_CLUSTER)
     if error.kind == "forbidden":
-        return JobsError(f"{error}; this call needs the right {right} on {queue!r}", kind="forbidden")
+        role = "read" if right == "read" else "append"
+        return JobsError(
+            f"{error}; this call needs the right {right} on {queue!r}, or the role {role}", kind="forbidden"
+        )
     return error
 
 

@@ -34,6 +34,8 @@ class TrackedRecording(Recording):
     # Adding.
 
     def check_key(self, new: NewJob, now: datetime) -> None:
+        if isinstance(new, NewTrackedJob) and not new.replace and self._holder(new, now):
+            return
         holder = None if new.key is None else self._scheduled(new.key, now)
         if holder is not None and _is_tracked(holder.job) != isinstance(new, NewTrackedJob):
             kind = "a tracked job" if _is_tracked(holder.job) else "a job of schedule or repeat"
@@ -42,14 +44,18 @@ class TrackedRecording(Recording):
     def add(self, new: NewJob, now: datetime, deduplication_id: str | None = None) -> str:
         if not isinstance(new, NewTrackedJob):
             return super().add(new, now, deduplication_id)
-        holder = self.find(Reference.of_key(new.key), now)
-        if holder.state not in _HOLDING[new.until]:
+        holder = self._holder(new, now)
+        if holder is None:
             self._last_serial = max(self._last_serial + 1, int(now.timestamp() * 1000 * _SERIALS_PER_MS))
             return self._submit(new, str(self._last_serial), now)
         if new.replace:
             self._remove(holder)
             self._submit(new, holder.reference.prefix, now)
         return HolderId(holder.reference)
+
+    def _holder(self, new: NewTrackedJob, now: datetime) -> JobRecord | None:
+        latest = self.find(Reference.of_key(new.key), now)
+        return latest if latest.state in _HOLDING[new.until] else None
 
     def _submit(self, new: NewTrackedJob, serial: str, now: datetime) -> str:
         number = next(self._numbers)
