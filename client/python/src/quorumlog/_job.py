@@ -67,6 +67,7 @@ class Job:
         self._handler_pid: int | None = None
         self._is_unhandled = False  # Whether its type has no handler, or its payload could not be decoded.
         self._json_error: Exception | None = None  # The handler may recover from it.
+        self._failure_details: str | None = None  # Django adds these to the reason.
         self._chain = _NO_MIDDLEWARE
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 

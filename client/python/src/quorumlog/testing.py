@@ -38,7 +38,7 @@ from ._tracked.remedies import not_tracked
 from ._tracked.submission import NewTrackedJob
 from ._tracked.tracked_recording import TrackedRecording
 from ._worker.event_loop import HandlerCaller
-from ._worker.reasons import describe
+from ._worker.reasons import describe, with_details
 from ._worker.worker import Worker
 
 __all__ = ["FakeJobs", "RecordedJob"]
@@ -203,8 +203,9 @@ class FakeJobs(Jobs):
 
     def _fail(self, job: Job, error: BaseException) -> None:
         with self._lock:
+            reason = with_details(describe(error), job._failure_details)
             is_kept = job.queue in self._tracked_queues
-            self._recording(job.queue).end_run(job, self._now(), "dead" if is_kept else "unknown", describe(error))
+            self._recording(job.queue).end_run(job, self._now(), "dead" if is_kept else "unknown", reason)
 
     def _finish(self, job: Job) -> None:
         with self._lock:

@@ -4,6 +4,7 @@ import tempfile
 import threading
 import unittest
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 from unittest.mock import patch
@@ -15,13 +16,13 @@ from django.core.cache import caches
 from django.core.management import CommandError, call_command
 from django.db import connections, transaction
 from django.tasks import TaskContext, TaskResult, default_task_backend, signals, task
-from django.tasks.exceptions import InvalidTask
+from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone, translation
 from scripted_link import ScriptedTest, until
 from test_outbox import Django
 
-from quorumlog import Job, Jobs
+from quorumlog import Canceled, Job, Jobs, JobsError, Reject
 from quorumlog.django import DatabaseConnections
 from quorumlog.django._tasks import imported_tasks, task_router
 from quorumlog.testing import FakeJobs
@@ -48,6 +49,19 @@ async def identify(context: TaskContext) -> list[int]:
     return [id(asyncio.get_running_loop()), context.attempt]
 
 
+def echo(text: str) -> object:
+    if text.startswith("fail"):
+        raise CommandError(text)
+    return object() if text == "object" else text
+
+
+def look_up(context: TaskContext) -> list[object]:
+    own = default_task_backend.get_result(context.task_result.id)
+    return [own.status, own.started_at == context.task_result.started_at]
+
+
+echoing = task(echo)
+lookup = task(look_up, takes_context=True)
 division = task(divide)
 identification = task(identify, takes_context=True)
 
@@ -126,6 +140,59 @@ class BackendTest(unittest.TestCase):
         self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", "typo")
         self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", backend="typo")
         self.assertRaisesRegex(CommandError, "concurrency", call_command, "quorumlog_worker", concurrency=0)
+
+
+class ResultsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.jobs = FakeJobs()
+        self.enterContext(override_settings(TASKS={"default": {**BACKEND, "OPTIONS": {"tracked": True}}}))
+        self.enterContext(patch.dict("quorumlog.django.backend._clients", default=self.jobs))
+
+    def finish(self, result: TaskResult) -> TaskResult:
+        with suppress(CommandError, Reject):
+            self.jobs.drain(result.task.queue_name, task_router("default", imported_tasks()), 60)
+        result.refresh()
+        return result
+
+    def test_deferred_result_is_found_in_its_queue(self) -> None:
+        later = timezone.now().replace(microsecond=0) + timedelta(seconds=60)
+        result = division.using(queue_name="urgent", run_after=later).enqueue(6, divisor=3)
+        self.assertTrue(default_task_backend.supports_get_result)
+        self.assertEqual(result, division.get_result(result.id))
+        self.assertEqual((2, 1), (self.finish(result).return_value, result.attempts))
+
+    def test_running_task_has_its_start_also_without_time_zones(self) -> None:
+        with override_settings(USE_TZ=False):
+            result = self.finish(lookup.enqueue())
+        self.assertEqual(["RUNNING", True], result.return_value)
+        self.assertLessEqual(result.started_at, result.finished_at)
+
+    def test_failure_has_its_class_and_the_end_of_its_traceback(self) -> None:
+        result = self.finish(echoing.enqueue("fail" + "ä" * 2000 + "!"))
+        self.assertEqual(("FAILED", CommandError), (result.status, result.errors[0].exception_class))
+        self.assertRegex(result.errors[0].traceback, "ä!$")
+        self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
+
+    def test_return_value_without_json_is_not_retried(self) -> None:
+        self.assertIs(Reject, self.finish(echoing.enqueue("object")).errors[0].exception_class)
+
+    def test_dropped_return_value_is_not_none(self) -> None:
+        result = self.finish(echoing.enqueue("x" * 70_000))
+        self.assertEqual("SUCCESSFUL", result.status)
+        self.assertRaisesRegex(JobsError, "dropped", lambda: result.return_value)
+
+    def test_canceled_task_has_failed(self) -> None:
+        result = echoing.enqueue("")
+        self.jobs.queue("default").cancel_all("ready")
+        self.assertEqual(("FAILED", Canceled), (self.finish(result).status, result.errors[0].exception_class))
+
+    def test_id_reaches_only_known_tasks_in_the_backends_queues(self) -> None:
+        key = "a" * 32
+        self.jobs.declare("other", tracked=True).submit({"job-type": echoing.module_path, "data": "{}"}, key=key)
+        default_task_backend.queue().submit({"job-type": "this.s", "data": "{}"}, key=key)
+        for result_id in ("123", "default:", "default:" + "b" * 32, f"urgent:{key}", f"other:{key}", f"default:{key}"):
+            self.assertRaises(TaskResultDoesNotExist, default_task_backend.get_result, result_id)
+        self.assertNotIn("this", sys.modules)
 
 
 class ConnectionsTest(unittest.TestCase):

@@ -6,6 +6,7 @@ from itertools import islice
 from .._errors import Reject, Retry
 
 MAX_BYTES = 1024  # The server keeps no more.
+MAX_DETAIL_BYTES = 800
 _WRAPPER_CHARS = 200
 _MAX_CAUSES = 20  # The causes can form a cycle.
 _CAUSED_BY = "; caused by "
@@ -19,6 +20,13 @@ def describe(error: BaseException) -> str:
     is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > MAX_BYTES
     wrapper = text[:_WRAPPER_CHARS] + "..." if is_too_long else text
     return text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause
+
+
+def with_details(reason: str, details: str | None) -> str:
+    if details is None:
+        return reason
+    shortened = reason.encode(errors="replace")[: MAX_BYTES - MAX_DETAIL_BYTES - 1].decode(errors="ignore")
+    return f"{shortened}\n{details}"
 
 
 def is_caused_by(error: BaseException, cause: BaseException | None) -> bool:

@@ -9,7 +9,7 @@ from .._errors import JobsError, Postpone, Reject, Retry, has_code, is_retriable
 from .._fields import millis
 from .._job import Job, JobResult, Outcome
 from .held_job import Cancellation, HeldJob
-from .reasons import describe
+from .reasons import describe, with_details
 from .receiver import Receiver
 from .report import COMPLETE, FAIL, RELEASE, Report
 
@@ -87,6 +87,8 @@ class JobRun:
     def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
         self._error = error
         self._outcome, self._report = _failure(error, cancellation)
+        if self._report and self._report.reason:
+            self._report = self._report._replace(reason=with_details(self._report.reason, self.job._failure_details))
         if self._outcome in ("failed", "rejected"):
             log.warning("%s has failed: %s", self.job, describe(error), exc_info=error)
 

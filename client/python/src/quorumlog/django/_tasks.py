@@ -9,19 +9,23 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
+from importlib import import_module
 from types import ModuleType
 from typing import Any
 
 from django.tasks import Task, TaskContext, TaskResult, TaskResultStatus, signals
 from django.tasks.base import DEFAULT_TASK_PRIORITY, TaskError
 from django.utils import timezone
+from django.utils.module_loading import autodiscover_modules
 
 from .._fields import TYPE, Fields, as_json
 from .._job import Job, check_handler
 from .._job_type import JobType
 from .._payloads import to_json
 from .._router import JobRouter
+from .._tracked.job_status import JobStatus
 from .._worker.event_loop import HandlerCaller
+from ._results import UNKNOWN_WORKER, TrackedResult, store_error, store_start, store_value, with_status
 
 
 @dataclass
@@ -34,8 +38,10 @@ class _Call:
     enqueued_at: datetime | None = None
 
 
-def new_result(task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
-    return TaskResult(
+def new_result(
+    task: Task, args: Sequence[object], kwargs: Mapping[str, object], kind: type[TaskResult] = TaskResult
+) -> TaskResult:
+    return kind(
         task=task,
         id=uuid.uuid4().hex,
         status=TaskResultStatus.READY,
@@ -54,6 +60,23 @@ def new_result(task: Task, args: Sequence[object], kwargs: Mapping[str, object])
 def job_fields(result: TaskResult) -> Fields:
     call = _Call(result.args, result.kwargs, result.id, result.enqueued_at)
     return {TYPE: result.task.module_path, **as_json(to_json(call))}
+
+
+def stored_result(result_id: str, task: Task, status: JobStatus) -> TaskResult:
+    """Arguments that were too large to keep after the task's end are None."""
+    result = replace(new_result(task, [], {}, TrackedResult), id=result_id, args=None, kwargs=None, enqueued_at=None)
+    if not status._record.has_dropped_fields:
+        call = JobType(task.module_path, _Call).payload(status.job)
+        task = task.using(run_after=status.job.due_at)
+        result = replace(result, task=task, args=call.args, kwargs=call.kwargs, enqueued_at=call.enqueued_at)
+    return with_status(result, status)
+
+
+def discover_tasks(modules: Sequence[str]) -> dict[str, Task]:
+    autodiscover_modules("tasks")
+    for module in modules:
+        import_module(module)
+    return imported_tasks()
 
 
 def imported_tasks() -> dict[str, Task]:
@@ -85,7 +108,7 @@ def _run(alias: str, defined: Task, call: _Call, job: Job) -> None:
     caller = HandlerCaller(lambda job: task.func(*context, *call.args, **call.kwargs), None)
     signals.task_started.send(sender, task_result=result)
     try:
-        value = caller.call(job)
+        value = caller.call(job) if job._output is None else _call_tracked(caller, job, result)
     except BaseException as error:
         failed = replace(result, status=TaskResultStatus.FAILED, finished_at=timezone.now(), errors=[_describe(error)])
         signals.task_finished.send_robust(sender, task_result=failed)
@@ -94,6 +117,17 @@ def _run(alias: str, defined: Task, call: _Call, job: Job) -> None:
     object.__setattr__(successful, "_return_value", value)
     # A receiver's error must not make a finished task run again.
     signals.task_finished.send_robust(sender, task_result=successful)
+
+
+def _call_tracked(caller: HandlerCaller, job: Job, running: TaskResult) -> object:
+    store_start(job, running)
+    try:
+        value = caller.call(job)
+        store_value(job, running, value)
+    except BaseException as error:
+        store_error(job, running, _describe(error))
+        raise
+    return value
 
 
 def _running_result(task: Task, call: _Call, job: Job) -> TaskResult:
@@ -107,7 +141,7 @@ def _running_result(task: Task, call: _Call, job: Job) -> TaskResult:
         enqueued_at=call.enqueued_at,
         started_at=now,
         last_attempted_at=now,
-        worker_ids=["unknown"] * earlier_attempts + [f"{socket.gethostname()}:{os.getpid()}"],
+        worker_ids=[UNKNOWN_WORKER] * earlier_attempts + [f"{socket.gethostname()}:{os.getpid()}"],
     )
 
 

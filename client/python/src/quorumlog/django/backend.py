@@ -4,31 +4,40 @@
     TASKS = {"default": {"BACKEND": "quorumlog.django.backend.Backend"}}
 
 Its OPTIONS are the arguments of `Jobs`, with "middleware" as dotted paths. "queues" maps a queue's name to the
-arguments of `Jobs.declare`, and "imports" lists further modules with tasks.
+arguments of `Jobs.declare`, and "imports" lists further modules with tasks. With "tracked", tasks are tracked jobs,
+whose results `get_result` and `refresh` can read.
 """
 
 import inspect
+import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from django.core import checks
 from django.core.signals import setting_changed
 from django.tasks import DEFAULT_TASK_QUEUE_NAME, Task, TaskResult, signals
 from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.base import DEFAULT_TASK_PRIORITY
+from django.tasks.exceptions import TaskResultDoesNotExist
 from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from .._errors import JobsError
 from .._jobs import Jobs
 from .._queues.queue import Queue
+from .._queues.setup import unless
+from .._tracked.job_status import JobStatus
 from ._connections import DatabaseConnections
-from ._tasks import job_fields, new_result
+from ._results import TrackedResult
+from ._tasks import discover_tasks, job_fields, new_result, stored_result
 
-_OWN_OPTIONS = ("imports", "middleware", "queues")
+_OWN_OPTIONS = ("imports", "middleware", "queues", "tracked")
 
 # Django makes a backend for each thread and async request. Those of one alias share their client and queues.
 _clients: dict[str, Jobs] = {}
 _queues: dict[tuple[str, str], Queue] = {}
+_tasks_by_path: dict[str, Task] = {}
 
 
 def _forget_clients(setting: str, **details: object) -> None:
@@ -41,14 +50,17 @@ setting_changed.connect(_forget_clients)
 
 
 class Backend(BaseTaskBackend):  # type: ignore[misc]
-    """It has no priorities, and stores no results."""
+    """It has no priorities, and stores results only with the option "tracked"."""
 
     supports_defer = True
     supports_async_task = True
 
     def __init__(self, alias: str, params: Mapping[str, Any]) -> None:
         super().__init__(alias, params)
+        self._is_tracked = bool(self.options.get("tracked"))
         self.queue_names: list[str] = list(params.get("QUEUES") or [DEFAULT_TASK_QUEUE_NAME])
+        if self._is_tracked:
+            self.supports_get_result = True
 
     @property
     def jobs(self) -> Jobs:
@@ -63,11 +75,18 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
         """Returns a queue, which is declared at its first use."""
         if (self.alias, name) not in _queues:
             options = self.options.get("queues", {}).get(name, {})
+            if self._is_tracked:
+                options = {**options, "tracked": True}
             _queues[self.alias, name] = self.jobs.declare(name, **options, lazy=True)
         return _queues[self.alias, name]
 
     def enqueue(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
         self.validate_task(task)
+        result = self._submit(task, args, kwargs) if self._is_tracked else self._send(task, args, kwargs)
+        signals.task_enqueued.send(type(self), task_result=result)
+        return result
+
+    def _send(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
         result = new_result(task, args, kwargs)
         queue = self.queue(task.queue_name)
         if task.run_after is None:
@@ -76,8 +95,42 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
             queue.send_at(task.run_after, job_fields(result))
         else:
             queue.send_at(task.run_after.astimezone(), job_fields(result))
-        signals.task_enqueued.send(type(self), task_result=result)
         return result
+
+    def _submit(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
+        result = new_result(task, args, kwargs, TrackedResult)
+        key = result.id
+        result = replace(result, id=f"{task.queue_name}:{key}")
+        at = None if task.run_after is None else task.run_after.astimezone()
+        self.queue(task.queue_name).submit(job_fields(result), key=key, at=at)
+        return result
+
+    def get_result(self, result_id: str) -> TaskResult:
+        if not self._is_tracked:
+            raise NotImplementedError(
+                f"results are not stored; add 'tracked': True to TASKS[{self.alias!r}]['OPTIONS']"
+            )
+        queue, _, key = str(result_id).rpartition(":")
+        status = self._find(queue, key)
+        if status is None or status.state == "unknown":
+            raise TaskResultDoesNotExist(result_id)
+        task = self._task(status.type or "").using(backend=self.alias, queue_name=queue, priority=DEFAULT_TASK_PRIORITY)
+        return stored_result(result_id, task, status)
+
+    def _find(self, queue: str, key: str) -> JobStatus | None:
+        """An ID may come from a URL, so it must neither create a queue nor reach one outside QUEUES."""
+        is_own_queue = queue in self.queues if self.queues else bool(queue)
+        if not is_own_queue or not re.fullmatch("[0-9a-f]{32}", key):
+            return None
+        return unless("missing", self.jobs.queue(queue).job(key).status)
+
+    def _task(self, path: str) -> Task:
+        """Like the worker, it never imports what a job names."""
+        if path not in _tasks_by_path:
+            _tasks_by_path.update(discover_tasks(self.options.get("imports", ())))
+        if path not in _tasks_by_path:
+            raise TaskResultDoesNotExist(f"the task {path!r} is unknown; add its module to the option 'imports'")
+        return _tasks_by_path[path]
 
     def check(self, **kwargs: object) -> list[checks.Error]:
         """Finds wrong options without asking the cluster."""
@@ -94,6 +147,8 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
         for option in self.options:
             if option not in known:
                 raise ValueError(f"{option!r} is unknown; use one of {known}")
+        if not isinstance(self.options.get("tracked", False), bool):
+            raise ValueError(f"'tracked' must be True or False, not {self.options['tracked']!r}")
         for name in [*self.queue_names, *self.options.get("queues", ())]:
             if self.queues and name not in self.queues:
                 raise ValueError(f"the queue {name!r} has options, but is unknown; add it to QUEUES")

@@ -3,17 +3,15 @@
 import os
 import threading
 from argparse import ArgumentParser
-from importlib import import_module
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 from django.db import connections
 from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
-from django.utils.module_loading import autodiscover_modules
 
 from quorumlog import JobsError, Worker
 from quorumlog._worker.worker import DEFAULT_GRACE_PERIOD
-from quorumlog.django._tasks import imported_tasks, task_router
+from quorumlog.django._tasks import discover_tasks, task_router
 from quorumlog.django.backend import Backend
 
 _EXIT_TIME = 5
@@ -54,10 +52,7 @@ class Command(BaseCommand):  # type: ignore[misc]
         backend = _backend(options["backend"])
         names = options["queues"] or backend.queue_names
         worker = _worker(backend, names, options)
-        autodiscover_modules("tasks")
-        for module in backend.options.get("imports", ()):
-            import_module(module)
-        tasks = imported_tasks()
+        tasks = discover_tasks(backend.options.get("imports", ()))
         if not tasks:
             raise CommandError("there are no tasks; define them in an app's tasks.py, or set the option 'imports'")
         connections.close_all()  # This thread runs no task.
