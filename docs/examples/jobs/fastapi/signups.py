@@ -1,4 +1,4 @@
-"""A web application with three types of job, whose worker shares its event loop and its HTTP client.
+"""A web application with mail jobs and a tracked export, whose worker shares its event loop and its HTTP client.
 
 Start it with: MAIL_API=https://mail.example.com uvicorn --factory signups:from_environment
 """
@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 import httpx
+from exports import EXPORT, export_routes, run_export
 from fastapi import FastAPI, HTTPException
 from opentelemetry import trace
 from opentelemetry.sdk.trace import TracerProvider
@@ -36,7 +37,7 @@ MAIL = JobType("mail", Mail)
 
 
 def handlers(mail_api: httpx.AsyncClient) -> JobRouter:
-    router = JobRouter()
+    router = JobRouter().on(EXPORT, run_export)
 
     @router.on(WELCOME)
     def welcome(user: User, job: Job) -> None:
@@ -56,14 +57,16 @@ def handlers(mail_api: httpx.AsyncClient) -> JobRouter:
 
 def create_app(jobs: Jobs, mail_api: httpx.AsyncClient) -> FastAPI:
     signups = jobs.declare("signups", lazy=True)
+    exports = jobs.declare("exports", tracked=True, lazy=True)
 
     @asynccontextmanager
     async def lifespan(app: FastAPI) -> AsyncIterator[None]:
         async with mail_api, jobs:  # The jobs close first, because their handlers need the HTTP client.
-            await jobs.worker(signups, concurrency=8).astart(handlers(mail_api))
+            await jobs.worker(signups, exports, concurrency=8).astart(handlers(mail_api))
             yield
 
     app = FastAPI(lifespan=lifespan)
+    app.include_router(export_routes(exports))
 
     @app.post("/users", status_code=202)
     async def sign_up(user: User) -> None:

@@ -1,8 +1,10 @@
 """These tests need no cluster. Run them with: pytest"""
 
+import asyncio
 import json
 from collections.abc import Iterator
 from datetime import timedelta
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -14,6 +16,7 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from signups import create_app, handlers
 from tracing import Tracing
 
+from quorumlog import Canceled
 from quorumlog.testing import FakeJobs
 
 ADA = {"email": "ada@example.com"}
@@ -57,6 +60,33 @@ def test_confirmation_cancels_the_reminder(web: TestClient, jobs: FakeJobs) -> N
 def test_outage_is_reported(web: TestClient, jobs: FakeJobs) -> None:
     jobs.fail_next_send()
     assert web.post("/users", json=ADA).status_code == 503
+
+
+def test_double_click_starts_one_export_with_progress(web: TestClient, jobs: FakeJobs) -> None:
+    percents = []
+
+    async def poll(user: int, page: int) -> None:
+        percents.append(web.get("/exports/17").json()["percent"])
+
+    assert web.get("/exports/17").status_code == 404
+    first = web.post("/exports/17").json()
+    assert web.post("/exports/17").json() == {"id": first["id"], "added": False}
+    with patch("exports.write_page", poll):
+        jobs.drain("exports", handlers(httpx.AsyncClient()))
+    assert percents == list(range(0, 100, 10))
+    assert web.get("/exports/17").json() == {"state": "done", "percent": None, "file": "export-17.csv"}
+
+
+def test_running_export_can_be_canceled(web: TestClient, jobs: FakeJobs) -> None:
+    async def cancel(user: int, page: int) -> None:
+        assert web.delete("/exports/17").json() == {"canceled": True}
+        await asyncio.Event().wait()
+
+    web.post("/exports/17")
+    with patch("exports.write_page", cancel), pytest.raises(Canceled):
+        jobs.drain("exports", handlers(httpx.AsyncClient()))
+    assert web.get("/exports/17").json()["state"] == "canceled"
+    assert web.post("/exports/17").json()["added"]
 
 
 def test_one_trace_leads_to_the_mail(web: TestClient, jobs: FakeJobs) -> None:
