@@ -64,7 +64,8 @@ class SubmissionTest(TrackedTest):
     def test_awaited_submission_takes_no_thread(self) -> None:
         self.link.once("XJOBADD", [2, "7"])
         with patch.object(self.jobs._producer.calls, "submit", side_effect=AssertionError):
-            handle = asyncio.run(self.mail.asubmit(FIELDS, key="k", replace=True))
+            handle = asyncio.run(self.mail.asubmit(FIELDS, key="k", replace=True, delay=0))
+        self.assertRegex(self.link.wait_for("XJOBADD"), "mail k REPLACE IDMP")
         self.assertEqual(("7:k", False), (handle.id, handle.added))
 
     def test_middleware_applies(self) -> None:

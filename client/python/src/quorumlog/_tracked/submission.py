@@ -5,7 +5,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
 
-from .._fields import Command, Duration, Fields, NewJob, Word, seconds, time_text
+from .._fields import Command, Duration, Fields, NewJob, Word, millis, time_text
 from .job_record import DEAD_REASON
 from .reference import Reference
 
@@ -43,7 +43,7 @@ class Submission:
     def _new_job(self, queue: str, encoded: dict[str, bytes]) -> "NewTrackedJob":
         if DEAD_REASON in encoded:
             raise ValueError(f"the field name {DEAD_REASON!r} is reserved in a tracked job; rename it")
-        when = self.at if self.delay is None else seconds(self.delay)
+        when = self.delay if millis(self.delay or 0) > 0 else self.at
         time = None if when is None else time_text(when)
         until = self.until or ("started" if self.replace else "ended")
         return NewTrackedJob(queue, encoded, time, self.key or uuid.uuid4().hex, until, self.replace)
