@@ -52,7 +52,9 @@ async def identify(context: TaskContext) -> list[int]:
 def echo(text: str) -> object:
     if text.startswith("fail"):
         raise CommandError(text)
-    return object() if text == "object" else text
+    cycle: list[object] = []
+    cycle.append(cycle)
+    return {"object": object(), "cycle": cycle}.get(text, text)
 
 
 def look_up(context: TaskContext) -> list[object]:
@@ -174,7 +176,11 @@ class ResultsTest(unittest.TestCase):
         self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
 
     def test_return_value_without_json_is_not_retried(self) -> None:
-        self.assertIs(Reject, self.finish(echoing.enqueue("object")).errors[0].exception_class)
+        for text, cause in (("object", TypeError), ("cycle", RecursionError)):
+            with self.subTest(text):
+                result = echoing.enqueue(text)
+                self.assertRaises(Reject, self.jobs.drain, "default", task_router("default", imported_tasks()))
+                self.assertIs(cause, self.finish(result).errors[0].exception_class)
 
     def test_dropped_return_value_is_not_none(self) -> None:
         result = self.finish(echoing.enqueue("x" * 70_000))

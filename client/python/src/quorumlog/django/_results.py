@@ -30,6 +30,10 @@ _STATUSES = {
 }
 
 
+class UnusableValue(Reject):
+    """A return value can't be stored. Another attempt would only repeat finished work."""
+
+
 class TrackedResult(TaskResult):  # type: ignore[misc]
     __slots__ = ()
 
@@ -49,8 +53,8 @@ def store_start(job: Job, running: TaskResult) -> None:
 def store_value(job: Job, running: TaskResult, value: object) -> None:
     try:
         job.set_result({**_run_of(running), "return_value": normalize_json(value)})
-    except (TypeError, ValueError) as error:  # Another attempt would only repeat finished work.
-        raise Reject(f"the task has run, but its return value has no form in JSON: {error}") from error
+    except Exception as error:
+        raise UnusableValue(f"the task has run, but its return value has no form in JSON: {error}") from error
 
 
 def store_error(job: Job, running: TaskResult, error: TaskError) -> None:

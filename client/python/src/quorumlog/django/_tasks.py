@@ -25,7 +25,7 @@ from .._payloads import to_json
 from .._router import JobRouter
 from .._tracked.job_status import JobStatus
 from .._worker.event_loop import HandlerCaller
-from ._results import UNKNOWN_WORKER, TrackedResult, store_error, store_start, store_value, with_status
+from ._results import UNKNOWN_WORKER, TrackedResult, UnusableValue, store_error, store_start, store_value, with_status
 
 
 @dataclass
@@ -146,5 +146,7 @@ def _running_result(task: Task, call: _Call, job: Job) -> TaskResult:
 
 
 def _describe(error: BaseException) -> TaskError:
+    if isinstance(error, UnusableValue) and error.__cause__:  # Django's own backends report the cause.
+        error = error.__cause__
     path = f"{type(error).__module__}.{type(error).__qualname__}"
     return TaskError(exception_class_path=path, traceback="".join(traceback.format_exception(error)))
