@@ -1,21 +1,37 @@
 import asyncio
+import itertools
+import math
 import multiprocessing
 import pickle
+import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager, suppress
+from typing import Any
 from unittest.mock import patch
 
 from scripted_link import LOST_REPLY, until
 from scripted_tracking import UNKNOWN, TrackedTest, brief, done, full
 
-from quorumlog import JobNotDone, JobsError, JobStatus, WaitTimeout
+from quorumlog import JobHandle, JobNotDone, JobsError, JobStatus, WaitTimeout
 from quorumlog._tracked.job_record import JobRecord
 from quorumlog._tracked.reference import Reference
 from quorumlog._tracked.wait import Wait
 
 DONE = [done("job-result", "1")]
+
+
+def interrupt_call(number: int) -> None:
+    """Raises as a signal handler would, once this thread has called that number of functions."""
+    calls = itertools.count()
+
+    def trace(*event: Any) -> None:
+        if next(calls) == number:
+            raise KeyboardInterrupt
+
+    sys.settrace(trace)
 
 
 class WaitingTest(TrackedTest):
@@ -28,6 +44,21 @@ class WaitingTest(TrackedTest):
         future = ThreadPoolExecutor(1).submit(self.handle.wait, 20)
         self.link.wait_for("XJOBGET")
         return future
+
+    def add_wait(self, handle: JobHandle, timeout: float = math.inf) -> Wait:
+        wait = Wait(handle._queue._job_store, handle._reference, timeout)
+        self.jobs._poller.add(wait)
+        return wait
+
+    @contextmanager
+    def busy_poller(self) -> Iterator[None]:
+        """The waits that are added meanwhile become due together."""
+        answered = threading.Event()
+        self.link.always("XJOBGET busy", lambda: answered.wait(20) and [UNKNOWN])
+        self.add_wait(self.jobs.queue("busy").job("k"))
+        self.link.wait_for("XJOBGET busy")
+        yield
+        answered.set()
 
     def silence_leader(self) -> None:
         answered = threading.Event()
@@ -71,7 +102,7 @@ class WaitingTest(TrackedTest):
         self.silence_leader()
         in_flight = self.start_waiting()
         with patch("quorumlog._tracked.wait._LAST_ANSWER", 0.01):
-            self.assertRaises(WaitTimeout, self.handle.wait, 0)
+            self.assertRaisesRegex(WaitTimeout, "silent", self.handle.wait, 0)
             self.assertRaises(WaitTimeout, asyncio.run, self.handle.wait_async(0))
         self.jobs.close()
         self.assertRaisesRegex(JobsError, "closed", in_flight.result)
@@ -81,9 +112,9 @@ class WaitingTest(TrackedTest):
     def test_permanent_error_ends_only_the_waits_of_its_queue(self) -> None:
         self.link.always("XJOBGET other", JobsError("NOPERM"))
         self.link.always("XJOBGET mail 7:k$", [brief("done")])
-        with self.jobs._poller._own_loop()._changed:  # Both become due together.
-            refused = self.jobs.queue("other").job("k")._start_wait(20)
-            served = self.handle._start_wait(20)
+        with self.busy_poller():
+            refused = self.add_wait(self.jobs.queue("other").job("k"))
+            served = self.add_wait(self.handle)
         until(lambda: refused.has_ended() and served.has_ended())
         self.assertRaisesRegex(JobsError, "right read", refused.final_record)
         self.assertEqual(1, self.handle._end_wait(served).result())
@@ -95,7 +126,29 @@ class WaitingTest(TrackedTest):
             task.cancel()
 
         asyncio.run(cancel())
-        until(lambda: not self.jobs._poller._own_loop()._is_running)
+        until(lambda: not self.jobs._poller._own_loop()._running.locked())
+        self.assertEqual(set(), self.jobs._poller._own_loop()._waits)
+
+    def test_wait_that_is_interrupted_anywhere_leaves_nothing_behind(self) -> None:
+        self.link.always("XJOBGET", JobsError("NOLEADER"))
+        self.add_wait(self.mail.job("other"))
+        self.link.wait_for("XJOBGET")
+        for number in range(50):
+            with suppress(KeyboardInterrupt, WaitTimeout), patch("quorumlog._tracked.wait._LAST_ANSWER", 0.001):
+                try:
+                    interrupt_call(number)
+                    self.handle.wait(0)
+                finally:
+                    sys.settrace(None)
+        self.link.wait_for_more("XJOBGET mail [^ ]*other$", 1)
+
+    def test_last_poll_overtakes_a_backlog(self) -> None:
+        self.link.always("XJOBGET", JobsError("NOLEADER"))
+        with self.busy_poller():
+            for _ in range(200):
+                self.add_wait(self.handle)
+            self.add_wait(self.mail.job("last"), 0)
+        self.assertIn("key:last", self.link.wait_for("XJOBGET mail"))
 
     def test_forked_child_polls_for_itself(self) -> None:
         def wait() -> None:
@@ -118,6 +171,14 @@ class WaitingTest(TrackedTest):
         self.assertEqual([0.01, 5.5, 31, 60], [wait.next_poll(now) for now in (0, 5, 30, 59.5)])
         self.assertFalse(wait.has_ended())
 
+    def test_new_wait_overtakes_an_old_one_but_not_for_ever(self) -> None:
+        with patch("quorumlog._tracked.wait.time") as clock:
+            clock.monotonic.side_effect = [0, 65, 80]
+            old, new, later = (self.handle._new_wait(None) for _ in range(3))
+        old.next_poll(60)
+        self.assertGreater(new.urgency(65.1), old.urgency(65.1))
+        self.assertLess(later.urgency(80.1), old.urgency(80.1))
+
     def test_many_waits_share_bounded_requests_at_a_bounded_rate(self) -> None:
         sizes: dict[bool, list[int]] = {False: [], True: []}
 
@@ -127,8 +188,13 @@ class WaitingTest(TrackedTest):
 
         started = time.monotonic()
         with patch.object(self.mail._job_store, "get", get):
-            with self.jobs._poller._own_loop()._changed:
-                waits = [self.handle._start_wait(None) for _ in range(250)]
+            with self.busy_poller():
+                waits = [self.add_wait(self.handle) for _ in range(250)]
             until(lambda: all(wait.has_ended() for wait in waits))
         self.assertEqual(([100, 100, 50], 8, 250), (sizes[False], max(sizes[True]), sum(sizes[True])))
-        self.assertGreaterEqual(time.monotonic() - started, 400 / 2000)
+        self.assertGreaterEqual(time.monotonic() - started, 200 / 2000)
+
+    def test_results_do_not_count_toward_the_rate(self) -> None:
+        loop = self.jobs._poller._own_loop()
+        loop._look_up([self.handle._new_wait(None)], is_full=True)
+        self.assertEqual(0, loop._rests_until)

@@ -56,6 +56,11 @@ class Warnings:
             self._has_warned_of_own_key = True
             log.warning("the handler of %s has submitted its own key, which adds nothing; use until='started'", job)
 
+    def on_unknown_key(self, queue: str, key: str) -> None:
+        if re.match(r"\d{16}:", key) and not self._has_warned_of_id:
+            self._has_warned_of_id = True
+            log.warning("no job of %r has the key %r, which looks like a job's ID; use job_by_id", queue, key)
+
     def on_nothing_canceled(self, queue: str, key: str) -> None:
         if re.fullmatch(r"\d{13}-\d+|\d{16}:.+", str(key)) and not self._has_warned_of_id:
             self._has_warned_of_id = True

@@ -58,14 +58,14 @@ class JobHandle:
         It raises JobNotDone if the job is dead, canceled or unknown, and WaitTimeout after the timeout. In a handler,
         it raises Canceled as `Job.sleep` does.
         """
-        wait = self._start_wait(timeout)
-        wait.block()
+        wait = self._new_wait(timeout)
+        wait.block(self._queue._poller.add)
         return self._end_wait(wait)
 
     async def wait_async(self, timeout: Duration | None = None) -> JobStatus:
         """Like `wait`, but it takes no thread. Canceling its task ends the wait, and leaves the job."""
-        wait = self._start_wait(timeout)
-        await wait.suspend()
+        wait = self._new_wait(timeout)
+        await wait.suspend(self._queue._poller.add)
         return self._end_wait(wait)
 
     def cancel(self, *states: JobState) -> bool | None:
@@ -86,12 +86,10 @@ class JobHandle:
     acancel = awaitable(cancel)
     aretry = awaitable(retry)
 
-    def _start_wait(self, timeout: Duration | None) -> Wait:
+    def _new_wait(self, timeout: Duration | None) -> Wait:
         if self._reference.key is None:
             raise JobsError(f"{self} is a plain job, which can't be awaited; add it with submit")
-        wait = Wait(self._queue._job_store, self._reference, math.inf if timeout is None else seconds(timeout))
-        self._queue._poller.add(wait)
-        return wait
+        return Wait(self._queue._job_store, self._reference, math.inf if timeout is None else seconds(timeout))
 
     def _end_wait(self, wait: Wait) -> JobStatus:
         final = wait.final_record()
@@ -105,6 +103,8 @@ class JobHandle:
         status = None if wait.record is None else status_of(self._queue, wait.record)
         state = "no poll was answered" if status is None else f"the job was {status.state}"
         outage = "" if wait.outage is None else f"; the last error was: {wait.outage}"
+        if status is None and wait.outage is None:
+            outage = "; the leader is silent, or this client has too many waits"
         return WaitTimeout(f"the wait for {self} has timed out, and {state}{outage}{wait.store.timeout_advice}", status)
 
     def _change(self, participle: str, action: _Action, states: Sequence[JobState]) -> bool | None:
@@ -118,6 +118,7 @@ class JobHandle:
         if not self._reference.is_key:
             return action([self._reference], states)[0]
         [record] = self._queue._job_store.get([self._reference], is_full=False)
+        _warn_of_id_as_key(self._queue, record)
         return action([record.reference], states)[0] if record.reference.is_id else record.state
 
     def __repr__(self) -> str:
@@ -125,4 +126,10 @@ class JobHandle:
 
 
 def status_of(queue: "Queue", record: JobRecord) -> JobStatus:
+    _warn_of_id_as_key(queue, record)
     return JobStatus(record, JobHandle(queue, record.reference))
+
+
+def _warn_of_id_as_key(queue: "Queue", record: JobRecord) -> None:
+    if record.state == "unknown" and record.reference.is_key:
+        queue._producer.warnings.on_unknown_key(queue.name, str(record.reference.key))

@@ -6,13 +6,15 @@ import os
 import threading
 import time
 from collections import defaultdict
+from contextlib import suppress
+from queue import Empty, SimpleQueue
 
 from .._errors import JobsError
 from .._producer.daemon_threads import DaemonThreads
 from .job_store import MAX_RECORDS
 from .wait import Wait
 
-_LOOKUPS_PER_SECOND = 2000
+_POLLS_PER_SECOND = 2000
 _MAX_FULL_RECORDS = 8  # That of a dead job can have 1 MiB.
 _PAUSE_AFTER_ERROR = 0.05
 
@@ -39,77 +41,75 @@ class JobPoller:
 
 
 class _Loop:
-    """It runs only while there are waits."""
+    """It runs only while there are waits. Callers take no lock, because a signal handler may raise or close."""
 
     def __init__(self) -> None:
-        self._changed = threading.Condition()
         self._threads = DaemonThreads("quorumlog-poller", self._run)
-        self._is_running = False
+        self._waits: set[Wait] = set()
+        self._arrivals: SimpleQueue[Wait] = SimpleQueue()
+        self._running = threading.Lock()  # The polling thread holds it, and owns the following fields.
         self._timeline: list[tuple[float, int, Wait]] = []  # In this heap, a canceled wait stays until it is due.
         self._numbers = itertools.count()
-        self._in_flight: list[Wait] = []
+        self._due: list[Wait] = []
         self._rests_until = 0.0
 
     def add(self, wait: Wait) -> None:
-        with self._changed:
-            if not self._is_running:
-                self._threads.start_task()
-                self._is_running = True
-            self._schedule(wait, time.monotonic())
-            self._changed.notify()
+        self._waits.add(wait)
+        self._arrivals.put(wait)
+        if not self._running.locked():
+            self._threads.start_task()
 
     def end_all(self, error: JobsError) -> None:
-        with self._changed:
-            for wait in self._in_flight + [wait for _, _, wait in self._timeline]:
-                wait.end(error)
-            self._timeline.clear()
-            self._changed.notify()
-
-    def _schedule(self, wait: Wait, due_at: float) -> None:
-        with self._changed:
-            if not wait.has_ended():
-                heapq.heappush(self._timeline, (due_at, next(self._numbers), wait))
+        for wait in self._waits.copy():
+            wait.end(error)
 
     def _run(self) -> None:
-        while waits := self._await_due():
-            self._rests_until = time.monotonic()
-            waits_by_queue = defaultdict(list)
-            for wait in waits:
-                waits_by_queue[wait.store.queue].append(wait)
-            for of_queue in waits_by_queue.values():
-                self._poll(of_queue)
+        # A wait that arrives just before the release starts no thread, so this checks again.
+        while not self._arrivals.empty() and self._running.acquire(blocking=False):
+            try:
+                while self._timeline or self._due or not self._arrivals.empty():
+                    self._await_due()
+                    self._poll_most_urgent()
+            finally:
+                self._running.release()
 
-    def _await_due(self) -> list[Wait]:
-        """Returns no wait only if none is left."""
-        with self._changed:
-            self._in_flight = []
-            while self._timeline and not self._in_flight:
-                now = time.monotonic()
-                pause = max(self._timeline[0][0], self._rests_until) - now
-                if pause > 0:
-                    self._changed.wait(pause)
-                else:
-                    self._take_due(now)
-            self._is_running = bool(self._in_flight)
-            return self._in_flight
-
-    def _take_due(self, now: float) -> None:
-        while self._timeline and self._timeline[0][0] <= now and len(self._in_flight) < MAX_RECORDS:
+    def _await_due(self) -> None:
+        time.sleep(max(0, self._rests_until - time.monotonic()))
+        if self._timeline and not self._due:
+            with suppress(Empty):
+                self._due.append(self._arrivals.get(timeout=max(0, self._timeline[0][0] - time.monotonic())))
+        while not self._arrivals.empty():
+            self._due.append(self._arrivals.get())
+        while self._timeline and self._timeline[0][0] <= time.monotonic():
             _, _, wait = heapq.heappop(self._timeline)
-            if not wait.has_ended():
-                self._in_flight.append(wait)
+            self._due.append(wait)
+
+    def _poll_most_urgent(self) -> None:
+        now = self._rests_until = time.monotonic()
+        due = sorted(self._drop_ended(self._due), key=lambda wait: wait.urgency(now), reverse=True)
+        self._due = due[MAX_RECORDS:]
+        waits_by_queue = defaultdict(list)
+        for wait in due[:MAX_RECORDS]:
+            waits_by_queue[wait.store.queue].append(wait)
+        for of_queue in waits_by_queue.values():
+            self._poll(of_queue)
+
+    def _drop_ended(self, waits: list[Wait]) -> list[Wait]:
+        ended = {wait for wait in waits if wait.has_ended()}
+        self._waits -= ended
+        return [wait for wait in waits if wait not in ended]
 
     def _poll(self, waits: list[Wait]) -> None:
         polled_at = time.monotonic()
+        self._rests_until += len(waits) / _POLLS_PER_SECOND
         self._look_up(waits, is_full=False)
         ended = [wait for wait in waits if wait.needs_full_record()]
         for start in range(0, len(ended), _MAX_FULL_RECORDS):
             self._look_up(ended[start : start + _MAX_FULL_RECORDS], is_full=True)
-        for wait in waits:
-            self._schedule(wait, wait.next_poll(polled_at))
+        for wait in self._drop_ended(waits):
+            heapq.heappush(self._timeline, (wait.next_poll(polled_at), next(self._numbers), wait))
 
     def _look_up(self, waits: list[Wait], is_full: bool) -> None:
-        self._rests_until += len(waits) / _LOOKUPS_PER_SECOND
         try:
             records = waits[0].store.get([wait.reference for wait in waits], is_full=is_full, retries=False)
         except Exception as error:

@@ -1,10 +1,11 @@
 """One call's wait for the end of a job."""
 
 import asyncio
-import concurrent.futures
 import copy
 import math
+import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
 
 from .._errors import is_retriable
@@ -21,7 +22,10 @@ _CANCELLATION_CHECK = 0.1
 
 
 class Wait:
-    """The caller watches its own timeout, because a silent leader can block the poller."""
+    """The caller watches its own timeout, because a silent leader can block the poller.
+
+    It uses no Future or Event, because an exception from a signal handler can leave their locks held.
+    """
 
     def __init__(self, store: JobStore, reference: Reference, timeout: float) -> None:
         self.store = store
@@ -30,34 +34,44 @@ class Wait:
         self.outage: Exception | None = None
         self._started = time.monotonic()
         self._deadline = self._started + min(max(0, timeout), store.longest_wait)
-        self._end: concurrent.futures.Future[JobRecord | Exception | None] = concurrent.futures.Future()
+        self._polled_at = self._started
+        self._pause = _SHORTEST_PAUSE
+        self._ends: list[JobRecord | Exception | None] = []  # Only the first counts.
+        self._wake: Callable[[], object] = lambda: None
 
     # The caller's side.
 
-    def block(self) -> None:
+    def block(self, start: Callable[["Wait"], None]) -> None:
         job = running_job.get()
         step = _LONGEST_PAUSE if job is None else _CANCELLATION_CHECK
+        asleep = threading.Lock()
+        asleep.acquire()
+        self._wake = asleep.release
         try:
-            while not self.has_ended() and self._time_left() > 0:
+            start(self)
+            while not self.has_ended() and (time_left := self._time_left()) > 0:
                 if job is not None and not job._has_ended:
                     job.sleep()
-                concurrent.futures.wait([self._end], min(step, self._time_left()))
+                asleep.acquire(timeout=min(step, time_left))
         finally:
-            self.end(None)
+            self._ends.append(None)
 
-    async def suspend(self) -> None:
-        timeout = None if self._deadline == math.inf else self._time_left()
+    async def suspend(self, start: Callable[["Wait"], None]) -> None:
+        loop = asyncio.get_running_loop()
+        asleep = loop.create_future()
+        self._wake = lambda: loop.call_soon_threadsafe(asleep.cancel)
         try:
-            await asyncio.wait([asyncio.wrap_future(self._end)], timeout=timeout)
+            start(self)
+            await asyncio.wait([asleep], timeout=None if self._deadline == math.inf else self._time_left())
         finally:
-            self.end(None)
+            self._ends.append(None)
 
     def _time_left(self) -> float:
         return self._deadline + _LAST_ANSWER - time.monotonic()
 
     def final_record(self) -> JobRecord | None:
         """Returns None after a timeout."""
-        result = self._end.result()
+        result = self._ends[0]
         if isinstance(result, Exception):
             raise copy.copy(result)  # One error for many callers would collect all their tracebacks.
         return result
@@ -86,12 +100,18 @@ class Wait:
         if polled_at >= self._deadline:
             self.end(None)
         pause = (polled_at - self._started) * _PAUSE_PER_SECOND_WAITED
-        return min(self._deadline, polled_at + min(max(_SHORTEST_PAUSE, pause), _LONGEST_PAUSE))
+        self._polled_at = polled_at
+        self._pause = min(max(_SHORTEST_PAUSE, pause), _LONGEST_PAUSE)
+        return min(self._deadline, polled_at + self._pause)
+
+    def urgency(self, now: float) -> float:
+        """A backlog stretches all pauses by one factor, so that a new wait stays fast. A last poll goes first."""
+        return math.inf if now >= self._deadline else (now - self._polled_at) / self._pause
 
     def has_ended(self) -> bool:
-        return self._end.done()
+        return bool(self._ends)
 
     def end(self, result: JobRecord | Exception | None) -> None:
-        """Only the first end counts."""
-        with suppress(concurrent.futures.InvalidStateError):
-            self._end.set_result(result)
+        self._ends.append(result)
+        with suppress(RuntimeError):  # The caller is awake already, or its event loop is closed.
+            self._wake()
