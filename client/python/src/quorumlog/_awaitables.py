@@ -27,13 +27,15 @@ Q = TypeVar("Q", bound=_Queue)
 P = ParamSpec("P")
 
 
-def awaitable(method: Callable[Concatenate[S, P], T]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
+def awaitable(
+    method: Callable[Concatenate[S, P], T], pool: str = "call"
+) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
     """Returns an async method that runs this one, or what overrides it, in one of the client's threads."""
 
     @functools.wraps(method, assigned=["__doc__"])
     async def call(self: S, /, *args: P.args, **kwargs: P.kwargs) -> T:
         bound: Callable[P, T] = getattr(self, method.__name__)
-        future = self._producer.calls.submit(lambda: bound(*args, **kwargs))
+        future = self._producer.calls.submit(lambda: bound(*args, **kwargs), pool)
         return await asyncio.wrap_future(future)
 
     call.__qualname__ = "a" + method.__name__  # The warning about a missing await shows this name.
@@ -41,10 +43,10 @@ def awaitable(method: Callable[Concatenate[S, P], T]) -> Callable[Concatenate[S,
 
 
 def awaitable_send(
-    method: Callable[Concatenate[Q, P], T], without_thread: Callable[..., Coroutine[Any, Any, T]]
+    method: Callable[Concatenate[Q, P], T], without_thread: Callable[..., Coroutine[Any, Any, T]], pool: str = "call"
 ) -> Callable[Concatenate[Q, P], Coroutine[Any, Any, T]]:
     """Like `awaitable`, but takes a thread only for the application's code: middleware, an override or a mock."""
-    in_thread = awaitable(method)
+    in_thread = awaitable(method, pool)
 
     @functools.wraps(in_thread)
     async def call(self: Q, /, *args: P.args, **kwargs: P.kwargs) -> T:

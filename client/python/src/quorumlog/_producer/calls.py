@@ -17,7 +17,7 @@ class Calls:
 
     def __init__(self) -> None:
         self._callers: dict[object, tuple[int, int | None]] = {}
-        self._executors_by_pid: dict[int, ThreadPoolExecutor] = {}
+        self._executors: dict[tuple[int, str], ThreadPoolExecutor] = {}  # By process and pool.
 
     def track(self, call: Callable[[], T]) -> T:
         token = object()
@@ -27,18 +27,18 @@ class Calls:
         finally:
             del self._callers[token]
 
-    def submit(self, call: Callable[[], T]) -> Future[T]:
+    def submit(self, call: Callable[[], T], pool: str = "call") -> Future[T]:
         """Runs a call in another thread, with the caller's context variables. It is in flight from now on."""
-        pid = os.getpid()
+        key = (os.getpid(), pool)
         submitted_at = time.monotonic()
 
         def run() -> T:
             time_queued.set(time.monotonic() - submitted_at)
             return call()
 
-        if pid not in self._executors_by_pid:
-            self._executors_by_pid.setdefault(pid, ThreadPoolExecutor(_THREADS, "quorumlog-call"))
-        future = self._executors_by_pid[pid].submit(contextvars.copy_context().run, run)
+        if key not in self._executors:
+            self._executors.setdefault(key, ThreadPoolExecutor(_THREADS, f"quorumlog-{pool}"))
+        future = self._executors[key].submit(contextvars.copy_context().run, run)
         self.begin(future)
         future.add_done_callback(self.end)
         return future

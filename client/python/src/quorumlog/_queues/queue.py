@@ -313,18 +313,19 @@ class Queue:
     asend_in = awaitable_send(send_in, _asend_in)
     asend_at = awaitable_send(send_at, _asend_at)
     aschedule = awaitable_send(schedule, _aschedule)
-    asubmit = awaitable_send(submit, _asubmit)
     asend_all = awaitable(send_all)
     arepeat = awaitable(repeat)
     acancel = awaitable(cancel)
     ascheduled = awaitable(scheduled)
     acounts = awaitable(counts)
-    asubmit_all = awaitable(submit_all)
     aretry_all = awaitable(retry_all)
     acancel_all = awaitable(cancel_all)
     apause = awaitable(pause)
     aresume = awaitable(resume)
     ais_paused = awaitable(is_paused)
+    # While the cluster has no room for tracked jobs, their repeats must not take the threads of other calls.
+    asubmit = awaitable_send(submit, _asubmit, pool="submit")
+    asubmit_all = awaitable(submit_all, pool="submit")
 
     def _add(
         self, fields: Fields, time: str | None = None, key: str | None = None, deduplication_id: str | None = None
