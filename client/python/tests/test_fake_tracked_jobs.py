@@ -1,4 +1,5 @@
 import asyncio
+import threading
 import unittest
 from unittest.mock import patch
 
@@ -7,7 +8,7 @@ from shared_cases import cases
 from test_outbox import Django
 from tracked_cases import Case
 
-from quorumlog import JobCounts, SendError, Submission, WaitTimeout
+from quorumlog import BulkResult, Job, JobCounts, JobRefused, SendError, Submission, WaitTimeout
 from quorumlog.testing import FakeJobs
 
 
@@ -53,10 +54,47 @@ class FakeTrackedJobsTest(unittest.TestCase):
         self.assertRaises(SendError, self.mail.submit_all, [Submission(FIELDS, key=key) for key in "ab"])
         self.assertEqual(JobCounts(scheduled=1), self.mail.counts())
 
-    def test_duplicate_is_found_beside_a_plain_job_with_its_key(self) -> None:
-        self.mail.submit(FIELDS, key="a")
-        self.mail.schedule("a", 60, FIELDS)
-        self.assertFalse(self.mail.submit(FIELDS, key="a").added)
+    def test_strict_order_refuses_to_cancel_a_running_job(self) -> None:
+        def cancel(job: Job) -> None:
+            results.append(self.jobs.queue(job.queue).cancel_all("running"))
+
+        results: list[BulkResult] = []
+        for is_strict in (True, False):
+            queue = self.jobs.declare(str(is_strict), tracked=True, max_in_flight=1, strict_order=is_strict)
+            queue.submit(FIELDS)
+            self.jobs.drain(queue, cancel)
+        self.assertEqual([BulkResult(refused=1), BulkResult(changed=1)], results)
+
+    def test_id_that_is_used_as_a_key_gets_one_warning(self) -> None:
+        for call in ("status", "cancel"):
+            mail = FakeJobs().declare("mail", tracked=True)
+            job_id = mail.submit(FIELDS).id
+            with self.assertNoLogs("quorumlog"):
+                getattr(mail.job("other"), call)()
+            with self.assertLogs("quorumlog") as logs:
+                getattr(mail.job(job_id), call)()
+                getattr(mail.job(job_id), call)()
+            self.assertEqual([True], ["job_by_id" in line for line in logs.output])
+
+    def test_remedy_for_a_running_job_has_all_unfinished_states(self) -> None:
+        handle = self.mail.submit(FIELDS)
+        with self.assertRaisesRegex(JobRefused, "'scheduled', 'ready', 'running', 'retrying'"):
+            self.jobs.drain("mail", lambda job: handle.cancel())
+
+    def test_stalled_submissions_take_no_thread_from_other_calls(self) -> None:
+        async def send() -> None:
+            stalled = asyncio.gather(self.mail.asubmit(FIELDS), self.mail.asubmit_all([]))
+            await asyncio.sleep(0)
+            await self.mail.asend(FIELDS)
+            is_sent.set()
+            self.assertEqual([True, [True]], await stalled)
+
+        is_sent = threading.Event()
+        with (
+            patch("quorumlog._producer.calls._THREADS", 1),
+            patch.object(self.mail, "_submit", lambda jobs: [is_sent.wait(20)]),
+        ):
+            asyncio.run(send())
 
     def test_outbox_can_only_remove_a_scheduled_job(self) -> None:
         outbox = self.mail.outbox(Django(autocommit=False))

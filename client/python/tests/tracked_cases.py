@@ -130,6 +130,8 @@ class Case:
         match words:
             case ["track"]:
                 self.jobs.declare(queue.name, attempts=1, tracked=True)
+            case ["track", "ordered"]:
+                self.queue = self.jobs.declare(f"{queue.name}-ordered", attempts=1, tracked=True, order_by="job-key")
             case ["submit", name, value, *options]:
                 self.handles[name] = self.submit(value, options)
                 return self.handles[name]

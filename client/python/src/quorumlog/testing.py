@@ -83,6 +83,7 @@ class FakeJobs(Jobs):
         self._lock = threading.RLock()
         self._recordings: defaultdict[str, TrackedRecording] = defaultdict(TrackedRecording)
         self._tracked_queues: set[str] = set()
+        self._ordered_queues: set[str] = set()
         self._failures: deque[ErrorKind] = deque()
         self._skipped_time = timedelta()
 
@@ -124,6 +125,8 @@ class FakeJobs(Jobs):
         check_options(options)
         if "tracked" in options:
             self._tracked_queues.add(name)
+        if "orderby" in options or (options.get("maxpending") == 1 and "unordered" not in options):
+            self._ordered_queues.add(name)
 
     _declare_later = _declare
 

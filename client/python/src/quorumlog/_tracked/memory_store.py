@@ -36,7 +36,8 @@ class MemoryStore(JobStore):
 
     def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
         with self._locked() as (recording, now):
-            return [recording.cancel_job(each, states or CANCELABLE, now) for each in references]
+            is_ordered = self.queue in self._client._ordered_queues
+            return [recording.cancel_job(each, states or CANCELABLE, now, is_ordered) for each in references]
 
     def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
         with self._locked() as (recording, now):

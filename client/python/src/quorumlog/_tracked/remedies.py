@@ -10,7 +10,7 @@ OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or
 
 # Any other reason for which a job stays unchanged is its state.
 REFUSALS = {
-    "running": "a worker has it; wait for its end, or stop it with cancel('running')",
+    "running": "a worker has it; wait for its end, or use cancel('scheduled', 'ready', 'running', 'retrying')",
     "taken": "its key's latest job is unfinished; wait for that one, or cancel it",
     "ordered": "it runs in an ordered queue, where its successor would overlap it; wait for its end",
     "shared": "the queue has other consumer groups, which would lose or repeat it; give each group its own queue",

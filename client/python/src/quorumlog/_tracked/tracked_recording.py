@@ -132,11 +132,15 @@ class TrackedRecording(Recording):
 
     # Canceling and retrying.
 
-    def cancel_job(self, reference: Reference, states: Sequence[JobState], now: datetime) -> str:
+    def cancel_job(
+        self, reference: Reference, states: Sequence[JobState], now: datetime, is_ordered: bool = False
+    ) -> str:
         record = self.find(reference, now)
         if obstacle := self._obstacle(record, states):
             return obstacle
         if record.state == "running":
+            if is_ordered:
+                return "ordered"
             job = self._runs[self._numbers_by_reference[record.reference]]
             self.canceled_runs.add(job)
             job.canceled.set()
