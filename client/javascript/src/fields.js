@@ -150,12 +150,23 @@ function addCommand(job, ...options) {
     return words;
 }
 
+/** @param {Command} command */
+function encodedSize(command) {
+    let size = `*${command.length}\r\n`.length;
+    for (const word of command) {
+        const length = word instanceof Buffer ? word.length : Buffer.byteLength(String(word));
+        size += `$${length}\r\n\r\n`.length + length;
+    }
+    return size;
+}
+
 exports.addCommand = addCommand;
 exports.asJson = asJson;
 exports.asMap = asMap;
 exports.checkObject = checkObject;
 exports.checkOptions = checkOptions;
 exports.encode = encode;
+exports.encodedSize = encodedSize;
 exports.hasField = hasField;
 exports.KEY = KEY;
 exports.millis = millis;

@@ -2,23 +2,13 @@
 
 'use strict';
 
-/** @import {Command, NewJob} from '../fields.js' */
+/** @import {NewJob} from '../fields.js' */
 const {JobsError} = require('../errors.js');
-const {addCommand, encode} = require('../fields.js');
+const {addCommand, encode, encodedSize} = require('../fields.js');
 
 /** The acknowledgment is the transaction's 20,000th command. */
 const MAX_JOBS = 19_999;
 const MAX_BYTES = 10 << 20;
-
-/** @param {Command} command */
-function encodedSize(command) {
-    let size = `*${command.length}\r\n`.length;
-    for (const word of command) {
-        const length = word instanceof Buffer ? word.length : Buffer.byteLength(String(word));
-        size += `$${length}\r\n\r\n`.length + length;
-    }
-    return size;
-}
 
 class FollowUps {
     /** @type {NewJob[]} */
