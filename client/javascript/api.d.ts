@@ -52,7 +52,7 @@ export interface OutgoingJob {
 /** Wraps sending and running. Each method must await or return `next()` once, or throw. */
 export interface Middleware {
     /**
-     * Runs once for each job in its sender's context, but not for repeat. For sendAll and follow-ups, `next` only
+     * Runs once for each job in its sender's context, but not for repeat. For bulk calls and follow-ups, `next` only
      * validates the job, which is sent later. The sender gets the error of `next` even if this catches it. For a
      * follow-up, an error of this method fails the attempt after the handler has ended.
      */
@@ -108,6 +108,10 @@ export interface QueueOptions {
     rate?: {jobs: number; per: number};
     /** Keeps this many of the newest jobs even if they have ended, so that an operator can find them. Default: 0. */
     keepEnded?: number;
+    /** Enables {@link Queue.submit} and the calls that find jobs, also for an existing queue. It needs level 11. */
+    tracked?: boolean;
+    /** The longest time for which done and canceled tracked jobs are kept, with their fields. Default: one day. */
+    keepResults?: number;
 }
 
 /**
@@ -164,7 +168,7 @@ export interface WorkerOptions {
 /** A connection to a cluster, which opens on first use. An application needs only one. */
 export class Jobs {
     constructor(options?: ConnectionOptions);
-    /** Creates what a queue lacks. It never changes what exists, and logs a difference instead. */
+    /** Creates what a queue lacks. It changes nothing that exists, except to add tracking, and logs a difference. */
     declare(name: string, options?: QueueOptions & {lazy?: false}): Promise<Queue>;
     /** Returns the queue at once, and not as a promise. This client declares it at the first use of its name. */
     declare(name: string, options: QueueOptions & {lazy: true}): Queue;
@@ -177,7 +181,8 @@ export class Jobs {
     /**
      * Closes its workers, waits for the sends in flight, and closes its connections. It resolves at most five seconds
      * after the workers' longest grace period, or after the default one if it has no worker. In a handler, it waits only
-     * for the sends, and for the jobs whose handlers are not closing too.
+     * for the sends, and for the jobs whose handlers are not closing too. Once its workers have closed, the waits for
+     * jobs reject with the kind closed.
      */
     close(): Promise<void>;
 }
@@ -209,10 +214,11 @@ export class TestJobs {
     failNextSend(kind?: ErrorKind): void;
     /**
      * Removes and runs the jobs that are due now or by that time, including new follow-ups, and returns their number.
-     * It rejects with a handler's first error. Recurring jobs never run.
+     * It rejects with a handler's first error. Recurring jobs never run, and nothing runs in a paused queue.
+     * In a tracked queue, the job whose handler has thrown becomes dead.
      */
     drain(queue: string | Queue, handler: Handler | JobRouter, until?: Date): Promise<number>;
-    /** Forgets all jobs, the IDs of sendOnce, and the calls of failNextSend. */
+    /** Forgets all jobs, pauses, the IDs of sendOnce, and the calls of failNextSend. Queues stay tracked. */
     clear(): void;
 }
 
@@ -241,7 +247,8 @@ export interface Queue {
     repeat<F extends object>(key: string, rule: Rule, fields: FieldsOf<F>): Promise<void>;
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
-     * the key now, but a reply was lost, so it is unknown whether this call has stopped one.
+     * the key now, but a reply was lost, so it is unknown whether this call has stopped one. It also cancels the
+     * key's latest tracked job, unless that runs or has ended.
      */
     cancel(key: string): Promise<boolean | null>;
     /**
@@ -253,6 +260,117 @@ export interface Queue {
     counts(): Promise<JobCounts>;
     /** Returns a sender whose jobs are added only if the open transaction of this client or callback commits. */
     outbox(target: PostgresClient | OutboxCallback, options?: OutboxOptions): Outbox;
+    /** Adds a tracked job, unless another one holds its key. The queue needs the option `tracked`. */
+    submit<F extends object>(fields: FieldsOf<F>, options?: SubmitOptions): Promise<JobHandle>;
+    /** Submits jobs in their order, and returns a handle for each. */
+    submitAll<F extends object>(jobs: Iterable<Submission<FieldsOf<F>>>): Promise<JobHandle[]>;
+    /** Makes a handle without a request. Each of its calls keeps to the job that is then the key's latest. */
+    job(key: string): JobHandle;
+    /** Makes a handle for a {@link JobHandle.id}, without a request. */
+    jobById(id: string): JobHandle;
+    /**
+     * Lists the jobs of a tracked queue, including plain ones, by default those that are unfinished or dead. Use
+     * `for await` or `Array.fromAsync`, because awaiting the listing itself throws. A job that stays in these states is
+     * never missed, but may appear twice. `newestFirst` needs a single state, and can miss a job that moves.
+     */
+    listJobs(
+        states?: StoredState | readonly StoredState[],
+        options?: {newestFirst?: boolean},
+    ): AsyncIterable<JobStatus>;
+    /** Retries the jobs in a state, up to the one that is newest now. Of dead jobs, it takes only each key's latest. */
+    retryAll(state: RetriableState): Promise<BulkResult>;
+    /** Cancels the jobs in a state, or deletes the ended ones, up to the one that is newest now. */
+    cancelAll(state: StoredState): Promise<BulkResult>;
+    /** Stops the deliveries to all workers. Running jobs continue, and new ones are accepted. */
+    pause(): Promise<void>;
+    resume(): Promise<void>;
+    isPaused(): Promise<boolean>;
+}
+
+export interface SubmitOptions {
+    /** Up to 1,024 bytes. By default, it is random. */
+    key?: string | undefined;
+    /**
+     * For how long a job holds its key, by default until it has ended. Use `started` if a change during a run needs
+     * another run, which may then overlap it. Use one mode per key.
+     */
+    until?: 'ended' | 'started' | undefined;
+    /** Gives the key's scheduled or ready job these fields and this time, and moves it to the back of the queue. */
+    replace?: boolean | undefined;
+    delay?: number | undefined;
+    at?: Date | undefined;
+}
+
+export interface Submission<F = Fields> extends SubmitOptions {
+    fields: F;
+}
+
+/** An unknown job has never existed, or is no longer kept. It may or may not have run. */
+export type JobState = 'scheduled' | 'ready' | 'running' | 'retrying' | 'dead' | 'done' | 'canceled' | 'unknown';
+export type StoredState = Exclude<JobState, 'unknown'>;
+export type RetriableState = 'scheduled' | 'retrying' | 'dead';
+
+/** Names one job, or a key's latest job. */
+export interface JobHandle {
+    /** It throws for a handle from {@link Queue.job}, whose status has the ID. */
+    readonly id: string;
+    /** Only a plain job from a listing can lack one. */
+    readonly key: string | undefined;
+    /** False for a duplicate or a replacement. It throws unless a submission has returned this handle. */
+    readonly added: boolean;
+    status(): Promise<JobStatus>;
+    /**
+     * Resolves once the job is done, and outlasts outages. It rejects with {@link JobNotDone}, {@link WaitTimeout} or
+     * the signal's reason. Neither the timeout nor the signal cancels the job.
+     */
+    wait(timeout?: number, options?: {signal?: AbortSignal | undefined}): Promise<JobStatus>;
+    /**
+     * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. With the state of an
+     * ended job, it deletes that. Null means that a reply was lost, so it is unknown whether this call has made the
+     * change. It rejects with {@link JobRefused}, as for a running job unless that state is named.
+     */
+    cancel(states?: StoredState | readonly StoredState[]): Promise<boolean | null>;
+    /** Makes a scheduled or retrying job due, or requeues a dead one. It answers like {@link cancel}. */
+    retry(states?: RetriableState | readonly RetriableState[]): Promise<boolean | null>;
+}
+
+/** A job as it was at one moment. As JSON, it has neither the fields nor the result. */
+export interface JobStatus {
+    /** A plain job has the ID of its message. */
+    readonly id: string | undefined;
+    readonly key: string | undefined;
+    readonly state: JobState;
+    /** The name of its {@link JobType}. Like the fields, it throws in the status of a {@link WaitTimeout}. */
+    readonly type: string | undefined;
+    /** How many attempts have started, or 0 if that is unknown. */
+    readonly attempts: number;
+    /** What the running attempt has set, or its text if that is not JSON. */
+    readonly progress: unknown;
+    /** Why a dead or retrying job has failed, if that is known. */
+    readonly error: string | undefined;
+    readonly submittedAt: Date | undefined;
+    readonly nextRun: Date | undefined;
+    readonly endedAt: Date | undefined;
+    readonly handle: JobHandle;
+    /** It throws if the job is unknown, or its fields were dropped. */
+    readonly fields: Record<string, Uint8Array>;
+    /** The same fields, for `text`, `json` and {@link JobType.payload}. */
+    readonly job: Job;
+    /** It throws unless the job is done, and its handler has set a result that was not dropped. */
+    result<T = unknown>(): T;
+    /** Returns the result without parsing it, as for text that a handler in Java has set. */
+    resultText(): string;
+}
+
+/** A job that has left the state by itself is not counted, unless it runs. */
+export interface BulkResult {
+    changed: number;
+    /** The jobs for which a handle would throw {@link JobRefused}. */
+    refused: number;
+    /** The dead jobs that were not requeued, because they are not their key's latest. */
+    superseded: number;
+    /** The jobs whose reply was lost. */
+    uncertain: number;
 }
 
 /**
@@ -318,11 +436,12 @@ export interface Worker {
 /** One run of a job. */
 export interface Job {
     readonly queue: string;
+    /** A tracked job has the ID of its handle in every run, and a plain job that of its message. */
     readonly id: string;
     readonly fields: Record<string, Uint8Array>;
     /** The name of its {@link JobType}, if it has one. */
     readonly type?: string | undefined;
-    /** The key and the time with which it was scheduled. */
+    /** The key and the time with which it was scheduled or submitted. */
     readonly key: string | undefined;
     readonly dueAt: Date | undefined;
     /**
@@ -345,6 +464,16 @@ export interface Job {
      * throws beyond 19,999 follow-ups or 10 MiB.
      */
     followUp<F extends object>(queue: string, fields: FieldsOf<F>, options?: {delay?: number}): void;
+    /**
+     * Stores a value as JSON if the handler resolves, whose return value is never stored. A result above 64 KiB is
+     * dropped with a warning. It throws for a value that JSON would lose, such as a Map. A plain job stores nothing.
+     */
+    setResult(value: unknown): void;
+    /** Shows up to 256 bytes of JSON in a tracked job's status. The latest value is sent at most once per second. */
+    setProgress(value: unknown): void;
+    /** The result and the progress that were set last, for a test. */
+    readonly result: unknown;
+    readonly progress: unknown;
 }
 
 export const Job: {
@@ -382,7 +511,8 @@ export class Reject extends Error {}
  * - `full`: The cluster lacks memory or disk space. This is retried like an outage.
  * - `unauthenticated`: The password is missing or wrong, or a certificate is not trusted.
  * - `forbidden`: The user lacks a right.
- * - `missing`: The queue, its consumer group or its stream for scheduled jobs does not exist.
+ * - `missing`: The queue, its consumer group or its stream for scheduled jobs does not exist, or the call needs a
+ *   tracked queue.
  * - `closed`: The client is closed.
  * - `other`: The message names the cause.
  */
@@ -394,8 +524,35 @@ export class JobsError extends Error {
     readonly kind: ErrorKind;
 }
 
+/** A wait has found the job dead, canceled or unknown, or a result was read before the job was done. */
+export class JobNotDone extends JobsError {
+    constructor(status: JobStatus);
+    readonly status: JobStatus;
+}
+
+export class WaitTimeout extends JobsError {
+    constructor(handle: JobHandle, status?: JobStatus);
+    /** What the last poll has found, unless none was answered. */
+    readonly status: JobStatus | undefined;
+}
+
+/**
+ * - `running`: A worker has the job.
+ * - `taken`: An unfinished job has the dead job's key.
+ * - `ordered`: The job runs under orderBy or strict order, so the next one would overlap it.
+ * - `shared`: Other consumer groups would lose the job, or receive it again.
+ * - `recurring`, `untracked`: The job is one of repeat or schedule, and needs {@link Queue.cancel}.
+ */
+export type RefusalReason = 'running' | 'taken' | 'ordered' | 'shared' | 'recurring' | 'untracked';
+
+/** The cluster has refused to cancel or retry a job. */
+export class JobRefused extends JobsError {
+    constructor(action: string, reason: RefusalReason);
+    readonly reason: RefusalReason;
+}
+
 export class SendError extends JobsError {
-    /** The IDs of the first jobs of sendAll, which were added before the failure. */
+    /** The IDs of the first jobs of sendAll or submitAll, which were added before the failure. */
     readonly added: string[];
     /** How many jobs after those may have been added. If it is 0, sending the rest again causes no duplicate. */
     readonly uncertain: number;

@@ -82,6 +82,8 @@ shareAcrossCopies(Retry, 'Retry');
 shareAcrossCopies(Postpone, 'Postpone');
 shareAcrossCopies(Reject, 'Reject');
 
+const clientClosed = () => new JobsError('the client is closed', {kind: 'closed'});
+
 /** @param {string} message */
 const codeOf = message => message.replace(ABORTED, '').split(' ', 1)[0];
 
@@ -117,6 +119,7 @@ function isRetriable(error) {
     return (kind === 'unavailable' || kind === 'full') && !(error instanceof UnsafeRepeatError);
 }
 
+exports.clientClosed = clientClosed;
 exports.hasCode = hasCode;
 exports.isRetriable = isRetriable;
 exports.JobsError = JobsError;

@@ -2,10 +2,17 @@
 
 'use strict';
 
+const {kindOf} = require('./json.js');
+
 /** @typedef {(string | number | Buffer)[]} Command */
 /**
  * A job that is about to be sent.
- * @typedef {{queue: string, fields: [string, Buffer][], time?: string, key?: string}} NewJob
+ * @typedef {object} NewJob
+ * @property {string} queue
+ * @property {[string, Buffer][]} fields
+ * @property {string} [time]
+ * @property {string} [key]
+ * @property {import('./tracked/submission.js').Submission} [submission] if it is tracked
  */
 
 const TIME = 'job-at';
@@ -31,6 +38,18 @@ function checkOptions(options, known) {
     if (unknown !== undefined) {
         throw new TypeError(`unknown option '${unknown}'; expected an object with: ${known}`);
     }
+}
+
+/**
+ * Also refuses a bare value, such as a delay or a signal, which has no keys to check.
+ * @param {object} options
+ * @param {string} known
+ */
+function checkOptionsObject(options, known) {
+    if (kindOf(options) !== 'Object') {
+        throw new TypeError(`the options have the type ${kindOf(options)}; expected an object with: ${known}`);
+    }
+    checkOptions(options, known);
 }
 
 /**
@@ -131,7 +150,10 @@ function timeText(when) {
 
 /** @param {NewJob} job @param {Command} options @returns {Command} */
 function addCommand(job, ...options) {
-    const {fields, time, key} = job;
+    const {fields, time, key, submission} = job;
+    if (submission) {
+        return submission.command(job, options);
+    }
     const words = ['XADD', streamOf(job), 'NOMKSTREAM', ...options];
     if (time && !key) {
         words.push('NOKEY');
@@ -150,6 +172,9 @@ function addCommand(job, ...options) {
     return words;
 }
 
+/** @param {NewJob} job @param {any} reply to its command @returns {string} */
+const addedId = (job, reply) => (job.submission ? job.submission.onReply(reply) : reply.toString());
+
 /** @param {Command} command */
 function encodedSize(command) {
     let size = `*${command.length}\r\n`.length;
@@ -161,10 +186,12 @@ function encodedSize(command) {
 }
 
 exports.addCommand = addCommand;
+exports.addedId = addedId;
 exports.asJson = asJson;
 exports.asMap = asMap;
 exports.checkObject = checkObject;
 exports.checkOptions = checkOptions;
+exports.checkOptionsObject = checkOptionsObject;
 exports.encode = encode;
 exports.encodedSize = encodedSize;
 exports.hasField = hasField;

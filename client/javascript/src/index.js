@@ -7,6 +7,7 @@ const {ClusterBackend} = require('./queues/cluster-backend.js');
 const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
 const {asJson} = require('./fields.js');
 const {Job} = require('./job.js');
+const {JobNotDone, JobRefused, WaitTimeout} = require('./tracked/errors.js');
 const {JobRouter} = require('./job-router.js');
 const {callingRun} = require('./worker/job-run.js');
 const {JobType} = require('./job-type.js');
@@ -96,6 +97,7 @@ class Jobs {
     async #closeInOrder(workers, deadline) {
         await Promise.all(workers.map(worker => worker.stop()));
         await this.#producer.calls.wait(deadline - performance.now());
+        this.#backend.poller.close();
         this.#link.close();
     }
 }
@@ -103,6 +105,8 @@ class Jobs {
 // Node.js finds the names for `import` only in plain assignments like these.
 exports.asJson = asJson;
 exports.Job = Job;
+exports.JobNotDone = JobNotDone;
+exports.JobRefused = JobRefused;
 exports.JobRouter = JobRouter;
 exports.Jobs = Jobs;
 exports.JobsError = JobsError;
@@ -112,3 +116,4 @@ exports.Reject = Reject;
 exports.Retry = Retry;
 exports.SendError = SendError;
 exports.TestJobs = TestJobs;
+exports.WaitTimeout = WaitTimeout;

@@ -4,6 +4,7 @@
 
 /** @import * as api from '../api.js' */
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
+const {toJson} = require('./json.js');
 const {FollowUps} = require('./worker/follow-ups.js');
 
 /** Marks a job whose type has no handler, or whose payload could not be decoded, for all copies of the package. */
@@ -18,10 +19,28 @@ const isUnhandled = job => UNHANDLED in job;
 /** The latest error of each job's `json`, from which a handler may recover. @type {WeakMap<api.Job, unknown>} */
 const jsonErrors = new WeakMap();
 
+/** @param {string} subject @param {unknown} value */
+function encodeValue(subject, value) {
+    try {
+        return toJson(value, true);
+    } catch (cause) {
+        throw new TypeError(`the ${subject} can't be stored as JSON: ${cause.message}`, {cause});
+    }
+}
+
+/** @param {string} [json] */
+const decodeValue = json => (json === undefined ? undefined : JSON.parse(json));
+
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
     controller = new AbortController();
+    /** As JSON, like the progress. @type {string | undefined} */
+    result;
+    /** @type {string | undefined} */
+    progress;
+    /** @type {((json: string) => void) | undefined} */
+    onProgress;
 
     /** @param {import('./middleware.js').MiddlewareChain} [middleware] */
     constructor(middleware) {
@@ -95,6 +114,28 @@ class Job {
         }
         const time = options.delay === undefined ? undefined : timeText(options.delay);
         this.#context.followUps.add(required(queue), fields, time);
+    }
+
+    get result() {
+        return decodeValue(this.#context.result);
+    }
+
+    get progress() {
+        return decodeValue(this.#context.progress);
+    }
+
+    /** @param {unknown} value */
+    setResult(value) {
+        if (this.#context.hasEnded) {
+            throw new Error(`the handler of ${this} has ended, so it can't set a result`);
+        }
+        this.#context.result = encodeValue('result', value);
+    }
+
+    /** @param {unknown} value */
+    setProgress(value) {
+        this.#context.progress = encodeValue('progress', value);
+        this.#context.onProgress?.(this.#context.progress);
     }
 
     toString() {

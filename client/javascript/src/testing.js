@@ -10,6 +10,7 @@ const {MiddlewareChain} = require('./middleware.js');
 const {Queue} = require('./queues/queue.js');
 const {checkQueueOptions} = require('./queues/queue-options.js');
 const {RecordingBackend} = require('./queues/recording-backend.js');
+const {reasonOf} = require('./worker/reasons.js');
 const {checkedQueues, withDefaults} = require('./worker/worker.js');
 
 const KINDS = ['unavailable', 'full', 'unauthenticated', 'forbidden', 'missing', 'closed', 'other'];
@@ -64,6 +65,7 @@ class TestJobs {
     declare(name, options = {}) {
         const open = () => {
             checkQueueOptions(options);
+            this.#backend.declare(name, options);
             return this.queue(name, options.group);
         };
         return options.lazy ? open() : Promise.resolve().then(open);
@@ -84,7 +86,7 @@ class TestJobs {
     }
 
     async close() {
-        this.#backend.isClosed = true;
+        this.#backend.close();
         await Promise.all(this.#workers.map(worker => worker.close()));
     }
 
@@ -122,16 +124,28 @@ class TestJobs {
     }
 
     /** @param {import('./queues/recording-backend.js').Entry} entry @param {api.Handler} handler */
-    async #run({queue, id, stored, readyAt}, handler) {
+    async #run(entry, handler) {
+        const {queue, id, jobId, stored, readyAt} = entry;
+        const store = this.#backend.store(queue);
         this.#backend.runningAt = readyAt;
         const context = new HandlerContext(this.#middleware);
+        store.start(entry, context);
         try {
-            const job = new Job(queue, id, stored, async () => 1, context);
+            const job = new Job(queue, jobId ?? id, stored, async () => 1, context);
             // After a direct call, a store that the handler enters would apply to the test and to the next job.
             await Promise.resolve(job).then(handler);
             context.hasEnded = true;
             await context.followUps.awaitMiddleware();
-            context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
+            // The job may have been canceled meanwhile.
+            if (entry.state === 'running') {
+                context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
+                store.end(entry, 'done');
+            }
+        } catch (error) {
+            if (entry.state === 'running') {
+                store.end(entry, 'dead', reasonOf(error));
+            }
+            throw error;
         } finally {
             context.hasEnded = true;
             this.#backend.runningAt = 0;

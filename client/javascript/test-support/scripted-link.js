@@ -20,10 +20,10 @@ const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
 /** @param {string} queue @param {string} id */
 const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
 
-/** @param {() => boolean} condition */
+/** @param {() => boolean | Promise<boolean>} condition */
 async function until(condition) {
     const deadline = performance.now() + 20_000;
-    while (!condition()) {
+    while (!(await condition())) {
         assert.ok(performance.now() < deadline, 'the condition has not come true');
         await sleep(5);
     }

@@ -4,7 +4,7 @@
 
 const {Cluster} = require('./cluster.js');
 const {Connection} = require('./connection.js');
-const {hasCode, isRetriable, JobsError} = require('../errors.js');
+const {clientClosed, hasCode, isRetriable, JobsError} = require('../errors.js');
 const {LeaderWatch} = require('./leader-watch.js');
 const {USUAL_MS} = require('./patience.js');
 
@@ -74,7 +74,7 @@ class LeaderFinder {
             }
             connection.close();
         }
-        throw new JobsError('the client is closed', {kind: 'closed'});
+        throw clientClosed();
     }
 
     /** If no node has answered in time, the link may only be slow. A search must still fit into a call's timeout. */

@@ -11,7 +11,9 @@ const REQUEST_BYTES = 256 * 1024;
  * An upper bound on the bytes of its command.
  * @param {import('../fields.js').NewJob} job
  */
-const sizeOf = job => job.fields.reduce((sum, [name, value]) => sum + 32 + 3 * name.length + value.length, 512);
+function sizeOf({fields, key = ''}) {
+    return fields.reduce((sum, [name, value]) => sum + 32 + 3 * name.length + value.length, 512 + 3 * key.length);
+}
 
 /**
  * For how long after a request its repeat is sure to find the IDs in the stream.

@@ -8,7 +8,7 @@
 const {Calls} = require('./calls.js');
 const {checked} = require('../connection/connection.js');
 const {hasCode, SendError} = require('../errors.js');
-const {addCommand, streamOf} = require('../fields.js');
+const {addCommand, addedId, streamOf} = require('../fields.js');
 const {REQUEST_BYTES, safeRepeatMs, sizeOf} = require('./limits.js');
 const {newName, nextId, ProducerNames} = require('./producer-names.js');
 const {missing} = require('../queues/setup.js');
@@ -49,7 +49,7 @@ class Batch {
             if (replies[0] === null) {
                 throw missing(streamOf(first), first.queue);
             }
-            return replies.map(reply => String(checked(reply)));
+            return replies.map((reply, i) => addedId(this.#jobs[this.#start + i], checked(reply)));
         } catch (error) {
             if (hasCode(error, 'UNCERTAIN') && this.uncertain === 0) {
                 this.uncertain = this.#commands.length;
@@ -109,7 +109,7 @@ class Producer {
     /** @param {NewJob} job @param {string} [deduplicationId] */
     #sendOne(job, deduplicationId) {
         const send = new Send(job, deduplicationId, performance.now() + this.link.settings.timeout);
-        this.#pool(streamOf(job), deduplicationId !== undefined).share(send);
+        this.#pool(job, deduplicationId !== undefined).share(send);
         return send.result.promise;
     }
 
@@ -119,7 +119,7 @@ class Producer {
         const ids = [];
         while (ids.length < jobs.length) {
             const calledAt = performance.now();
-            const names = this.#pool(streamOf(jobs[0]), false);
+            const names = this.#pool(jobs[0], false);
             const name = await names.take();
             // The wait for a name counts only while no other call succeeds.
             const deadline = Math.max(calledAt, names.lastSuccess) + this.link.settings.timeout;
@@ -139,12 +139,13 @@ class Producer {
     }
 
     /**
-     * The cluster can refuse one stream, or only its deduplication IDs. Those calls must not hold up others.
-     * @param {string} stream
+     * The cluster can refuse one stream, or only its deduplication IDs or tracked jobs. Those calls must not hold up
+     * others.
+     * @param {NewJob} job
      * @param {boolean} isOnce
      */
-    #pool(stream, isOnce) {
-        const key = `${isOnce} ${stream}`;
+    #pool(job, isOnce) {
+        const key = `${isOnce} ${job.submission !== undefined} ${streamOf(job)}`;
         return this.#pools.get(key) ?? this.#newPool(key);
     }
 

@@ -6,7 +6,7 @@
 /** @import {ProducerName, ProducerNames} from './producer-names.js' */
 const {backOff} = require('../connection/link.js');
 const {hasCode, isRetriable, SendError, UnsafeRepeatError} = require('../errors.js');
-const {addCommand, streamOf} = require('../fields.js');
+const {addCommand, addedId, streamOf} = require('../fields.js');
 const {missing} = require('../queues/setup.js');
 const {safeRepeatMs} = require('./limits.js');
 const {newName, nextId} = require('./producer-names.js');
@@ -89,7 +89,7 @@ class SendPipeline {
             const commands = sends.map(send => send.command);
             const replies = await link.pipeline(commands, notAfter);
             sends.forEach((send, i) => this.#onReply(send, replies[i], safeUntil));
-            if (replies.some(reply => reply instanceof Buffer)) {
+            if (replies.some(reply => reply !== null && !(reply instanceof Error))) {
                 this.#producer.outage = undefined;
                 this.#names.lastSuccess = performance.now();
             }
@@ -119,7 +119,7 @@ class SendPipeline {
     #onReply(send, reply, safeUntil) {
         if (reply !== null && !(reply instanceof Error)) {
             this.#unresolved.delete(send);
-            send.result.resolve(reply.toString());
+            send.result.resolve(addedId(send.job, reply));
             return;
         }
         if (hasCode(reply, 'UNCERTAIN')) {

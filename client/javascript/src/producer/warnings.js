@@ -17,6 +17,7 @@ class Warnings {
     /** @type {Map<string, Promise<void>>} */
     #lookups = new Map();
     #hasWarnedOfId = false;
+    #hasWarnedOfOwnKey = false;
 
     /** @param {import('../connection/link.js').Link} link @param {import('../queues/setup.js').Setup} setup */
     constructor(link, setup) {
@@ -77,12 +78,24 @@ class Warnings {
         this.#orderFields.set(queue, fields);
     }
 
+    /** @param {import('../../api.js').Job} job */
+    onOwnKeySubmitted(job) {
+        if (!this.#hasWarnedOfOwnKey) {
+            this.#hasWarnedOfOwnKey = true;
+            const problem = `the handler of ${job} has submitted its own key, which adds no job`;
+            this.#link.settings.log.warn(`${problem}; for another run, use the option until: 'started'`);
+        }
+    }
+
     /** @param {string} queue @param {string} key */
     onNothingCanceled(queue, key) {
-        if (/^\d{13}-\d+$/.test(key) && !this.#hasWarnedOfId) {
+        if (/^(\d{13}-\d+$|\d{16}:)/.test(key) && !this.#hasWarnedOfId) {
             this.#hasWarnedOfId = true;
             const problem = `cancel found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
-            this.#link.settings.log.warn(`${problem}; only the keys of schedule and repeat can be canceled`);
+            const remedy = key.includes(':')
+                ? 'use jobById(id).cancel()'
+                : 'only the keys of schedule and repeat can be canceled';
+            this.#link.settings.log.warn(`${problem}; ${remedy}`);
         }
     }
 }

@@ -7,7 +7,15 @@
 const {hasCode, SendError} = require('../errors.js');
 const {asMap, required, scheduledStream, TIME} = require('../fields.js');
 const {Job} = require('../job.js');
+const {Link} = require('../connection/link.js');
 const {LEVEL_0_8} = require('./setup.js');
+const {ClusterStore} = require('../tracked/cluster-store.js');
+const {explained, isUnsupported} = require('../tracked/errors.js');
+const {JobPoller} = require('../tracked/job-poller.js');
+const {keyReference} = require('../tracked/job-store.js');
+const {parseMessage} = require('../tracked/records.js');
+const {isValidKey} = require('../tracked/submission.js');
+const {callingRun} = require('../worker/job-run.js');
 
 /** @param {Buffer | undefined} time */
 function ruleOf(time) {
@@ -22,7 +30,7 @@ class ClusterBackend {
     #producer;
 
     /**
-     * @param {import('../connection/link.js').Link} link
+     * @param {Link} link
      * @param {import('./setup.js').Setup} setup
      * @param {import('../producer/producer.js').Producer} producer
      */
@@ -30,6 +38,7 @@ class ClusterBackend {
         this.#link = link;
         this.#setup = setup;
         this.#producer = producer;
+        this.poller = new JobPoller(new Link(link.settings), setup.lazyQueues);
     }
 
     /** @template T @param {Promise<T>} call */
@@ -40,6 +49,24 @@ class ClusterBackend {
     /** @param {import('../fields.js').NewJob[]} jobs @param {string} [deduplicationId] */
     add(jobs, deduplicationId) {
         return this.#producer.send(jobs, deduplicationId);
+    }
+
+    /** @param {string} queue @param {import('../tracked/submission.js').SubmittedJob[]} jobs */
+    async submit(queue, jobs) {
+        this.#setup.noteTracking(queue, Promise.resolve(true));
+        const caller = callingRun()?.job;
+        const ids = await this.#producer.send(jobs).catch(error => {
+            throw new SendError(explained(error.cause, queue, 'add'), error.added, error.uncertain);
+        });
+        if (caller?.queue === queue && ids.includes(caller.id)) {
+            this.#producer.warnings.onOwnKeySubmitted(caller);
+        }
+        return ids;
+    }
+
+    /** @param {string} queue */
+    store(queue) {
+        return new ClusterStore(queue, this.#producer, this.poller);
     }
 
     /** @param {import('../fields.js').NewJob} job @param {api.Overlap} [chosen] */
@@ -62,13 +89,52 @@ class ClusterBackend {
         const onFailure = error => {
             isUncertain ||= hasCode(error, 'UNCERTAIN');
         };
-        const attempt = () => this.#link.call('XCANCEL', scheduledStream(queue), required(key));
+        const attempt = () => this.#cancelOnce(queue, required(key));
         const count = await this.#link.retry(attempt, {onFailure});
         if (count > 0) {
             return true;
         }
         this.#producer.warnings.onNothingCanceled(queue, key);
         return isUncertain ? null : false;
+    }
+
+    /**
+     * Returns how many jobs it has canceled.
+     * @param {string} queue
+     * @param {string} key
+     */
+    async #cancelOnce(queue, key) {
+        const cancelPlain = ['XCANCEL', scheduledStream(queue), key];
+        if (isValidKey(key) && (await this.#setup.isTracked(queue))) {
+            try {
+                const cancelTracked = ['XJOBCANCEL', queue, keyReference(key)];
+                const [[tracked], plain] = await this.#link.transaction([cancelTracked, cancelPlain]);
+                return tracked + plain;
+            } catch (error) {
+                // A right on the schedule is enough for plain jobs.
+                if (!hasCode(error, 'NOGROUP', 'NOPERM') && !isUnsupported(error)) {
+                    throw error;
+                }
+            }
+        }
+        return this.#link.call(...cancelPlain);
+    }
+
+    /** @param {string} queue @param {string | undefined} namedGroup @param {boolean} isPaused */
+    setPaused(queue, namedGroup, isPaused) {
+        return this.#link.retry(async () => {
+            const group = await this.#setup.group(queue, namedGroup);
+            await this.#link.call('XGROUP', isPaused ? 'PAUSE' : 'RESUME', queue, group);
+        });
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] */
+    isPaused(queue, namedGroup) {
+        return this.#link.retry(async () => {
+            const group = await this.#setup.group(queue, namedGroup);
+            const waiting = asMap(await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL'));
+            return waiting['paused-since'] > 0;
+        });
     }
 
     /** @param {string} queue @param {number} most */
@@ -86,9 +152,9 @@ class ClusterBackend {
             const messages = await Promise.all(reads);
             for (const [id, time, skippedRuns = 0] of page) {
                 for (const [, words] of messages.shift()) {
-                    const stored = asMap(words);
+                    const {jobId, stored} = parseMessage(words);
                     found.set(String(id), {
-                        job: new Job(queue, String(id), stored, async () => 0),
+                        job: new Job(queue, jobId ?? String(id), stored, async () => 0),
                         nextRun: time === null ? undefined : new Date(time),
                         rule: ruleOf(stored[TIME]),
                         skippedRuns,

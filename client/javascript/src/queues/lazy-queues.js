@@ -17,13 +17,13 @@ class LazyQueues {
     }
 
     /**
-     * As with an immediate declaration, a group gets the first options.
+     * As with an immediate declaration, a group gets the first options, but later ones can add tracking.
      * @param {string} queue
      * @param {QueueOptions} options
      */
     add(queue, options) {
         const groups = this.#waiting.get(queue) ?? [];
-        if (!groups.some(each => each.group === options.group)) {
+        if (!groups.some(each => each.group === options.group && (each.tracked || !options.tracked))) {
             groups.push({...options});
         }
         this.#waiting.set(queue, groups);

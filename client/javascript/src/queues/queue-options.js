@@ -8,7 +8,10 @@ const {checkOptions, required} = require('../fields.js');
 
 /** @param {QueueOptions} options */
 function checkNames(options) {
-    checkOptions(options, 'group timeout backoff attempts maxInFlight strictOrder orderBy rate keepEnded lazy');
+    checkOptions(
+        options,
+        'group timeout backoff attempts maxInFlight strictOrder orderBy rate keepEnded lazy tracked keepResults',
+    );
 }
 
 /** @param {QueueOptions} options */
@@ -25,6 +28,26 @@ function checkKeepEnded({keepEnded = 0}) {
     }
 }
 
+/** @param {QueueOptions} options */
+function checkTracking({tracked = false, keepResults}) {
+    if (typeof tracked !== 'boolean') {
+        throw new TypeError(`tracked must be a boolean, not ${JSON.stringify(tracked)}`);
+    }
+    if (keepResults !== undefined && !tracked) {
+        throw new TypeError('keepResults needs the option tracked, because only tracked jobs have results');
+    }
+    if (keepResults !== undefined) {
+        checkPositive('keepResults', keepResults);
+    }
+}
+
+/** @param {string} name @param {unknown} value */
+function checkPositive(name, value) {
+    if (!/^[1-9]\d*$/.test(String(value))) {
+        throw new RangeError(`${name} must be a positive whole number, but is ${value}`);
+    }
+}
+
 /**
  * Finds the mistakes that a node would otherwise report only at the queue's first use.
  * @param {QueueOptions} options
@@ -33,6 +56,7 @@ function checkQueueOptions(options) {
     checkNames(options);
     checkOrder(options);
     checkKeepEnded(options);
+    checkTracking(options);
     const {timeout, backoff, attempts, maxInFlight, rate, group, orderBy} = options;
     const numbers = Object.entries({timeout, backoff, attempts, maxInFlight}).filter(
         ([, value]) => value !== undefined,
@@ -41,9 +65,7 @@ function checkQueueOptions(options) {
         numbers.push(['rate.jobs', rate.jobs], ['rate.per', rate.per]);
     }
     for (const [name, value] of numbers) {
-        if (!/^[1-9]\d*$/.test(String(value))) {
-            throw new RangeError(`${name} must be a positive whole number, but is ${value}`);
-        }
+        checkPositive(name, value);
     }
     [group, orderBy].filter(name => name !== undefined).forEach(required);
 }
@@ -52,3 +74,4 @@ exports.checkKeepEnded = checkKeepEnded;
 exports.checkNames = checkNames;
 exports.checkOrder = checkOrder;
 exports.checkQueueOptions = checkQueueOptions;
+exports.checkTracking = checkTracking;

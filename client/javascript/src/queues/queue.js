@@ -5,8 +5,13 @@
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from '../fields.js' */
 /** @import {Row} from '../producer/outbox.js' */
+/** @import {SubmittedJob} from '../tracked/submission.js' */
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../fields.js');
 const {Outbox} = require('../producer/outbox.js');
+const {BulkActions} = require('../tracked/bulk-actions.js');
+const {JobHandle} = require('../tracked/job-handle.js');
+const {Listing} = require('../tracked/listing.js');
+const {Submission} = require('../tracked/submission.js');
 
 /**
  * The cluster, or the test client's memory.
@@ -17,6 +22,10 @@ const {Outbox} = require('../producer/outbox.js');
  * @property {(queue: string, key: string) => Promise<boolean | null>} cancel
  * @property {(queue: string, most: number) => Promise<api.ScheduledJob[]>} scheduled
  * @property {(queue: string, group?: string) => Promise<api.JobCounts>} counts
+ * @property {(queue: string, jobs: SubmittedJob[]) => Promise<string[]>} submit
+ * @property {(queue: string) => import('../tracked/job-store.js').JobStore} store
+ * @property {(queue: string, group: string | undefined, isPaused: boolean) => Promise<void>} setPaused
+ * @property {(queue: string, group?: string) => Promise<boolean>} isPaused
  * @property {(row: Row) => void} [recordRow] gets each row that an outbox has inserted
  */
 
@@ -118,6 +127,81 @@ class Queue {
         const add = encoded => this.#backend.add([{queue, fields: encoded, time, key}], deduplicationId);
         const [id] = await this.#backend.track(this.#middleware.send(queue, fields, add));
         return id;
+    }
+
+    /** @param {api.Fields} fields @param {api.SubmitOptions} options @param {unknown[]} extra */
+    async submit(fields, options = {}, ...extra) {
+        refuseExtra(extra, 'submit takes the fields and one object of options');
+        const submission = new Submission(options);
+        const sent = this.#middleware.send(this.name, fields, encoded => this.#submit([submission], [encoded]));
+        const [handle] = await this.#backend.track(sent);
+        return handle;
+    }
+
+    /** @param {Iterable<api.Submission>} jobs @param {unknown[]} extra */
+    async submitAll(jobs, ...extra) {
+        refuseExtra(extra, 'give each job its own options, as in {fields, key}');
+        return this.#backend.track(this.#submitAll([...jobs]));
+    }
+
+    /** @param {api.Submission[]} jobs */
+    async #submitAll(jobs) {
+        const submissions = jobs.map(Submission.of);
+        const fields = jobs.map(job => job.fields);
+        const encoded = this.#middleware.wrapsSends
+            ? await this.#middleware.applyToAll(this.name, fields)
+            : fields.map(encode);
+        return this.#submit(submissions, encoded);
+    }
+
+    /** @param {Submission[]} submissions @param {NewJob['fields'][]} encoded */
+    async #submit(submissions, encoded) {
+        const jobs = submissions.map((submission, i) => submission.job(this.name, encoded[i]));
+        const ids = jobs.length > 0 ? await this.#backend.submit(this.name, jobs) : [];
+        return ids.map((id, i) => new JobHandle(this.#store, id, {added: submissions[i].isAdded}));
+    }
+
+    get #store() {
+        return this.#backend.store(this.name);
+    }
+
+    /** @param {string} key */
+    job(key) {
+        return JobHandle.byKey(this.#store, key);
+    }
+
+    /** @param {string} id */
+    jobById(id) {
+        return JobHandle.byId(this.#store, id);
+    }
+
+    /** @param {string | readonly string[]} [states] @param {{newestFirst?: boolean}} [options] */
+    listJobs(states, options) {
+        return new Listing(this.#store, states, options);
+    }
+
+    /** @param {string} state @param {unknown[]} extra */
+    async retryAll(state, ...extra) {
+        refuseExtra(extra, 'retryAll takes one state');
+        return this.#backend.track(new BulkActions(this.#store, 'retry', state).run());
+    }
+
+    /** @param {string} state @param {unknown[]} extra */
+    async cancelAll(state, ...extra) {
+        refuseExtra(extra, 'cancelAll takes one state');
+        return this.#backend.track(new BulkActions(this.#store, 'cancel', state).run());
+    }
+
+    pause() {
+        return this.#backend.track(this.#backend.setPaused(this.name, this.group, true));
+    }
+
+    resume() {
+        return this.#backend.track(this.#backend.setPaused(this.name, this.group, false));
+    }
+
+    isPaused() {
+        return this.#backend.isPaused(this.name, this.group);
     }
 
     /** @param {string} key */

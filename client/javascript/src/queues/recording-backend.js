@@ -1,4 +1,4 @@
-// Keeps the jobs of the test client in memory. It uses no timer, so it works under fake ones.
+// Keeps the jobs of the test client in memory. Only a wait uses a timer, so it works under fake ones.
 
 'use strict';
 
@@ -6,9 +6,10 @@
 /** @import {NewJob} from '../fields.js' */
 /** @import {Row} from '../producer/outbox.js' */
 /** @import {Backend} from './queue.js' */
-const {JobsError, SendError} = require('../errors.js');
+const {clientClosed, JobsError, SendError} = require('../errors.js');
 const {encode, KEY, required, TIME} = require('../fields.js');
 const {Job} = require('../job.js');
+const {MemoryStore} = require('../tracked/memory-store.js');
 
 /**
  * @typedef {object} Entry
@@ -19,6 +20,12 @@ const {Job} = require('../job.js');
  * @property {number} [dueAt]
  * @property {string} [key]
  * @property {string} [rule]
+ * @property {string} [jobId] if it is tracked
+ * @property {api.JobState} [state] once it no longer waits
+ * @property {import('../job.js').HandlerContext} [run]
+ * @property {string} [progress]
+ * @property {string} [error]
+ * @property {number} [endedAt]
  */
 
 /**
@@ -41,8 +48,8 @@ function dueTime(time, now) {
 const isDue = (entry, now) => entry.rule === undefined && (entry.dueAt ?? now) <= now;
 
 /** @param {Entry} entry @returns {api.RecordedJob} */
-function asRecorded({queue, id, stored, dueAt, key, rule}) {
-    const job = new Job(queue, id, stored, async () => 1);
+function asRecorded({queue, id, jobId, stored, dueAt, key, rule}) {
+    const job = new Job(queue, jobId ?? id, stored, async () => 1);
     const fields = Object.fromEntries(Object.keys(job.fields).map(name => [name, job.text(name)]));
     return {queue, job, fields, dueAt: dueAt === undefined ? undefined : new Date(dueAt), key, rule};
 }
@@ -58,7 +65,25 @@ class RecordingBackend {
     #entries = new Map();
     /** @type {Map<string, string[]>} */
     #sentOnce = new Map();
+    /** @type {Map<string, MemoryStore>} */
+    #stores = new Map();
+    /** @type {Set<string>} */
+    #paused = new Set();
     #lastId = 0;
+
+    /** @param {string} queue @param {api.QueueOptions} options */
+    declare(queue, {tracked = false, orderBy, maxInFlight, strictOrder = true}) {
+        const store = this.store(queue);
+        store.isTracked ||= tracked;
+        store.isOrdered ||= orderBy !== undefined || (maxInFlight === 1 && strictOrder);
+    }
+
+    /** @param {string} queue @returns {MemoryStore} */
+    store(queue) {
+        const store = this.#stores.get(queue) ?? new MemoryStore(queue, this);
+        this.#stores.set(queue, store);
+        return store;
+    }
 
     /** @template T @param {Promise<T>} call */
     track(call) {
@@ -83,12 +108,25 @@ class RecordingBackend {
     /** @param {NewJob} job */
     async addRecurring(job) {
         this.#failIfAsked();
-        this.#store(job, {rule: job.time});
+        this.#put(job, {rule: job.time});
+    }
+
+    /** @param {string} queue @param {import('../tracked/submission.js').SubmittedJob[]} jobs */
+    async submit(queue, jobs) {
+        this.#failIfAsked();
+        const store = this.store(queue);
+        const times = jobs.map(({submission: {time}}) => (time ? dueTime(time, this.now()) : undefined));
+        try {
+            jobs.forEach(job => store.checkSubmission(job));
+        } catch (error) {
+            throw new SendError(error, [], 0);
+        }
+        return jobs.map((job, i) => store.submit(job, times[i]));
     }
 
     #failIfAsked() {
         if (this.isClosed) {
-            throw new SendError(new JobsError('the client is closed', {kind: 'closed'}), [], 0);
+            throw new SendError(clientClosed(), [], 0);
         }
         const kind = this.failures.shift();
         if (kind) {
@@ -98,7 +136,7 @@ class RecordingBackend {
 
     /** @param {NewJob} job */
     record(job) {
-        return this.#store(job, job.time ? {dueAt: dueTime(job.time, this.#now())} : {});
+        return this.#put(job, job.time ? {dueAt: dueTime(job.time, this.now())} : {});
     }
 
     /**
@@ -110,54 +148,73 @@ class RecordingBackend {
             this.#remove(queue, required(key));
             return;
         }
-        // A row with a recurring job's key fails in the relay, and its sender sees no error.
-        if (key !== undefined && this.#find(queue, key)?.rule !== undefined) {
+        // A row with a recurring or tracked job's key fails in the relay, and its sender sees no error.
+        const old = key === undefined ? undefined : this.findScheduled(queue, key);
+        if (old?.rule || old?.jobId) {
             return;
         }
-        const afterDelay = delayMs === undefined ? undefined : this.#now() + delayMs;
+        const afterDelay = delayMs === undefined ? undefined : this.now() + delayMs;
         const dueAt = time === undefined ? afterDelay : Date.parse(time);
-        this.#store({queue, fields: encode(JSON.parse(json)), key}, {dueAt});
+        this.#put({queue, fields: encode(JSON.parse(json)), key}, {dueAt});
     }
 
     /** @param {NewJob} job @param {{dueAt?: number, rule?: string}} timing */
-    #store({queue, fields, key}, timing) {
+    #put(job, timing) {
+        if (job.key) {
+            this.#replace(job.queue, job.key, timing.rule !== undefined);
+        }
+        return this.append(job, timing).id;
+    }
+
+    /** @param {NewJob} job @param {{dueAt?: number, rule?: string, jobId?: string}} details @returns {Entry} */
+    append({queue, fields, key}, details) {
         const stored = Object.fromEntries(fields);
-        if (timing.dueAt !== undefined) {
+        if (details.dueAt !== undefined) {
             // A fake clock may start in 1970, and a job expects 13 digits.
-            stored[TIME] = Buffer.from(String(timing.dueAt).padStart(13, '0'));
+            stored[TIME] = Buffer.from(String(details.dueAt).padStart(13, '0'));
         }
         if (key) {
             stored[KEY] = Buffer.from(key);
-            this.#replace(queue, key, timing.rule !== undefined);
         }
+        const entry = {queue, id: this.nextId(), stored, key, readyAt: details.dueAt ?? this.now(), ...details};
+        this.entries(queue).add(entry);
+        return entry;
+    }
+
+    nextId() {
         this.#lastId++;
-        const id = `0-${this.#lastId}`;
-        this.#of(queue).add({queue, id, stored, key, readyAt: timing.dueAt ?? this.#now(), ...timing});
-        return id;
+        return `0-${this.#lastId}`;
     }
 
     /** @param {string} queue @param {string} key @param {boolean} recurs */
     #replace(queue, key, recurs) {
-        const old = this.#find(queue, key);
+        const old = this.findScheduled(queue, key);
         if (!old) {
             return;
+        }
+        if (old.jobId) {
+            throw new SendError(new JobsError(`the key '${key}' belongs to a tracked job; cancel it first`), [], 0);
         }
         if ((old.rule !== undefined) !== recurs) {
             const problem = `a recurring and a one-time job can't replace each other; cancel '${key}' first`;
             throw new SendError(new JobsError(problem), [], 0);
         }
-        this.#of(queue).delete(old);
+        this.entries(queue).delete(old);
     }
 
     /** @param {string} queue @param {string} key */
     async cancel(queue, key) {
-        return this.#remove(queue, required(key));
+        const hadTrackedJob = this.store(queue).cancelKey(required(key));
+        return this.#remove(queue, key) || hadTrackedJob;
     }
 
     /** @param {string} queue @param {string} key */
     #remove(queue, key) {
-        const found = this.#find(queue, key);
-        return found !== undefined && this.#of(queue).delete(found);
+        const found = this.findScheduled(queue, key);
+        if (found) {
+            this.store(queue).end(found, 'unknown');
+        }
+        return found !== undefined;
     }
 
     /**
@@ -165,7 +222,7 @@ class RecordingBackend {
      * @param {string} queue
      * @param {string} key
      */
-    #find(queue, key) {
+    findScheduled(queue, key) {
         return this.#waiting(queue).find(entry => entry.key === key);
     }
 
@@ -180,12 +237,34 @@ class RecordingBackend {
     /** @param {string} queue */
     async counts(queue) {
         const scheduled = this.#waiting(queue).length;
-        return {scheduled, ready: this.#of(queue).size - scheduled, running: 0, retrying: 0, dead: 0};
+        const running = this.store(queue).inStates('running').length;
+        const dead = this.store(queue).inStates('dead').length;
+        return {scheduled, ready: this.entries(queue).size - scheduled, running, retrying: 0, dead};
+    }
+
+    /** @param {Entry} entry @returns {api.JobState} */
+    stateOf(entry) {
+        return entry.state ?? (isDue(entry, this.now()) ? 'ready' : 'scheduled');
+    }
+
+    /** @param {string} queue @param {string | undefined} group @param {boolean} isPaused */
+    async setPaused(queue, group, isPaused) {
+        if (isPaused) {
+            this.#paused.add(queue);
+        } else {
+            this.#paused.delete(queue);
+        }
+    }
+
+    /** @param {string} queue */
+    async isPaused(queue) {
+        return this.#paused.has(queue);
     }
 
     /** @param {string} queue */
     recorded(queue) {
-        return [...this.#of(queue)].map(asRecorded);
+        const running = this.store(queue).inStates('running');
+        return [...running.filter(entry => entry.jobId), ...this.entries(queue)].map(asRecorded);
     }
 
     /**
@@ -194,7 +273,10 @@ class RecordingBackend {
      * @param {number} until
      */
     takeDue(queue, until) {
-        const entries = this.#of(queue);
+        if (this.#paused.has(queue)) {
+            return undefined;
+        }
+        const entries = this.entries(queue);
         /** @type {Entry | undefined} */
         let first;
         for (const entry of entries) {
@@ -216,20 +298,27 @@ class RecordingBackend {
         this.#entries.clear();
         this.#sentOnce.clear();
         this.failures = [];
+        this.#paused.clear();
+        this.#stores.forEach(store => store.clear());
     }
 
-    #now() {
+    close() {
+        this.isClosed = true;
+        this.#stores.forEach(store => store.close());
+    }
+
+    now() {
         return Math.max(Date.now(), this.runningAt);
     }
 
     /** @param {string} queue */
     #waiting(queue) {
-        const now = this.#now();
-        return [...this.#of(queue)].filter(entry => !isDue(entry, now));
+        const now = this.now();
+        return [...this.entries(queue)].filter(entry => !isDue(entry, now));
     }
 
     /** @param {string} queue */
-    #of(queue) {
+    entries(queue) {
         const entries = this.#entries.get(queue) ?? new Set();
         this.#entries.set(queue, entries);
         return entries;

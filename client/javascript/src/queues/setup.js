@@ -7,7 +7,8 @@
 const {hasCode, JobsError} = require('../errors.js');
 const {asMap, KEY, scheduledStream, TIME} = require('../fields.js');
 const {LazyQueues} = require('./lazy-queues.js');
-const {checkKeepEnded, checkOrder} = require('./queue-options.js');
+const {checkKeepEnded, checkOrder, checkTracking} = require('./queue-options.js');
+const {oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js');
 
 /**
  * What a worker must know of a group.
@@ -19,10 +20,13 @@ const {checkKeepEnded, checkOrder} = require('./queue-options.js');
  * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
  */
 
+const DEFAULT_GROUP = 'workers';
 const REFRESH_MS = 60_000;
 /** The feature level with isolated jobs, skipped runs and limits without strict order. */
 const LEVEL_0_8 = 10;
 const LEVEL = 9;
+/** Another client may turn tracking on at any time. */
+const TRACKING_REFRESH_MS = 1000;
 const MAX_REMEMBERED = 10_000;
 
 /** @param {string} stream @param {string} queue */
@@ -85,6 +89,8 @@ class Setup {
      * @type {Map<string, {readAt: number, config: Promise<Record<string, any>>}>}
      */
     #known = new Map();
+    /** @type {Map<string, {readAt: number, answer: Promise<boolean>}>} */
+    #tracking = new Map();
 
     /** @param {import('../connection/link.js').Link} link */
     constructor(link) {
@@ -123,6 +129,29 @@ class Setup {
             checkPurpose(queue, config);
         }
         return config;
+    }
+
+    /**
+     * Tells whether the queue tracks jobs, as far as the user may see that.
+     * @param {string} queue
+     */
+    isTracked(queue) {
+        const old = this.#tracking.get(queue);
+        if (old && performance.now() - old.readAt < TRACKING_REFRESH_MS) {
+            return old.answer;
+        }
+        const answer = unless('forbidden', this.#config(queue)).then(config => Boolean(config?.['jobs-group']));
+        answer.catch(() => this.#tracking.delete(queue));
+        this.noteTracking(queue, answer);
+        return answer;
+    }
+
+    /** @param {string} queue @param {Promise<boolean>} answer */
+    noteTracking(queue, answer) {
+        if (this.#tracking.size >= MAX_REMEMBERED) {
+            this.#tracking.clear();
+        }
+        this.#tracking.set(queue, {readAt: performance.now(), answer});
     }
 
     /**
@@ -168,12 +197,19 @@ class Setup {
      */
     async declare(queue, options) {
         checkKeepEnded(options);
+        checkTracking(options);
+        await this.#createMissing(queue, options);
+        this.#tracking.delete(queue);
+    }
+
+    /** @param {string} queue @param {QueueOptions} options */
+    async #createMissing(queue, options) {
         await this.#checkLevel();
         /** @type {Command[]} */
         const commands = [];
         const settings = await this.#config(queue);
         const groups = settings ? await unless('forbidden', this.groups(queue)) : [];
-        const group = options.group ?? groups?.[0] ?? 'workers';
+        const group = options.group ?? groups?.[0] ?? DEFAULT_GROUP;
         if (groups && !groups.includes(group)) {
             if (options.strictOrder === false) {
                 this.#requireNewLevel('a limit without strict order');
@@ -195,18 +231,46 @@ class Setup {
         } else if (config === null) {
             commands.push(['XCFGSET', scheduledStream(queue), 'SCHEDULE', TIME, queue, 'REPLACEBY', KEY]);
         }
+        const tracking = options.tracked ? this.#planTracking(queue, options, settings, groups) : [];
+        commands.push(...tracking);
         if (commands.length === 0) {
             return;
         }
         try {
             // With XREQUIRE, nothing runs if another process has created the group first.
             await this.#link.transaction([...commands, ['XREQUIRE', queue]]);
+            if (settings && tracking.length > 0) {
+                this.#link.settings.log.info(`the existing queue '${queue}' now tracks jobs`);
+            }
         } catch (error) {
             if (!hasCode(error, 'BUSYGROUP')) {
                 throw error;
             }
-            await this.declare(queue, options);
+            await this.#createMissing(queue, options);
         }
+    }
+
+    /**
+     * @param {string} queue
+     * @param {QueueOptions} options
+     * @param {Record<string, any> | null} settings
+     * @param {string[]} groups those that exist
+     * @returns {Command[]}
+     */
+    #planTracking(queue, {group, keepResults}, settings, groups = []) {
+        if (settings?.['jobs-group']) {
+            this.#compare(queue, {'jobs-group': group, 'jobs-maxage': keepResults}, settings);
+            return [];
+        }
+        if (this.knownLevel < TRACKING_LEVEL) {
+            throw oldCluster();
+        }
+        if (group === undefined && groups.length > 1) {
+            throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name the one to track`);
+        }
+        const outcomes = `${queue}:outcomes`;
+        const jobs = ['XCFGSET', queue, 'JOBS', group ?? groups[0] ?? DEFAULT_GROUP, scheduledStream(queue), outcomes];
+        return keepResults === undefined ? [jobs] : [jobs, ['XCFGSET', outcomes, 'MAXAGE', keepResults]];
     }
 
     /**

@@ -7,7 +7,7 @@
 /** @import {Policies} from './policies.js' */
 const {checked} = require('../connection/connection.js');
 const {hasCode} = require('../errors.js');
-const {asMap} = require('../fields.js');
+const {parseMessage} = require('../tracked/records.js');
 const {HeldJob} = require('./held-job.js');
 const {RELEASE, reportCommand} = require('./report.js');
 
@@ -111,7 +111,8 @@ class Fetcher {
         for (const [name, messages] of checked(reply) ?? []) {
             const queue = String(name);
             for (const [id, words] of messages) {
-                jobs.push(new HeldJob(queue, id.toString(), asMap(words), consumer));
+                const {jobId, stored} = parseMessage(words);
+                jobs.push(new HeldJob(queue, id.toString(), stored, consumer, jobId));
             }
             if (this.#rotates) {
                 const served = this.#order.splice(0, this.#order.indexOf(queue) + 1);

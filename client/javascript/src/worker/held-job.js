@@ -47,10 +47,17 @@ class HeldJob {
     /** What the latest of those calls waits for, or has waited for. @type {Promise<void> | undefined} */
     latestClose;
 
-    /** @param {string} queue @param {string} id @param {Record<string, Buffer>} fields @param {string} consumer */
-    constructor(queue, id, fields, consumer) {
+    /**
+     * @param {string} queue
+     * @param {string} id of its message, which renewals and reports use
+     * @param {Record<string, Buffer>} fields
+     * @param {string} consumer
+     * @param {string} [jobId] if it looks tracked
+     */
+    constructor(queue, id, fields, consumer, jobId) {
         this.queue = queue;
         this.id = id;
+        this.jobId = jobId;
         this.key = `${id} ${queue}`;
         this.fields = fields;
         this.consumer = consumer;
@@ -74,7 +81,7 @@ class HeldJob {
     }
 
     toString() {
-        return `job ${this.id} of '${this.queue}'`;
+        return `job ${this.jobId ?? this.id} of '${this.queue}'`;
     }
 }
 

@@ -9,6 +9,8 @@ const {hasCode, isRetriable} = require('../errors.js');
 const {addCommand, streamOf} = require('../fields.js');
 const {HandlerContext, Job} = require('../job.js');
 const {backOff} = require('../connection/link.js');
+const {Completion} = require('../tracked/completion.js');
+const {ProgressReporter} = require('../tracked/progress-reporter.js');
 const {failure} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
@@ -39,6 +41,8 @@ class JobRun {
     #duration = 0;
     /** Whether a transaction with its follow-ups got no reply. */
     #mayBeStored = false;
+    /** @type {Completion | undefined} */
+    #completion;
 
     /**
      * @param {import('./held-job.js').HeldJob} held
@@ -52,7 +56,11 @@ class JobRun {
         this.#listener = listener;
         this.#client = client;
         this.context = new HandlerContext(client.middleware);
-        this.job = new Job(held.queue, held.id, held.fields, () => this.#attempt(), this.context);
+        this.job = new Job(held.queue, held.jobId ?? held.id, held.fields, () => this.#attempt(), this.context);
+        if (held.jobId) {
+            const progress = new ProgressReporter(held, receiver, this.context);
+            this.context.onProgress = text => progress.set(text);
+        }
     }
 
     async #attempt() {
@@ -81,6 +89,10 @@ class JobRun {
         this.context.hasEnded = true;
         this.#duration = performance.now() - this.#held.startedAt;
         this.#receiver.ledger.leaveHandler(this.#held);
+        if (ending.outcome === 'done' && this.#held.jobId) {
+            this.#completion = new Completion(this.#held, this.context.result);
+            ending.report = {...COMPLETE, completion: this.#completion};
+        }
         if (ending.outcome === 'done' && this.context.followUps.jobs.length > 0) {
             await this.#finishWithFollowUps();
             this.#receiver.outages.onSuccess(this);
@@ -134,11 +146,11 @@ class JobRun {
 
     /** @param {Error} refusal */
     #defer(refusal) {
-        const {followUps} = this.context;
+        const {followUps, result = ''} = this.context;
         const streams = new Set(followUps.jobs.map(streamOf));
         this.targets = JSON.stringify([...streams].sort());
         const ownBytes = Object.values(this.#held.fields).reduce((sum, value) => sum + value.length, 0);
-        this.#receiver.ledger.defer(this.#held, ownBytes + followUps.bytes);
+        this.#receiver.ledger.defer(this.#held, ownBytes + followUps.bytes + Buffer.byteLength(result));
         this.#receiver.deferredRuns.onRefused(this, refusal);
     }
 
@@ -148,10 +160,9 @@ class JobRun {
      * @returns {Promise<Ending>}
      */
     async storeFollowUps() {
-        const held = this.#held;
         const receiver = this.#receiver;
         const {jobs} = this.context.followUps;
-        const acknowledgment = ['XACK', held.queue, receiver.policies.group, 'IFOWNER', held.consumer, held.id];
+        const acknowledgment = this.#acknowledgment();
         const additions = jobs.map(job => addCommand(job));
         const {lazyQueues} = this.#client.setup;
         let isSent = false;
@@ -170,6 +181,9 @@ class JobRun {
             if (hasCode(error, 'CONFLICT')) {
                 return {outcome: this.#mayBeStored ? 'done' : 'lost'};
             }
+            if (isSent && this.#completion?.fallBack(error)) {
+                return this.storeFollowUps();
+            }
             if (!isRetriable(error)) {
                 return failure(error);
             }
@@ -177,7 +191,15 @@ class JobRun {
             throw error;
         }
         await this.#client.warnings.onAdded(jobs);
+        this.#completion?.warnIfDropped(receiver.log);
         return {outcome: 'done'};
+    }
+
+    #acknowledgment() {
+        const {queue, consumer, id} = this.#held;
+        const {group} = this.#receiver.policies;
+        const ownerCheck = ['IFOWNER', consumer];
+        return this.#completion?.command(group, ownerCheck) ?? ['XACK', queue, group, ...ownerCheck, id];
     }
 
     /**

@@ -34,9 +34,10 @@ class Receiver {
         this.policies = policies;
         this.log = settings.log;
         this.outages = new Outages(this.name, this.log);
-        // No blocked read, large batch or transaction that waits for room may hold up a report or a renewal.
+        // No blocked read, large batch, progress or transaction that waits for room may hold up a report or a renewal.
         this.link = new Link(settings);
         this.transactions = new Link(settings);
+        this.progressLink = new Link(settings);
         this.#reads = new Link(settings);
         this.#fetcher = new Fetcher(this.#reads, ledger, policies, options.rotate);
         this.watchdog = new Watchdog(ledger, policies, options);
@@ -121,6 +122,7 @@ class Receiver {
         this.ledger.abandon();
         this.link.close();
         this.transactions.close();
+        this.progressLink.close();
         this.#reads.close();
         changed.notify();
     }

@@ -8,6 +8,7 @@
  * @property {'complete' | 'fail' | 'release' | 'reject'} kind
  * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
  * @property {string} [reason]
+ * @property {import('../tracked/completion.js').Completion} [completion] for the success of one tracked job
  */
 
 /** @type {Report} */
@@ -29,6 +30,9 @@ function reportCommand(report, policy, consumer, ids) {
     if (report.kind === 'complete') {
         // Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
         const ownerCheck = policy.isLimited ? ['IFOWNER', consumer] : [];
+        if (report.completion) {
+            return report.completion.command(policy.group, ownerCheck);
+        }
         return ['XACK', policy.queue, policy.group, ...ownerCheck, ...ids];
     }
     /** @type {import('../fields.js').Command} */

@@ -8,15 +8,18 @@
 /** @import {Policies} from './policies.js' */
 const {checked} = require('../connection/connection.js');
 const {hasCode, isRetriable} = require('../errors.js');
+const {encodedSize} = require('../fields.js');
 const {reportCommand} = require('./report.js');
 
 const MAX_REPORTS = 1000;
+/** Renewals wait for the reports before them. */
+const PIPELINE_BYTES = 256 * 1024;
 
 /**
  * Reports with the same key share a command.
  * @param {PendingReport} pending
  */
-const batchKey = ({job, consumer, report}) => JSON.stringify([job.queue, consumer, report]);
+const batchKey = ({job, consumer, report}) => report.completion ?? JSON.stringify([job.queue, consumer, report]);
 
 class Reporter {
     #link;
@@ -50,15 +53,44 @@ class Reporter {
 
     /** @param {PendingReport[][]} batches */
     async #send(batches) {
-        const replies = await this.#link.pipeline(batches.map(batch => this.#command(batch)));
-        for (const [i, batch] of batches.entries()) {
-            if (!isRetriable(replies[i])) {
-                this.#ledger.onConfirmed(batch.map(pending => pending.job));
-            } else if (hasCode(replies[i], 'UNCERTAIN')) {
-                this.#ledger.retire(batch[0].consumer);
+        const replies = await this.#link.pipeline(this.#firstCommands(batches));
+        const finalReplies = [];
+        for (const [i, reply] of replies.entries()) {
+            // After a fallback, the next step sends the report again.
+            if (!batches[i][0].report.completion?.fallBack(reply)) {
+                this.#onReply(batches[i], reply);
+                finalReplies.push(reply);
             }
         }
-        replies.forEach(checked);
+        finalReplies.forEach(checked);
+    }
+
+    /** @param {PendingReport[]} batch @param {unknown} reply */
+    #onReply(batch, reply) {
+        if (!isRetriable(reply)) {
+            this.#ledger.onConfirmed(batch.map(pending => pending.job));
+            batch[0].report.completion?.warnIfDropped(this.#link.settings.log);
+        } else if (hasCode(reply, 'UNCERTAIN')) {
+            this.#ledger.retire(batch[0].consumer);
+        }
+    }
+
+    /**
+     * Returns as many commands as fit into one pipeline.
+     * @param {PendingReport[][]} batches
+     */
+    #firstCommands(batches) {
+        const commands = [];
+        let bytes = 0;
+        for (const batch of batches) {
+            const command = this.#command(batch);
+            bytes += batch[0].report.completion ? encodedSize(command) : 0;
+            if (bytes > PIPELINE_BYTES) {
+                break;
+            }
+            commands.push(command);
+        }
+        return commands;
     }
 
     /** @param {PendingReport[]} batch */

@@ -1,0 +1,148 @@
+// Names one job, or a key's latest job.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+/** @import {JobRecord, JobStore} from './job-store.js' */
+const {inspect} = require('node:util');
+const {JobsError} = require('../errors.js');
+const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../fields.js');
+const {isRefusal, JobNotDone, JobRefused, REFUSALS, WaitTimeout} = require('./errors.js');
+const {JobStatus} = require('./job-status.js');
+const {isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');
+const {checkedStates, RETRIABLE, STORED, WAITING} = require('./states.js');
+const {checkedKey} = require('./submission.js');
+const {Waiter} = require('./waiter.js');
+
+const STATES_AS_ARRAY = 'pass several states as an array';
+
+/** @implements {api.JobHandle} */
+class JobHandle {
+    #store;
+    #reference;
+    #added;
+
+    /** @param {JobStore} store @param {string} reference @param {{added?: boolean, key?: string}} known */
+    constructor(store, reference, {added, key} = {}) {
+        this.key = namesOf(reference).key ?? key;
+        this.#store = store;
+        this.#reference = reference;
+        this.#added = added;
+    }
+
+    /** @param {JobStore} store @param {string} key */
+    static byKey(store, key) {
+        return new JobHandle(store, keyReference(checkedKey(key)));
+    }
+
+    /** @param {JobStore} store @param {string} id */
+    static byId(store, id) {
+        if (!isJobId(required(id))) {
+            const remedy = 'only the jobs of submit have one, and queue.job takes a key';
+            throw new TypeError(`jobById needs an ID of the form SERIAL:KEY, not '${id}'; ${remedy}`);
+        }
+        checkedKey(suffixOf(id));
+        return new JobHandle(store, id);
+    }
+
+    get id() {
+        const {id} = namesOf(this.#reference);
+        if (id === undefined) {
+            throw new JobsError("a handle from queue.job follows its key's latest job; read the id of its status()");
+        }
+        return id;
+    }
+
+    get added() {
+        if (this.#added === undefined) {
+            throw new JobsError('only a handle from submit or submitAll has added; use status() to find a job');
+        }
+        return this.#added;
+    }
+
+    async status() {
+        const [record] = await this.#store.get([this.#reference], true);
+        return statusOf(this.#store, record);
+    }
+
+    /** @param {{signal?: AbortSignal}} options */
+    async wait(timeout = Infinity, options = {}) {
+        checkOptionsObject(options, 'signal');
+        if (typeof timeout !== 'number') {
+            throw new TypeError('wait takes milliseconds or undefined, and then options, as in wait(5000, {signal})');
+        }
+        if (isPosition(this.#reference)) {
+            throw new JobsError(`${this} is a plain job, which leaves no outcome to wait for; add it with submit`);
+        }
+        const waiter = new Waiter(this.#store, this.#reference, millis(timeout));
+        const record = await waiter.run(options.signal);
+        if (!record) {
+            throw new WaitTimeout(this, waiter.last && statusOf(this.#store, waiter.last), waiter.problem);
+        }
+        const status = statusOf(this.#store, record);
+        if (status.state !== 'done') {
+            throw new JobNotDone(status);
+        }
+        return status;
+    }
+
+    /** @param {string | readonly string[]} states @param {unknown[]} extra */
+    async cancel(states = WAITING, ...extra) {
+        refuseExtra(extra, STATES_AS_ARRAY);
+        return this.#store.track(this.#change('cancel', checkedStates(states, STORED)));
+    }
+
+    /** @param {string | readonly string[]} states @param {unknown[]} extra */
+    async retry(states = RETRIABLE, ...extra) {
+        refuseExtra(extra, STATES_AS_ARRAY);
+        return this.#store.track(this.#change('retry', checkedStates(states, RETRIABLE)));
+    }
+
+    /** @param {'cancel' | 'retry'} action @param {string[]} states */
+    async #change(action, states) {
+        const [verdict] = await this.#send(action, states);
+        if (typeof verdict !== 'string') {
+            throw verdict;
+        }
+        if (isRefusal(verdict)) {
+            throw new JobRefused(`${action} ${this}`, verdict);
+        }
+        return verdict === 'uncertain' ? null : verdict === 'changed';
+    }
+
+    /** @param {'cancel' | 'retry'} action @param {string[]} states */
+    async #send(action, states) {
+        if (!isKey(this.#reference)) {
+            return this.#store[action]([this.#reference], states);
+        }
+        // By its key, a repeated or late request could reach the job's successor.
+        const [{reference, state}] = await this.#store.get([this.#reference], false);
+        return isJobId(reference) ? this.#store[action]([reference], states) : [state];
+    }
+
+    toJSON() {
+        return {queue: this.#store.queue, id: namesOf(this.#reference).id, key: this.key, added: this.#added};
+    }
+
+    [inspect.custom]() {
+        return this.toJSON();
+    }
+
+    toString() {
+        const {id} = namesOf(this.#reference);
+        const {queue} = this.#store;
+        return id ? `job ${id} of '${queue}'` : `the job of '${queue}' with the key '${this.key}'`;
+    }
+}
+
+/** @param {JobStore} store @param {JobRecord} record @returns {api.JobStatus} */
+function statusOf(store, record) {
+    const handle = new JobHandle(store, record.reference, {key: record.content?.stored?.[KEY]?.toString()});
+    if (record.state === 'untracked') {
+        throw new JobsError(`${handle} has no status, because ${REFUSALS.untracked}`);
+    }
+    return new JobStatus(store.queue, record, handle);
+}
+
+exports.JobHandle = JobHandle;
+exports.statusOf = statusOf;

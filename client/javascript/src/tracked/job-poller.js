@@ -1,0 +1,112 @@
+// Polls for all waits of a client, with one pipeline at a time.
+
+'use strict';
+
+/** @import {Waiter} from './waiter.js' */
+const {Condition} = require('../condition.js');
+const {clientClosed, isRetriable} = require('../errors.js');
+const {lookUp} = require('./cluster-store.js');
+const {MAX_RECORDS} = require('./job-store.js');
+
+const POLLS_PER_MS = 2;
+/** A dead job's record can have 1 MiB. */
+const MAX_FULL_RECORDS = 16;
+/** The poll at a wait's deadline has this long for its answer. */
+const LAST_ANSWER_MS = 1000;
+const OUTAGE_PAUSE_MS = 100;
+
+class JobPoller {
+    #link;
+    #lazyQueues;
+    /** @type {Set<Waiter>} */
+    #waiters = new Set();
+    #changed = new Condition();
+    #pausedUntil = 0;
+    #isRunning = false;
+    #isClosed = false;
+
+    /**
+     * @param {import('../connection/link.js').Link} link which nothing else uses
+     * @param {import('../queues/lazy-queues.js').LazyQueues} lazyQueues
+     */
+    constructor(link, lazyQueues) {
+        this.#link = link;
+        this.#lazyQueues = lazyQueues;
+    }
+
+    /** @param {Waiter} waiter */
+    add(waiter) {
+        if (this.#isClosed) {
+            throw clientClosed();
+        }
+        waiter.giveUpIn(waiter.timeout + LAST_ANSWER_MS);
+        waiter.onEnd = () => {
+            this.#waiters.delete(waiter);
+            this.#changed.notify();
+        };
+        this.#waiters.add(waiter);
+        this.#changed.notify();
+        if (!this.#isRunning) {
+            void this.#run();
+        }
+    }
+
+    close() {
+        this.#isClosed = true;
+        this.#waiters.forEach(waiter => waiter.fail(clientClosed()));
+        this.#link.close();
+    }
+
+    async #run() {
+        this.#isRunning = true;
+        while (this.#waiters.size > 0) {
+            const next = this.#nextPoll();
+            const now = performance.now();
+            if (next > now) {
+                await this.#changed.wait(() => this.#nextPoll() !== next, next - now);
+            } else {
+                await this.#poll(now);
+            }
+        }
+        this.#isRunning = false;
+    }
+
+    #nextPoll() {
+        let earliest = Infinity;
+        for (const waiter of this.#waiters) {
+            earliest = Math.min(earliest, waiter.dueAt);
+        }
+        return Math.max(earliest, this.#pausedUntil);
+    }
+
+    /** @param {number} now */
+    async #poll(now) {
+        const due = [...this.#waiters].filter(waiter => waiter.dueAt <= now);
+        /** A wait's first and last poll overtake a backlog. @param {Waiter} waiter */
+        const rank = waiter => (waiter.deadline <= now ? 0 : waiter.dueAt);
+        due.sort((one, other) => rank(one) - rank(other));
+        const brief = due.filter(waiter => !waiter.needsContent).slice(0, MAX_RECORDS);
+        const full = due.filter(waiter => waiter.needsContent).slice(0, MAX_FULL_RECORDS);
+        this.#pausedUntil = now + brief.length / POLLS_PER_MS;
+        const batches = Map.groupBy([...full, ...brief], waiter => `${waiter.needsContent} ${waiter.store.queue}`);
+        await Promise.all([...batches.values()].map(batch => this.#ask(batch, now)));
+    }
+
+    /** @param {Waiter[]} batch @param {number} now */
+    async #ask(batch, now) {
+        const {store, needsContent} = batch[0];
+        const references = batch.map(waiter => waiter.reference);
+        try {
+            await this.#lazyQueues.declare(store.queue);
+            const records = await lookUp(this.#link, store.queue, references, needsContent);
+            batch.forEach((waiter, i) => waiter.onRecord(records[i], now));
+        } catch (error) {
+            batch.forEach(waiter => waiter.onError(error, now));
+            if (isRetriable(error)) {
+                this.#pausedUntil = performance.now() + OUTAGE_PAUSE_MS;
+            }
+        }
+    }
+}
+
+exports.JobPoller = JobPoller;

@@ -1,0 +1,93 @@
+// What handles, listings and bulk actions need of the cluster or the test client, and how they name a job.
+
+'use strict';
+
+/**
+ * @typedef {object} JobRecord
+ * @property {import('../../api.js').JobState | 'untracked'} state
+ * @property {string} reference its ID, a plain job's position, or else what was asked for
+ * @property {string} [position]
+ * @property {number} [attempts]
+ * @property {string} [progress]
+ * @property {string} [error]
+ * @property {number} [submitted]
+ * @property {number} [nextRun]
+ * @property {number} [ended]
+ * @property {Content} [content] only in a full record
+ */
+/**
+ * @typedef {object} Content
+ * @property {string} [type]
+ * @property {Record<string, Buffer>} [stored] unless the fields were dropped
+ * @property {string} [result]
+ * @property {boolean} [isResultDropped]
+ */
+/**
+ * "changed", "uncertain", the reason for a refusal, the job's state, or an error that affects this job.
+ * @typedef {string | Error} Verdict
+ */
+/** @typedef {{states: string[], newestFirst: boolean, count: number}} Query */
+/**
+ * The jobs of one queue.
+ * @typedef {object} JobStore
+ * @property {string} queue
+ * @property {<T>(call: Promise<T>) => Promise<T>} track makes closing wait for a call
+ * @property {(references: string[], isFull: boolean) => Promise<JobRecord[]>} get
+ * @property {(cursor: string, query: Query) => Promise<{cursor: string, records: JobRecord[]}>} list
+ * @property {(references: string[], states: string[]) => Promise<Verdict[]>} cancel
+ * @property {(references: string[], states: string[]) => Promise<Verdict[]>} retry
+ * @property {(waiter: import('./waiter.js').Waiter) => void} watch shows the waiter its job until the wait ends
+ */
+
+/** A node returns no more for one command. */
+const MAX_RECORDS = 100;
+/** A listing starts and ends with this cursor. */
+const NO_CURSOR = '0';
+
+/** @param {string} key */
+const keyReference = key => `key:${key}`;
+
+/** @param {string} reference */
+const isKey = reference => reference.startsWith('key:');
+
+/** @param {string} reference */
+const isJobId = reference => /^\d{1,18}:./s.test(reference);
+
+/** @param {string} reference */
+const isPosition = reference => !isKey(reference) && !isJobId(reference);
+
+/**
+ * Returns the key, or the ID of a position's message.
+ * @param {string} reference
+ */
+const suffixOf = reference => reference.slice(reference.indexOf(':') + 1);
+
+/** @param {string} reference @returns {{id?: string, key?: string}} */
+function namesOf(reference) {
+    if (isPosition(reference)) {
+        return {id: suffixOf(reference)};
+    }
+    return {id: isKey(reference) ? undefined : reference, key: suffixOf(reference)};
+}
+
+/** @param {JobStore} store @param {Query} query */
+async function* pages(store, query) {
+    let cursor = NO_CURSOR;
+    do {
+        const page = await store.list(cursor, query);
+        if (page.records.length > 0) {
+            yield page.records;
+        }
+        cursor = page.cursor;
+    } while (cursor !== NO_CURSOR);
+}
+
+exports.isJobId = isJobId;
+exports.isKey = isKey;
+exports.isPosition = isPosition;
+exports.keyReference = keyReference;
+exports.MAX_RECORDS = MAX_RECORDS;
+exports.namesOf = namesOf;
+exports.NO_CURSOR = NO_CURSOR;
+exports.pages = pages;
+exports.suffixOf = suffixOf;

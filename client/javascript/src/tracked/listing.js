@@ -1,0 +1,41 @@
+// Iterates over a queue's jobs, and reads each page when it is needed.
+
+'use strict';
+
+const {checkOptionsObject} = require('../fields.js');
+const {statusOf} = require('./job-handle.js');
+const {MAX_RECORDS, pages} = require('./job-store.js');
+const {checkedStates, LISTED, STORED} = require('./states.js');
+
+class Listing {
+    #store;
+    #query;
+
+    /**
+     * @param {import('./job-store.js').JobStore} store
+     * @param {string | readonly string[]} states
+     * @param {{newestFirst?: boolean}} options
+     */
+    constructor(store, states = LISTED, options = {}) {
+        checkOptionsObject(options, 'newestFirst');
+        const {newestFirst = false} = options;
+        this.#store = store;
+        this.#query = {states: checkedStates(states, STORED), newestFirst, count: MAX_RECORDS};
+        if (newestFirst && this.#query.states.length > 1) {
+            throw new TypeError('newestFirst needs a single state');
+        }
+    }
+
+    async *[Symbol.asyncIterator]() {
+        for await (const records of pages(this.#store, this.#query)) {
+            yield* records.map(record => statusOf(this.#store, record));
+        }
+    }
+
+    /** Otherwise, an awaited listing would look like an array without jobs. */
+    then() {
+        throw new TypeError('listJobs returns no promise; use for await, or await Array.fromAsync(queue.listJobs())');
+    }
+}
+
+exports.Listing = Listing;

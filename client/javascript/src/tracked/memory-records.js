@@ -1,0 +1,47 @@
+// Describes a job of the test client as a node would.
+
+'use strict';
+
+/** @import {Entry} from '../queues/recording-backend.js' */
+/** @import {Content, JobRecord} from './job-store.js' */
+const {encodedSize, KEY, TIME, TYPE} = require('../fields.js');
+const {MAX_RESULT_BYTES} = require('./completion.js');
+const {contentOf, FIELD_PREFIX} = require('./records.js');
+
+const SERIALS_PER_MS = 1000;
+const MAX_KEPT_FIELD_BYTES = 64 * 1024;
+
+/** In any other state, a job is in the queue's own stream. @type {Record<string, string | undefined>} */
+const PLACES = {scheduled: 'scheduled', dead: 'dead', done: 'outcome', canceled: 'outcome'};
+
+/** @param {Entry} entry @returns {Content} */
+function outcomeOf({stored, run}) {
+    const own = Object.entries(stored).filter(([name]) => ![KEY, TIME, TYPE].includes(name));
+    const fieldBytes = encodedSize(own.flatMap(([name, value]) => [FIELD_PREFIX + name, value]));
+    return {
+        type: stored[TYPE]?.toString(),
+        stored: fieldBytes > MAX_KEPT_FIELD_BYTES ? undefined : stored,
+        result: run?.result,
+        isResultDropped: Buffer.byteLength(run?.result ?? '') > MAX_RESULT_BYTES,
+    };
+}
+
+/** @param {Entry} entry @param {JobRecord['state']} state @returns {JobRecord} */
+function recordOf(entry, state) {
+    const position = `${PLACES[state] ?? 'queue'}:${entry.id}`;
+    return {
+        state,
+        reference: entry.jobId ?? position,
+        position,
+        attempts: entry.run ? 1 : 0,
+        progress: state === 'running' ? entry.progress : undefined,
+        error: entry.error,
+        submitted: entry.jobId ? Math.floor(Number.parseInt(entry.jobId) / SERIALS_PER_MS) : undefined,
+        nextRun: state === 'scheduled' ? entry.dueAt : undefined,
+        ended: entry.endedAt,
+        content: PLACES[state] === 'outcome' ? outcomeOf(entry) : contentOf(entry.stored),
+    };
+}
+
+exports.recordOf = recordOf;
+exports.SERIALS_PER_MS = SERIALS_PER_MS;

@@ -1,0 +1,284 @@
+// Tracks the jobs of one queue for the test client, by the rules of a node.
+
+'use strict';
+
+/** @import {Entry, RecordingBackend} from '../queues/recording-backend.js' */
+/** @import {JobRecord, JobStore, Query} from './job-store.js' */
+/** @import {SubmittedJob} from './submission.js' */
+/** @import {Waiter} from './waiter.js' */
+const {clientClosed, JobsError} = require('../errors.js');
+const {notTracked} = require('./errors.js');
+const {isKey, isPosition, keyReference, NO_CURSOR, suffixOf} = require('./job-store.js');
+const {recordOf, SERIALS_PER_MS} = require('./memory-records.js');
+const {fitsAsProgress} = require('./progress-reporter.js');
+const {UNFINISHED, WAITING} = require('./states.js');
+
+const LONGEST_WAIT_MS = 900;
+
+/** @param {Entry} entry */
+const sequenceOf = entry => Number(entry.id.split('-')[1]);
+
+/** @implements {JobStore} */
+class MemoryStore {
+    isTracked = false;
+    isOrdered = false;
+    #backend;
+    /** The running and ended jobs. The backend has those that wait. @type {Set<Entry>} */
+    #taken = new Set();
+    /** Each tracked job by its ID, and the latest ones by their key's reference. @type {Map<string, Entry>} */
+    #named = new Map();
+    /** @type {Set<Waiter>} */
+    #waiters = new Set();
+    #lastSerial = 0;
+
+    /** @param {string} queue @param {RecordingBackend} backend */
+    constructor(queue, backend) {
+        this.queue = queue;
+        this.#backend = backend;
+    }
+
+    /** @template T @param {Promise<T>} call */
+    track(call) {
+        return call;
+    }
+
+    #checkUsable() {
+        if (this.#backend.isClosed) {
+            throw clientClosed();
+        }
+        if (!this.isTracked) {
+            throw notTracked(this.queue);
+        }
+    }
+
+    // Submitting.
+
+    /** @param {SubmittedJob} job */
+    checkSubmission({submission}) {
+        this.#checkUsable();
+        const isDuplicate = this.#holder(submission) && !submission.replaces;
+        if (!isDuplicate && this.#hasPlainJob(submission.key)) {
+            throw new JobsError(`the key '${submission.key}' belongs to a job of schedule or repeat; cancel it first`);
+        }
+    }
+
+    /** @param {SubmittedJob} job @param {number} [dueAt] */
+    submit(job, dueAt) {
+        const {submission} = job;
+        const holder = this.#holder(submission);
+        const jobId = holder?.jobId ?? `${this.#nextSerial()}:${submission.key}`;
+        submission.isAdded = !holder;
+        if (holder && !submission.replaces) {
+            return jobId;
+        }
+        if (holder) {
+            this.#move(holder, 'unknown');
+        }
+        const entry = this.#backend.append(job, {dueAt, jobId});
+        this.#named.set(jobId, entry).set(keyReference(submission.key), entry);
+        this.#notify();
+        return jobId;
+    }
+
+    #nextSerial() {
+        this.#lastSerial = Math.max(this.#lastSerial + 1, this.#backend.now() * SERIALS_PER_MS);
+        return this.#lastSerial;
+    }
+
+    /** @param {{key: string, isUntilStarted?: boolean}} submission */
+    #holder({key, isUntilStarted}) {
+        const latest = this.#named.get(keyReference(key));
+        return (isUntilStarted ? WAITING : UNFINISHED).includes(this.#stateOf(latest)) ? latest : undefined;
+    }
+
+    /** @param {string} key */
+    #hasPlainJob(key) {
+        const scheduled = this.#backend.findScheduled(this.queue, key);
+        return scheduled !== undefined && scheduled.jobId === undefined;
+    }
+
+    // Reading.
+
+    /** @param {string[]} references */
+    async get(references) {
+        this.#checkUsable();
+        return references.map(reference => this.#lookUp(reference));
+    }
+
+    /** @param {string} reference @returns {JobRecord} */
+    #lookUp(reference) {
+        const key = suffixOf(reference);
+        if (isKey(reference) && !this.#holder({key}) && this.#hasPlainJob(key)) {
+            return {state: 'untracked', reference};
+        }
+        const entry = this.#find(reference);
+        return entry && entry.state !== 'unknown' ? this.#describe(entry) : {state: 'unknown', reference};
+    }
+
+    /** @param {string} cursor @param {Query} query */
+    async list(cursor, {states, newestFirst, count}) {
+        this.#checkUsable();
+        const direction = newestFirst ? -1 : 1;
+        const rest = this.inStates(...states)
+            .filter(entry => cursor === NO_CURSOR || direction * (sequenceOf(entry) - Number(cursor)) > 0)
+            .sort((one, other) => direction * (sequenceOf(one) - sequenceOf(other)));
+        const records = rest.slice(0, count).map(entry => this.#describe(entry));
+        return {cursor: rest.length > count ? String(sequenceOf(rest[count - 1])) : NO_CURSOR, records};
+    }
+
+    /** @param {string[]} states */
+    inStates(...states) {
+        return this.#all().filter(entry => states.includes(this.#stateOf(entry)));
+    }
+
+    #all() {
+        return [...this.#backend.entries(this.queue), ...this.#taken];
+    }
+
+    /** @param {string} reference */
+    #find(reference) {
+        if (!isPosition(reference)) {
+            return this.#named.get(reference);
+        }
+        const id = suffixOf(reference);
+        return this.#all().find(entry => entry.id === id && this.#describe(entry).position === reference);
+    }
+
+    /** @param {Entry} [entry] */
+    #stateOf(entry) {
+        return entry ? this.#backend.stateOf(entry) : 'unknown';
+    }
+
+    /** @param {Entry} entry */
+    #describe(entry) {
+        return recordOf(entry, this.#stateOf(entry));
+    }
+
+    // Waiting.
+
+    /** @param {Waiter} waiter */
+    watch(waiter) {
+        this.#checkUsable();
+        waiter.giveUpIn(Math.min(waiter.timeout, LONGEST_WAIT_MS));
+        waiter.onEnd = () => this.#waiters.delete(waiter);
+        this.#waiters.add(waiter);
+        this.#show(waiter);
+    }
+
+    /** @param {Waiter} waiter */
+    #show(waiter) {
+        const record = this.#lookUp(waiter.reference);
+        waiter.onRecord(
+            UNFINISHED.includes(record.state) ? {...record, content: undefined} : record,
+            performance.now(),
+        );
+        waiter.problem = 'the test client runs jobs only in drain, so call that before or during the wait';
+    }
+
+    #notify() {
+        this.#waiters.forEach(waiter => this.#show(waiter));
+    }
+
+    // Changes.
+
+    /** @param {string[]} references @param {string[]} states */
+    async cancel(references, states) {
+        return references.map(reference => this.#change(reference, states, entry => this.#cancel(entry)));
+    }
+
+    /** @param {string[]} references @param {string[]} states */
+    async retry(references, states) {
+        return references.map(reference => this.#change(reference, states, entry => this.#retry(entry)));
+    }
+
+    /** @param {string} key */
+    cancelKey(key) {
+        const holder = this.#holder({key, isUntilStarted: true});
+        return holder !== undefined && this.#cancel(holder) === 'changed';
+    }
+
+    /** @param {string} reference @param {string[]} states @param {(entry: Entry) => string} action */
+    #change(reference, states, action) {
+        this.#checkUsable();
+        const entry = this.#find(reference);
+        if (entry?.rule !== undefined) {
+            return 'recurring';
+        }
+        const state = this.#stateOf(entry);
+        return entry && states.includes(state) ? action(entry) : state;
+    }
+
+    /** @param {Entry} entry */
+    #cancel(entry) {
+        const state = this.#stateOf(entry);
+        if (state === 'running' && this.isOrdered) {
+            return 'ordered';
+        }
+        this.end(entry, UNFINISHED.includes(state) ? 'canceled' : 'unknown');
+        if (state === 'running') {
+            entry.run?.controller.abort();
+        }
+        return 'changed';
+    }
+
+    /** @param {Entry} entry */
+    #retry(entry) {
+        const {queue, stored, jobId, key, state} = entry;
+        if (jobId && state === 'dead' && this.#holder({key: suffixOf(jobId)})) {
+            return 'taken';
+        }
+        this.#move(entry, 'unknown');
+        const moved = this.#backend.append({queue, fields: Object.entries(stored), key}, {jobId});
+        if (jobId) {
+            this.#named.set(jobId, moved).set(keyReference(suffixOf(jobId)), moved);
+        }
+        this.#notify();
+        return 'changed';
+    }
+
+    /** @param {Entry} entry @param {import('../job.js').HandlerContext} context */
+    start(entry, context) {
+        entry.run = context;
+        context.onProgress = text => {
+            if (entry.jobId && fitsAsProgress(text)) {
+                entry.progress = text;
+                this.#notify();
+            }
+        };
+        this.#move(entry, 'running');
+        this.#notify();
+    }
+
+    /** @param {Entry} entry @param {'done' | 'dead' | 'canceled' | 'unknown'} state @param {string} [error] */
+    end(entry, state, error) {
+        entry.id = this.isTracked ? this.#backend.nextId() : entry.id;
+        entry.endedAt = this.#backend.now();
+        entry.error = error;
+        // A plain job leaves no outcome.
+        this.#move(entry, entry.jobId || state === 'dead' ? state : 'unknown');
+        this.#notify();
+    }
+
+    /** @param {Entry} entry @param {Entry['state']} state */
+    #move(entry, state) {
+        entry.state = state;
+        this.#backend.entries(this.queue).delete(entry);
+        if (this.isTracked && state !== 'unknown') {
+            this.#taken.add(entry);
+        } else {
+            this.#taken.delete(entry);
+        }
+    }
+
+    clear() {
+        this.#taken.forEach(entry => this.#move(entry, 'unknown'));
+        this.#named.clear();
+        this.#notify();
+    }
+
+    close() {
+        this.#waiters.forEach(waiter => waiter.fail(clientClosed()));
+    }
+}
+
+exports.MemoryStore = MemoryStore;
