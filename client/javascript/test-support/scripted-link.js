@@ -10,7 +10,7 @@ const {Jobs, JobsError} = require('../src/index.js');
 const {Link, requireBefore} = require('../src/connection/link.js');
 
 const FIELDS = {to: 'ada'};
-const REPORTS = 'XACK|XNACK|MULTI';
+const REPORTS = 'XACK|XNACK|XJOBDONE|MULTI';
 const LOST_REPLY = new JobsError('UNCERTAIN no reply');
 const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
 
@@ -19,6 +19,19 @@ const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
 
 /** @param {string} queue @param {string} id */
 const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
+
+/**
+ * A tracked job with the key k, whose message's ID starts with its serial.
+ * @param {string} state
+ * @param {string[]} [fields] for a full record
+ */
+function record(state, serial = 7, fields = undefined) {
+    const message = fields ? ['message', trackedMessage(serial, fields)] : [];
+    return ['state', state, 'position', `queue:${serial}-0`, 'serial', String(serial), ...message];
+}
+
+/** @param {number} serial @param {string[]} fields */
+const trackedMessage = (serial, fields) => [`${serial}-0`, ['job-serial', String(serial), 'job-key', 'k', ...fields]];
 
 /** @param {() => boolean | Promise<boolean>} condition */
 async function until(condition) {
@@ -44,6 +57,8 @@ class ScriptedLink {
     /** @type {string[]} */
     #requests = [];
     #consumers = new Map();
+    /** The requests that were sent together. @type {string[][]} */
+    pipelines = [];
 
     constructor() {
         this.always('LEVEL', [9]);
@@ -53,7 +68,7 @@ class ScriptedLink {
         this.policy();
         this.always('XADD', '1-0');
         this.always('MULTI', ['1-0', '2-0']);
-        this.always('XACK|XNACK|XGROUP', 1);
+        this.always('XACK|XNACK|XGROUP|XJOBDONE|XJOBPROGRESS', 1);
         this.always('XPENDING', []);
         this.always('XCLAIM', ['1-0', '2-0']);
         this.always('XREADGROUP', () => sleep(5, null));
@@ -62,7 +77,7 @@ class ScriptedLink {
     /**
      * Answers the requests that start with a regular expression. Later answers take precedence.
      * @param {string} start
-     * @param {unknown} reply or a function that returns it
+     * @param {unknown} reply or a function that returns it for the request
      */
     always(start, reply) {
         this.#script.unshift({start, reply, isOnce: false});
@@ -110,6 +125,7 @@ class ScriptedLink {
         if (requests[0] === 'MULTI') {
             requests = [`MULTI ${requests.slice(1, -1).join('; ')}`];
         }
+        this.pipelines.push(requests);
         const replies = await Promise.all(requests.map(request => this.#answer(request)));
         return replies.map(encode);
     }
@@ -130,7 +146,7 @@ class ScriptedLink {
         if (answer.isOnce) {
             this.#script = this.#script.filter(other => other !== answer);
         }
-        return typeof answer.reply === 'function' ? answer.reply() : answer.reply;
+        return typeof answer.reply === 'function' ? answer.reply(request) : answer.reply;
     }
 }
 
@@ -175,8 +191,10 @@ function scripted(t, ...middleware) {
 exports.delivery = delivery;
 exports.FIELDS = FIELDS;
 exports.LOST_REPLY = LOST_REPLY;
+exports.record = record;
 exports.RELEASED = RELEASED;
 exports.REPORTS = REPORTS;
 exports.scripted = scripted;
+exports.trackedMessage = trackedMessage;
 exports.until = until;
 exports.wait = wait;

@@ -24,6 +24,13 @@ export function accepted(mail: Mail, fields: Fields) {
     jobs.worker(queue).start(new JobRouter().on(MAIL, payload => payload.to.length));
 }
 
+export async function acceptedForTrackedJobs(queue: Queue, mail: Mail): Promise<string> {
+    await queue.submitAll([{fields: mail, key: 'key'}]);
+    await queue.submitAll([{fields: {a: 1}}, {fields: {b: 'x'}, delay: 5}, {fields: MAIL.job(mail)}]);
+    const handle = await queue.submit(mail, {key: 'key', until: 'started'});
+    return (await handle.wait()).result<string>();
+}
+
 export function acceptedSinceRelease07(jobs: Jobs, sent: Fields[]): Pick<Queue, 'send'> {
     const declared: ReturnType<Jobs['declare']> = jobs.declare('mail', JSON.parse('{}'));
     declared.then(queue => queue.name);
@@ -39,6 +46,10 @@ export function refused(queue: Queue, nested: Nested) {
     queue.send(['a']);
     // @ts-expect-error Neither has a text.
     queue.send('a');
+    // @ts-expect-error A submission has the same fields.
+    queue.submitAll([{fields: nested}]);
+    // @ts-expect-error A done job can't be retried.
+    queue.retryAll('done');
     // @ts-expect-error The callback returns no query's result.
     queue.outbox(job => ({job}));
     // @ts-expect-error The payload has another type.

@@ -17,6 +17,8 @@ function withLazyQueue(t) {
     client.link.always('XCANCEL|XLEN', 1);
     client.link.always('XINFO SCHEDULED', ['0', []]);
     client.link.always('XINFO WAITING', []);
+    client.link.always('XJOBADD', [1, '7']);
+    client.link.always('XJOBGET', [['state', 'unknown']]);
     assert.equal(client.jobs.declare('mail', {lazy: true, group: 'lazy', attempts: 7}).name, 'mail');
     return client;
 }
@@ -28,6 +30,10 @@ const USES = {
     repeat: mail => mail.repeat('key', {every: 1000}, FIELDS),
     cancel: mail => mail.cancel('key'),
     scheduled: mail => mail.scheduled(1),
+    submit: mail => mail.submit(FIELDS),
+    status: mail => mail.job('key').status(),
+    wait: mail => assert.rejects(mail.job('key').wait(), /unknown/),
+    pause: mail => mail.pause(),
     counts: mail => mail.counts(),
     start: (mail, jobs) => jobs.worker(mail).start(() => {}),
     declare: (mail, jobs) => jobs.declare(mail.name),

@@ -1,0 +1,141 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {JobsError} = require('quorumlog');
+const {FIELDS, LOST_REPLY, record, scripted} = require('../test-support/scripted-link.js');
+const {collect} = require('../test-support/tracked-cases.js');
+
+const TRACKED = ['idmp-duration', 100, 'idmp-maxsize', 2, 'jobs-group', 'workers', 'jobs-maxage', 5];
+
+test('declare adds tracking once, and only if it is asked to', async t => {
+    const {link, jobs, logged} = scripted(t);
+    await jobs.declare('mail');
+    await assert.rejects(jobs.declare('mail', {tracked: true}), /run: level 11/);
+    link.always('LEVEL', [11]);
+    await jobs.declare('mail', {tracked: true, keepResults: 5});
+    link.always('XINFO CONFIG mail$', TRACKED);
+    await jobs.declare('mail', {tracked: true, keepResults: 6});
+    assert.deepEqual(link.requests('MULTI'), [
+        'MULTI XCFGSET mail JOBS workers mail:scheduled mail:outcomes; XCFGSET mail:outcomes MAXAGE 5; XREQUIRE mail',
+    ]);
+    assert.match(logged.join(), /now tracks jobs.*keeps jobs-maxage=5/);
+});
+
+test('a second lazy declaration adds tracking', async t => {
+    const {link, jobs} = scripted(t);
+    link.always('LEVEL', [11]);
+    jobs.declare('mail', {lazy: true});
+    await jobs.declare('mail', {lazy: true, tracked: true}).send(FIELDS);
+    assert.equal(link.requests('MULTI XCFGSET mail JOBS').length, 1);
+});
+
+test('a submission is repeated under the same key and ID', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBADD', [2, '7']);
+    link.once('XJOBADD', LOST_REPLY);
+    const handle = await mail.submit(FIELDS, {key: 'k', replace: true, delay: 1000});
+    const [first, second] = link.requests('XJOBADD');
+    assert.match(first, /^XJOBADD mail k REPLACE AT \+1s IDMP \S+ 1 FIELDS to ada$/);
+    assert.deepEqual([second, handle.id, handle.added], [first, '7:k', false]);
+    assert.deepEqual(link.requests('.*mail:scheduled'), []);
+});
+
+test('a bulk submission that fails midway has the IDs of its jobs', async t => {
+    const {link, mail} = scripted(t);
+    link.always('MULTI', Array(2).fill([1, '7']));
+    link.always('XJOBADD', new JobsError('TOOBIG no'));
+    const sent = mail.submitAll([...'abcde'].map(key => ({fields: FIELDS, key})));
+    await assert.rejects(sent, {name: 'SendError', added: ['7:a', '7:b', '7:c', '7:d'], uncertain: 0});
+});
+
+test('submissions that wait for room hold up no plain send', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBADD', () => (link.requests('XADD').length > 0 ? [1, '7'] : new JobsError('OOM no room')));
+    await Promise.all([...Array.from({length: 100}, () => mail.submit(FIELDS)), mail.send(FIELDS)]);
+});
+
+for (const [reply, kind, remedy] of [
+    ['NOGROUP no', 'missing', 'queue create mail --tracked'],
+    ["ERR unknown command 'XJOB'", 'other', 'run: level 11'],
+    ['ERR the cluster is at feature level 10, but XJOB needs level 11', 'other', 'run: level 11'],
+    ['NOPERM no', 'forbidden', 'grant the right \\w+=mail'],
+]) {
+    test(`every call adds a remedy to ${reply}`, async t => {
+        const {link, mail} = scripted(t);
+        link.always('XJOB', new JobsError(reply));
+        const job = mail.jobById('7:k');
+        const calls = [mail.submit({}), job.status(), job.wait(), job.cancel(), job.retry(), mail.retryAll('dead')];
+        await Promise.all(calls.map(call => assert.rejects(call, {kind, message: new RegExp(remedy)})));
+    });
+}
+
+test('after a lost reply, cancel is repeated by ID, and retry is not repeated', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBGET mail key:k', [record('ready')]);
+    for (const [state, answer] of Object.entries({canceled: null, unknown: null, done: false})) {
+        link.once('XJOBCANCEL mail 7:k', [0, state]);
+        link.once('XJOBCANCEL mail 7:k', LOST_REPLY);
+        assert.equal(await mail.job('k').cancel(), answer);
+    }
+    link.once('XJOBRETRY', LOST_REPLY);
+    link.once('XJOBRETRY', new JobsError('NOLEADER none'));
+    assert.equal(await mail.job('k').retry(), null);
+    assert.equal(link.requests('XJOBRETRY mail 7:k').length, 2);
+});
+
+test("a queue's cancel notices tracking within a second, and at once after a submission", async t => {
+    const {link, mail} = scripted(t);
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    link.always('XCANCEL', 0);
+    link.always('XJOBADD', [1, '7']);
+    link.always('MULTI XJOBCANCEL mail key:k; XCANCEL mail:scheduled k', [[1, 'ready'], 0]);
+    assert.equal(await mail.cancel('k'), false);
+    await mail.submit(FIELDS);
+    assert.equal(await mail.cancel('k'), true);
+    now += 1000;
+    link.always('XINFO CONFIG mail$', new JobsError('NOPERM no'));
+    assert.equal(await mail.cancel('k'), false);
+    now += 1000;
+    link.always('XINFO CONFIG mail$', TRACKED);
+    assert.equal(await mail.cancel('k'), true);
+    link.always('MULTI', new JobsError('EXECABORT Transaction discarded because of: NOGROUP no'));
+    assert.equal(await mail.cancel('k'), false);
+});
+
+test('a listing is lazy, and continues after an empty page and an outage', async t => {
+    const {link, mail} = scripted(t);
+    link.once('XJOBLIST mail 0', ['a', [record('ready', 1, [])]]);
+    link.once('XJOBLIST mail a', ['b', []]);
+    link.once('XJOBLIST mail b', ['0', [record('dead', 2, ['to', 'ada', 'dead-letter-deliveries', '3'])]]);
+    link.once('XJOBLIST mail b', LOST_REPLY);
+    const listing = mail.listJobs();
+    assert.deepEqual(link.requests(''), []);
+    const [ready, dead] = await collect(listing);
+    assert.deepEqual([ready.id, dead.handle.id, dead.attempts, Object.keys(dead.fields)], ['1:k', '2:k', 3, ['to']]);
+});
+
+test('a bulk action stops at the job that was newest, and tells how far it got', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBLIST mail 0 1 REV', ['a', []]);
+    link.always('XJOBLIST mail a 1 REV', ['b', [record('retrying', 10, [])]]);
+    link.always('XJOBLIST mail 0 100', ['c', [8, 9, 10, 11].map(serial => record('retrying', serial, []))]);
+    link.always('XJOBRETRY mail \\d+:k retrying$', [1, 'retrying']);
+    link.once('XJOBRETRY mail 8:k', LOST_REPLY);
+    link.once('XJOBRETRY mail 9:k', [0, 'running']);
+    assert.deepEqual(await mail.retryAll('retrying'), {changed: 1, refused: 1, superseded: 0, uncertain: 1});
+    assert.equal(link.pipelines.at(-1)?.length, 3);
+    link.once('XJOBRETRY mail 9:k', new JobsError('NOPERM no'));
+    await assert.rejects(mail.retryAll('retrying'), {kind: 'forbidden', message: /at least 2 jobs/});
+});
+
+test('text from another language stays readable, and no field poses as the result', async t => {
+    const {link, mail} = scripted(t);
+    link.once('XJOBGET', [[...record('running', 7, []), 'progress', 'half']]);
+    assert.equal((await mail.job('k').status()).progress, 'half');
+    link.once('XJOBGET', [record('done', 7, ['job-result', '/17.csv', 'field:job-result', '1'])]);
+    const status = await mail.job('k').status();
+    assert.throws(() => status.result(), /resultText/);
+    assert.deepEqual([status.resultText(), status.job.text('job-result')], ['/17.csv', '1']);
+});

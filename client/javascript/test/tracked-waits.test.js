@@ -1,0 +1,98 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {setImmediate: nextTurn} = require('node:timers/promises');
+const {JobsError} = require('quorumlog');
+const {RecordingBackend} = require('../src/queues/recording-backend.js');
+const {Waiter} = require('../src/tracked/waiter.js');
+const {LOST_REPLY, record, scripted, until} = require('../test-support/scripted-link.js');
+
+const DONE = record('done', 7, ['job-result', '42']);
+
+/** @param {string} request */
+const referencesOf = request => request.split(' ').filter(word => word.includes(':'));
+
+test('a wait keeps to its first job through an outage and a requeuing', async t => {
+    const {link, mail} = scripted(t);
+    const replies = [
+        [record('ready')],
+        LOST_REPLY,
+        [record('dead')],
+        [record('ready', 7, [])],
+        [record('done')],
+        [DONE],
+    ];
+    link.always('XJOBGET', () => replies.shift());
+    assert.equal((await mail.job('k').wait()).result(), 42);
+    const asked = link.requests('').map(request => request.replace('XJOBGET mail ', ''));
+    assert.deepEqual(asked, ['key:k', '7:k', '7:k', 'FULL 7:k', '7:k', 'FULL 7:k']);
+});
+
+test('polls slow down from 10 ms to a second, and the last is at the deadline', t => {
+    t.mock.method(performance, 'now', () => 0);
+    const waiter = new Waiter(new RecordingBackend().store('mail'), '7:k', 60_000);
+    const times = [0, 500, 20_000, 59_900].map(askedAt => {
+        waiter.onRecord({state: 'ready', reference: '7:k'}, askedAt);
+        return waiter.dueAt;
+    });
+    assert.deepEqual(times, [10, 550, 21_000, 60_000]);
+});
+
+test('many waits share bounded requests, with 100 polls in 50 ms', async t => {
+    const {link, mail} = scripted(t);
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    link.always('XJOBGET', Array(100).fill(record('done')));
+    link.always('XJOBGET mail FULL', Array(100).fill(DONE));
+    const waits = Array.from({length: 201}, (_, n) => mail.job(`k${n}`).wait());
+    const polls = () => link.requests('XJOBGET mail key').map(request => referencesOf(request).length);
+    for (const expected of [[1], [1, 100], [1, 100, 100]]) {
+        await until(() => polls().length >= expected.length);
+        assert.deepEqual(polls(), expected);
+        now += 50;
+    }
+    await Promise.all(waits);
+    assert.equal(Math.max(...link.requests('XJOBGET mail FULL').map(request => referencesOf(request).length)), 16);
+});
+
+test('a silent leader gets one request, and the waits still time out', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBGET', () => new Promise(() => {}));
+    link.once('XJOBGET', LOST_REPLY);
+    const first = assert.rejects(mail.job('a').wait(0), {status: undefined, message: /UNCERTAIN no reply/});
+    const second = assert.rejects(mail.job('b').wait(0), {name: 'WaitTimeout'});
+    await Promise.all([first, second]);
+    assert.ok(link.requests('XJOBGET').length <= 2);
+});
+
+test('an error, a signal and closing each end only their own waits, and leave no timer', async t => {
+    const {link, jobs, mail} = scripted(t);
+    link.always('XJOBGET mail', [record('ready'), record('ready')]);
+    link.always('XJOBGET other', new JobsError('NOPERM no'));
+    const controller = new AbortController();
+    const {signal} = controller;
+    const closed = assert.rejects(mail.job('a').wait(), {kind: 'closed'});
+    const aborted = assert.rejects(mail.job('b').wait(undefined, {signal}), {name: 'AbortError'});
+    await assert.rejects(jobs.queue('other').job('c').wait(), {kind: 'forbidden'});
+    controller.abort();
+    await aborted;
+    await assert.rejects(mail.job('d').wait(0, {signal}), {name: 'AbortError'});
+    await jobs.close();
+    await closed;
+    await assert.rejects(mail.job('e').wait(0), {kind: 'closed'});
+    await nextTurn();
+    assert.ok(!process.getActiveResourcesInfo().includes('Timeout'));
+});
+
+test("closing lets a handler's wait finish", async t => {
+    const {link, jobs, mail, newWorker, outcomes} = scripted(t);
+    link.always('XJOBGET', [record('ready')]);
+    link.deliver('1-0');
+    await newWorker({gracePeriod: 60_000}).start(() => mail.job('k').wait());
+    await link.waitFor('XJOBGET');
+    const closed = jobs.close();
+    link.always('XJOBGET', [DONE]);
+    await closed;
+    assert.deepEqual(outcomes, ['done']);
+});
