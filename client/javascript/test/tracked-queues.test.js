@@ -59,7 +59,7 @@ for (const [reply, kind, remedy] of [
     ['NOGROUP no', 'missing', 'queue create mail --tracked'],
     ["ERR unknown command 'XJOB'", 'other', 'run: level 11'],
     ['ERR the cluster is at feature level 10, but XJOB needs level 11', 'other', 'run: level 11'],
-    ['NOPERM no', 'forbidden', 'grant the right \\w+=mail'],
+    ['NOPERM no', 'forbidden', 'grant the right \\w+=mail, or the role'],
 ]) {
     test(`every call adds a remedy to ${reply}`, async t => {
         const {link, mail} = scripted(t);

@@ -124,6 +124,7 @@ const MISTAKES = [
     [mail => mail.submit({'dead-letter-reason': 'x'}), /reserved/],
     [mail => mail.submitAll([{fields: {}}, {to: 'ada'}]), /such as {fields/],
     [mail => mail.jobById('1798931365842-0'), /submit/],
+    [mail => mail.jobById('07:k'), /SERIAL:KEY/],
     [mail => mail.job('k').id, /status/],
     [mail => mail.jobById('1:k').added, /submit/],
     [mail => mail.job('k').cancel([]), /empty/],

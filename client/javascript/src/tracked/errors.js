@@ -77,7 +77,8 @@ const isUnsupported = error => /^(EXECABORT .*)?ERR (unknown command|the cluster
  */
 function explained(error, queue, right) {
     if (kindOf(error) === 'forbidden' && !error.message.includes('the right ')) {
-        return new JobsError(`${error.message}; grant the right ${right}=${queue}`, {cause: error});
+        const role = right === 'read' ? 'read' : 'append';
+        return new JobsError(`${error.message}; grant the right ${right}=${queue}, or the role ${role}`, {cause: error});
     }
     if (kindOf(error) === 'missing') {
         return notTracked(queue, error);

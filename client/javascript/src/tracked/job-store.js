@@ -51,7 +51,7 @@ const keyReference = key => `key:${key}`;
 const isKey = reference => reference.startsWith('key:');
 
 /** @param {string} reference */
-const isJobId = reference => /^\d{1,18}:./s.test(reference);
+const isJobId = reference => /^[1-9]\d{0,17}:./s.test(reference);
 
 /** @param {string} reference */
 const isPosition = reference => !isKey(reference) && !isJobId(reference);
