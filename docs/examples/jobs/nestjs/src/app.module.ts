@@ -1,5 +1,7 @@
 import {Module, type OnApplicationShutdown} from '@nestjs/common';
 import {Jobs} from 'quorumlog';
+import {ExportWorker, Invoices} from './export-worker';
+import {Exports} from './exports';
 import {Mailer, MailWorker} from './mail-worker';
 import {Signups} from './signups';
 import {tracing} from './tracing';
@@ -12,6 +14,14 @@ import {tracing} from './tracing';
             inject: [Jobs],
             useFactory: (jobs: Jobs) => jobs.declare('mail', {lazy: true, orderBy: 'account'}),
         },
+        {
+            provide: 'exports',
+            inject: [Jobs],
+            useFactory: (jobs: Jobs) => jobs.declare('exports', {lazy: true, tracked: true}),
+        },
+        Exports,
+        ExportWorker,
+        Invoices,
         Mailer,
         MailWorker,
         Signups,

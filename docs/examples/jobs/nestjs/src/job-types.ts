@@ -15,3 +15,4 @@ const byAccount = ({account}: {account: string}) => ({account});
 export const WELCOME = new JobType<Signup>('welcome', {fields: byAccount});
 export const INVOICE = new JobType<Invoice>('invoice', {fields: byAccount});
 export const REMINDER = new JobType<{account: string}>('reminder', {fields: byAccount});
+export const EXPORT = new JobType<{account: string}>('export');

@@ -1,9 +1,11 @@
-// This test needs the cluster of QUORUMLOG_SERVERS.
+// These tests need the cluster of QUORUMLOG_SERVERS.
 
 import {setTimeout as sleep} from 'node:timers/promises';
 import {Test} from '@nestjs/testing';
 import {InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor} from '@opentelemetry/sdk-trace-node';
+import type {Queue} from 'quorumlog';
 import {AppModule} from '../src/app.module';
+import {Exports} from '../src/exports';
 import {Signups} from '../src/signups';
 
 test('one trace follows a sign-up through both of its jobs', async () => {
@@ -23,4 +25,16 @@ test('one trace follows a sign-up through both of its jobs', async () => {
         chain.push(span.name);
     }
     expect(chain).toEqual(['send mail', 'process welcome', 'send mail', 'process invoice']);
+}, 60_000);
+
+test('an export can be awaited by its ID', async () => {
+    const app = await Test.createTestingModule({imports: [AppModule]}).compile();
+    await app.init();
+    try {
+        const {id} = await app.get(Exports).start('ada');
+        const status = await app.get<Queue>('exports').jobById(id).wait();
+        expect(status.result()).toContain('ada,Q4,2700');
+    } finally {
+        await app.close();
+    }
 }, 60_000);
