@@ -139,3 +139,12 @@ test('text from another language stays readable, and no field poses as the resul
     assert.throws(() => status.result(), /resultText/);
     assert.deepEqual([status.resultText(), status.job.text('job-result')], ['/17.csv', '1']);
 });
+
+test('the remedy names the right for the whole call, and not for its first command', async t => {
+    const {link, jobs, mail} = scripted(t);
+    link.always('LEVEL', [11]);
+    link.always('MULTI', new JobsError("NOPERM 'xrequire' without the right read=mail"));
+    await assert.rejects(jobs.declare('mail', {tracked: true}), {kind: 'forbidden', message: /the right manage/});
+    link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
+    await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
+});

@@ -8,7 +8,7 @@ const {hasCode, JobsError} = require('../errors.js');
 const {asMap, KEY, scheduledStream, TIME} = require('../fields.js');
 const {LazyQueues} = require('./lazy-queues.js');
 const {checkKeepEnded, checkOrder, checkTracking} = require('./queue-options.js');
-const {oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js');
+const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js');
 
 /**
  * What a worker must know of a group.
@@ -244,7 +244,7 @@ class Setup {
             }
         } catch (error) {
             if (!hasCode(error, 'BUSYGROUP')) {
-                throw error;
+                throw tracking.length > 0 && hasCode(error, 'NOPERM') ? mayNotTrack(queue, error) : error;
             }
             await this.#createMissing(queue, options);
         }

@@ -58,6 +58,12 @@ function notTracked(queue, cause) {
     return new JobsError(`the queue '${queue}' is missing or does not track jobs; ${remedy}`, {cause, kind: 'missing'});
 }
 
+/** @param {string} queue @param {Error} cause */
+function mayNotTrack(queue, cause) {
+    const remedy = `grant the right manage on ${queue} and ${queue}:*, or run: queue create ${queue} --tracked`;
+    return new JobsError(`${cause.message}; to turn tracking on, ${remedy}`, {cause});
+}
+
 /** @param {Error} [cause] */
 function oldCluster(cause) {
     const remedy = `upgrade all members to 0.9 or later, and run: level ${TRACKING_LEVEL}`;
@@ -76,9 +82,13 @@ const isUnsupported = error => /^(EXECABORT .*)?ERR (unknown command|the cluster
  * @param {'read' | 'add' | 'manage'} right which a node names only to a user who has rights on single streams
  */
 function explained(error, queue, right) {
-    if (kindOf(error) === 'forbidden' && !error.message.includes('the right ')) {
+    // For reading a queue's settings, a node asks for read, which would not let the user submit.
+    const namesRight = error.message.includes('the right ') && !error.message.includes("'xinfo'");
+    if (kindOf(error) === 'forbidden' && !namesRight) {
         const role = right === 'read' ? 'read' : 'append';
-        return new JobsError(`${error.message}; grant the right ${right}=${queue}, or the role ${role}`, {cause: error});
+        return new JobsError(`${error.message}; grant the right ${right}=${queue}, or the role ${role}`, {
+            cause: error,
+        });
     }
     if (kindOf(error) === 'missing') {
         return notTracked(queue, error);
@@ -91,6 +101,7 @@ exports.isRefusal = isRefusal;
 exports.isUnsupported = isUnsupported;
 exports.JobNotDone = JobNotDone;
 exports.JobRefused = JobRefused;
+exports.mayNotTrack = mayNotTrack;
 exports.notTracked = notTracked;
 exports.oldCluster = oldCluster;
 exports.REFUSALS = REFUSALS;

@@ -47,20 +47,14 @@ function parseOutcome(outcome) {
         result: outcome['job-result']?.toString(),
         isResultDropped: 'job-result-dropped' in outcome,
     };
-    return {attempts: countOf(outcome['job-attempts']), content};
+    return {attempts: Number(outcome['job-attempts']), content};
 }
 
 /** @param {Record<string, Buffer>} letter */
 function parseDeadLetter(letter) {
     const stored = Object.fromEntries(Object.entries(letter).filter(([name]) => !LETTER_FIELDS.includes(name)));
-    return {attempts: countOf(letter[DELIVERIES]), error: letter[REASON]?.toString(), content: contentOf(stored)};
+    return {attempts: Number(letter[DELIVERIES] ?? 0), error: letter[REASON]?.toString(), content: contentOf(stored)};
 }
-
-/**
- * Rejecting a job replaces its number of attempts with the largest integer.
- * @param {unknown} attempts
- */
-const countOf = attempts => (Number.isSafeInteger(Number(attempts)) ? Number(attempts) : undefined);
 
 /** @param {string} state @param {Record<string, Buffer>} stored */
 function parseContent(state, stored) {
@@ -80,7 +74,7 @@ function parseRecord(words, asked = '') {
         state,
         reference: values.serial ? `${values.serial}:${stored?.[KEY] ?? suffixOf(asked)}` : (position ?? asked),
         position,
-        attempts: countOf(values.attempts),
+        attempts: values.attempts,
         progress: values.progress?.toString(),
         error: values.error?.toString(),
         submitted: values.submitted,
