@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
-const {setImmediate: nextTurn} = require('node:timers/promises');
+const {setImmediate: nextTurn, setTimeout: sleep} = require('node:timers/promises');
 const {JobsError} = require('quorumlog');
 const {RecordingBackend} = require('../src/queues/recording-backend.js');
 const {Waiter} = require('../src/tracked/waiter.js');
@@ -95,4 +95,24 @@ test("closing lets a handler's wait finish", async t => {
     link.always('XJOBGET', [DONE]);
     await closed;
     assert.deepEqual(outcomes, ['done']);
+});
+
+test('the limit on polls holds back no result', async t => {
+    const {link, mail} = scripted(t);
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    link.always('XJOBGET', Array(100).fill(record('done')));
+    link.always('XJOBGET mail FULL', Array(100).fill(DONE));
+    const waits = Array.from({length: 100}, (_, n) => mail.job(`k${n}`).wait(10_000));
+    // The first poll has one job. The pause after the second never ends.
+    now = 1;
+    await Promise.all(waits);
+});
+
+test('a wait gets its last poll even if the event loop was blocked at the deadline', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBGET', () => sleep(1, [DONE]));
+    const wait = mail.job('k').wait(0);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+    assert.equal((await wait).result(), 42);
 });

@@ -21,6 +21,7 @@ class JobPoller {
     /** @type {Set<Waiter>} */
     #waiters = new Set();
     #changed = new Condition();
+    #throttledUntil = 0;
     #pausedUntil = 0;
     #isRunning = false;
     #isClosed = false;
@@ -39,7 +40,7 @@ class JobPoller {
         if (this.#isClosed) {
             throw clientClosed();
         }
-        waiter.giveUpIn(waiter.timeout + LAST_ANSWER_MS);
+        waiter.giveUpIn(waiter.timeout, LAST_ANSWER_MS);
         waiter.onEnd = () => {
             this.#waiters.delete(waiter);
             this.#changed.notify();
@@ -74,20 +75,28 @@ class JobPoller {
     #nextPoll() {
         let earliest = Infinity;
         for (const waiter of this.#waiters) {
-            earliest = Math.min(earliest, waiter.dueAt);
+            earliest = Math.min(earliest, this.#dueAt(waiter));
         }
         return Math.max(earliest, this.#pausedUntil);
     }
 
+    /**
+     * Full records are not throttled, or the polls would find ended jobs faster than their results are read.
+     * @param {Waiter} waiter
+     */
+    #dueAt(waiter) {
+        return waiter.needsContent ? waiter.dueAt : Math.max(waiter.dueAt, this.#throttledUntil);
+    }
+
     /** @param {number} now */
     async #poll(now) {
-        const due = [...this.#waiters].filter(waiter => waiter.dueAt <= now);
+        const due = [...this.#waiters].filter(waiter => this.#dueAt(waiter) <= now);
         /** A wait's first and last poll overtake a backlog. @param {Waiter} waiter */
         const rank = waiter => (waiter.deadline <= now ? 0 : waiter.dueAt);
         due.sort((one, other) => rank(one) - rank(other));
         const brief = due.filter(waiter => !waiter.needsContent).slice(0, MAX_RECORDS);
         const full = due.filter(waiter => waiter.needsContent).slice(0, MAX_FULL_RECORDS);
-        this.#pausedUntil = now + brief.length / POLLS_PER_MS;
+        this.#throttledUntil = Math.max(this.#throttledUntil, now + brief.length / POLLS_PER_MS);
         const batches = Map.groupBy([...full, ...brief], waiter => `${waiter.needsContent} ${waiter.store.queue}`);
         await Promise.all([...batches.values()].map(batch => this.#ask(batch, now)));
     }

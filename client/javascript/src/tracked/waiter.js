@@ -57,9 +57,12 @@ class Waiter {
         }
     }
 
-    /** @param {number} delay */
-    giveUpIn(delay) {
-        const rest = delay - LONGEST_TIMER_MS;
+    /**
+     * @param {number} delay
+     * @param {number} grace which gets a second timer, so that a blocked event loop does not use it up with the delay
+     */
+    giveUpIn(delay, grace = 0) {
+        const rest = Math.max(0, delay - LONGEST_TIMER_MS) + grace;
         const onTime = () => (rest > 0 ? this.giveUpIn(rest) : this.#end.resolve(undefined));
         this.#timer = setTimeout(onTime, Math.min(delay, LONGEST_TIMER_MS));
     }
