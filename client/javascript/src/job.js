@@ -31,6 +31,16 @@ function encodeValue(subject, value) {
 /** @param {string} [json] */
 const decodeValue = json => (json === undefined ? undefined : JSON.parse(json));
 
+/**
+ * Programs for 0.8 may keep their own values on a job, under the names of its newer getters.
+ * @param {Job} job
+ * @param {string} name
+ * @param {unknown} value
+ */
+function attach(job, name, value) {
+    Object.defineProperty(job, name, {value, writable: true, enumerable: true, configurable: true});
+}
+
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
@@ -120,8 +130,16 @@ class Job {
         return decodeValue(this.#context.result);
     }
 
+    set result(value) {
+        attach(this, 'result', value);
+    }
+
     get progress() {
         return decodeValue(this.#context.progress);
+    }
+
+    set progress(value) {
+        attach(this, 'progress', value);
     }
 
     /** @param {unknown} value */

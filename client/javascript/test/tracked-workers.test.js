@@ -90,6 +90,15 @@ test('the latest progress is sent each second until it is stored', async t => {
     assert.match(client.logged.join(), /skipped: it has 257 bytes/);
 });
 
+test('a handler can still attach its own result and progress to a job, which are not stored', async t => {
+    const reports = await run(scripted(t), job => {
+        const own = {result: new Map(), progress: () => {}};
+        const {result, progress} = Object.assign(job, own);
+        assert.deepEqual({result, progress}, own);
+    });
+    assert.deepEqual(reports, [DONE]);
+});
+
 test('unanswered progress delays no report, and a return value is not stored', async t => {
     const client = scripted(t);
     client.link.always('XJOBPROGRESS', () => new Promise(() => {}));
