@@ -270,7 +270,7 @@ export interface Queue {
     jobById(id: string): JobHandle;
     /**
      * Lists the jobs of a tracked queue, including plain ones, by default those that are unfinished or dead. Use
-     * `for await` or `Array.fromAsync`, because awaiting the listing itself throws. A job that stays in these states is
+     * `for await` or `Array.fromAsync`, because the listing itself is not an array. A job that stays in these states is
      * never missed, but may appear twice. `newestFirst` needs a single state, and can miss a job that moves.
      */
     listJobs(

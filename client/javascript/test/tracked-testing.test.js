@@ -79,6 +79,12 @@ test('listings and bulk actions cover several pages', async () => {
     assert.equal((await mail.cancelAll('ready')).changed, 250);
 });
 
+test('an async function can return a listing', async () => {
+    const {mail} = tracked();
+    const listing = await mail.submit({}).then(() => mail.listJobs());
+    assert.equal((await collect(listing)).length, 1);
+});
+
 test('canceling aborts a running handler, unless its queue is ordered', async () => {
     const {jobs, mail} = tracked();
     const ordered = await jobs.declare('ordered', {tracked: true, orderBy: 'to'});
@@ -131,7 +137,10 @@ const MISTAKES = [
     [mail => mail.job('k').cancel('ready', 'running'), /as an array/],
     [mail => mail.job('k').wait({timeout: 5}), /milliseconds/],
     [mail => mail.job('k').wait(5, AbortSignal.abort()), /expected an object/],
-    [mail => mail.listJobs(), /for await/],
+    [async mail => (await mail.listJobs()).length, /for await/],
+    [async mail => (await mail.listJobs())[0], /for await/],
+    [mail => Array.from(mail.listJobs()), /for await/],
+    [mail => JSON.stringify(mail.listJobs()), /for await/],
     [mail => mail.listJobs('ready', 0, 10), /expected an object/],
     [mail => mail.listJobs(undefined, {newestFirst: true}), /single state/],
     [mail => mail.cancelAll(), /must be one of/],

@@ -7,6 +7,8 @@ const {statusOf} = require('./job-handle.js');
 const {MAX_RECORDS, pages} = require('./job-store.js');
 const {checkedStates, LISTED, STORED} = require('./states.js');
 
+const NOT_AN_ARRAY = 'listJobs returns no array; use for await, or await Array.fromAsync(queue.listJobs())';
+
 class Listing {
     #store;
     #query;
@@ -32,9 +34,18 @@ class Listing {
         }
     }
 
-    /** Otherwise, an awaited listing would look like an array without jobs. */
-    then() {
-        throw new TypeError('listJobs returns no promise; use for await, or await Array.fromAsync(queue.listJobs())');
+    // Without these, a listing would pass for an array without jobs.
+
+    get length() {
+        throw new TypeError(NOT_AN_ARRAY);
+    }
+
+    get 0() {
+        throw new TypeError(NOT_AN_ARRAY);
+    }
+
+    toJSON() {
+        throw new TypeError(NOT_AN_ARRAY);
     }
 }
 
