@@ -148,3 +148,24 @@ test('the remedy names the right for the whole call, and not for its first comma
     link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
     await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
 });
+
+test('an ID in place of a key gets one warning, unless a job has that key', async t => {
+    const {link, mail, logged} = scripted(t);
+    const id = '1798952000218000:k';
+    link.always('XJOBGET', [['state', 'unknown']]);
+    link.once('XJOBGET', [record('ready', 7, [])]);
+    for (const handle of [mail.job(id), mail.job('17:k'), mail.jobById(id), mail.jobById(`7:${id}`)]) {
+        await handle.status();
+    }
+    assert.equal(logged.length, 0);
+    assert.equal(await mail.job(id).cancel(), false);
+    assert.match(logged.join(), /use jobById/);
+    await mail.job(id).status();
+    assert.equal(logged.length, 1);
+});
+
+test('the remedy for a running job also cancels one that waits', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBCANCEL', [0, 'running']);
+    await assert.rejects(mail.jobById('7:k').cancel(), /'scheduled', 'ready', 'retrying', 'running'/);
+});

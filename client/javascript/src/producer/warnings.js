@@ -17,6 +17,7 @@ class Warnings {
     /** @type {Map<string, Promise<void>>} */
     #lookups = new Map();
     #hasWarnedOfId = false;
+    #hasWarnedOfTrackedId = false;
     #hasWarnedOfOwnKey = false;
 
     /** @param {import('../connection/link.js').Link} link @param {import('../queues/setup.js').Setup} setup */
@@ -88,14 +89,21 @@ class Warnings {
     }
 
     /** @param {string} queue @param {string} key */
+    onUnknownKey(queue, key) {
+        if (/^\d{16}:/.test(key) && !this.#hasWarnedOfTrackedId) {
+            this.#hasWarnedOfTrackedId = true;
+            const problem = `found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
+            this.#link.settings.log.warn(`${problem}; for an ID, use jobById`);
+        }
+    }
+
+    /** @param {string} queue @param {string} key */
     onNothingCanceled(queue, key) {
-        if (/^(\d{13}-\d+$|\d{16}:)/.test(key) && !this.#hasWarnedOfId) {
+        this.onUnknownKey(queue, key);
+        if (/^\d{13}-\d+$/.test(key) && !this.#hasWarnedOfId) {
             this.#hasWarnedOfId = true;
             const problem = `cancel found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
-            const remedy = key.includes(':')
-                ? 'use jobById(id).cancel()'
-                : 'only the keys of schedule and repeat can be canceled';
-            this.#link.settings.log.warn(`${problem}; ${remedy}`);
+            this.#link.settings.log.warn(`${problem}; only the keys of schedule and repeat can be canceled`);
         }
     }
 }

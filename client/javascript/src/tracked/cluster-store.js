@@ -6,7 +6,7 @@
 /** @import {JobStore, Query, Verdict} from './job-store.js' */
 const {hasCode, isRetriable} = require('../errors.js');
 const {explained} = require('./errors.js');
-const {isJobId} = require('./job-store.js');
+const {isJobId, isKey, suffixOf} = require('./job-store.js');
 const {parseRecord} = require('./records.js');
 const {WAITING} = require('./states.js');
 
@@ -57,6 +57,7 @@ class ClusterStore {
     #link;
     #lazyQueues;
     #calls;
+    #warnings;
     #poller;
 
     /**
@@ -64,11 +65,12 @@ class ClusterStore {
      * @param {import('../producer/producer.js').Producer} producer
      * @param {import('./job-poller.js').JobPoller} poller
      */
-    constructor(queue, {link, setup, calls}, poller) {
+    constructor(queue, {link, setup, calls, warnings}, poller) {
         this.queue = queue;
         this.#link = link;
         this.#lazyQueues = setup.lazyQueues;
         this.#calls = calls;
+        this.#warnings = warnings;
         this.#poller = poller;
     }
 
@@ -83,8 +85,14 @@ class ClusterStore {
     }
 
     /** @param {string[]} references @param {boolean} isFull */
-    get(references, isFull) {
-        return this.#repeat(() => lookUp(this.#link, this.queue, references, isFull));
+    async get(references, isFull) {
+        const records = await this.#repeat(() => lookUp(this.#link, this.queue, references, isFull));
+        for (const {state, reference} of records) {
+            if (state === 'unknown' && isKey(reference)) {
+                this.#warnings.onUnknownKey(this.queue, suffixOf(reference));
+            }
+        }
+        return records;
     }
 
     /** @param {string} cursor @param {Query} query */

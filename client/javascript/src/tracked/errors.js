@@ -9,7 +9,7 @@ const TRACKING_LEVEL = 11;
 
 /** @type {Record<api.RefusalReason, string>} */
 const REFUSALS = {
-    running: "a worker has it; wait for it, or stop it with cancel('running')",
+    running: "a worker has it; wait for it, or stop it with cancel(['scheduled', 'ready', 'retrying', 'running'])",
     taken: 'an unfinished job has its key; wait for that job, or cancel it',
     ordered: 'it runs in an ordered queue, where the next job would overlap it; wait until it has ended',
     shared: "that would affect the queue's other consumer groups; use the CLI's queue commands",
