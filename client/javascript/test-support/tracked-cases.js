@@ -68,7 +68,7 @@ class TrackedCase {
 
     /** @type {Record<string, (...words: any[]) => unknown>} */
     #calls = {
-        track: () => this.#jobs.declare(this.#queue.name, {attempts: 1, tracked: true}),
+        track: mode => this.#track(mode === 'ordered'),
         submit: (name, v, ...options) => this.#submit(name, v, options),
         'submit-all': async (...keys) => {
             const handles = await this.#queue.submitAll(keys.map(key => ({fields: fieldsOf(key), key})));
@@ -147,6 +147,13 @@ class TrackedCase {
             const answer = await ask().catch(error => answerOf(error, expected));
             assert.equal(`${call} -> ${answer}`, step);
         }
+    }
+
+    /** @param {boolean} isOrdered which needs a new queue */
+    async #track(isOrdered) {
+        const name = isOrdered ? `${this.#queue.name}-ordered` : this.#queue.name;
+        const orderBy = isOrdered ? 'job-key' : undefined;
+        this.#queue = await this.#jobs.declare(name, {attempts: 1, tracked: true, orderBy});
     }
 
     get #job() {
