@@ -532,7 +532,7 @@ export class JobNotDone extends JobsError {
 
 export class WaitTimeout extends JobsError {
     constructor(handle: JobHandle, status?: JobStatus);
-    /** What the last poll has found, unless none was answered. */
+    /** What the last poll has found, unless none was answered. The kind is then unavailable. */
     readonly status: JobStatus | undefined;
 }
 

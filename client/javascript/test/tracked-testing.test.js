@@ -36,7 +36,7 @@ test('under fake timers, a wait ends with a drain, or else names that call', asy
     t.mock.timers.enable({apis: ['Date', 'setTimeout', 'setImmediate']});
     const {jobs, mail} = tracked();
     const handle = await mail.submit({});
-    await assert.rejects(handle.wait(), {name: 'WaitTimeout', message: /drain/});
+    await assert.rejects(handle.wait(), {name: 'WaitTimeout', kind: 'other', message: /drain/});
     const [status] = await Promise.all([handle.wait(), jobs.drain(mail, job => job.setResult(null))]);
     assert.equal(status.result(), null);
 });

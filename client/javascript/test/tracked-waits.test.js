@@ -61,7 +61,7 @@ test('a silent leader gets one request, and the waits still time out', async t =
     link.always('XJOBGET', () => new Promise(() => {}));
     link.once('XJOBGET', LOST_REPLY);
     const first = assert.rejects(mail.job('a').wait(0), {status: undefined, message: /UNCERTAIN no reply/});
-    const second = assert.rejects(mail.job('b').wait(0), {name: 'WaitTimeout'});
+    const second = assert.rejects(mail.job('b').wait(0), {name: 'WaitTimeout', kind: 'unavailable'});
     await Promise.all([first, second]);
     assert.ok(link.requests('XJOBGET').length <= 2);
 });

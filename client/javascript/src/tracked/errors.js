@@ -37,7 +37,8 @@ class WaitTimeout extends JobsError {
     /** @param {api.JobHandle} handle @param {api.JobStatus} [status] @param {string} [problem] */
     constructor(handle, status, problem) {
         const seen = status ? `it was last seen as ${status.state}` : 'no poll was answered';
-        super(`the wait for ${handle} has timed out, and ${seen}${problem ? `; ${problem}` : ''}`);
+        const kind = status ? 'other' : 'unavailable';
+        super(`the wait for ${handle} has timed out, and ${seen}${problem ? `; ${problem}` : ''}`, {kind});
         this.status = status;
     }
 }
