@@ -7,9 +7,10 @@ import io.quorumlog.jobs.JobCodec;
 import io.quorumlog.jobs.JobType;
 import java.lang.reflect.Type;
 import java.util.Map;
+import org.springframework.core.ParameterizedTypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes and reads a job's JSON payload, which is its field {@code data}, with the application's Jackson. */
+/** Writes and reads JSON with the application's Jackson: a job's payload, which is its field {@code data}, its result and its progress. */
 public final class JobJson {
     static final String FIELD = "data";
 
@@ -35,10 +36,29 @@ public final class JobJson {
 
     /** Defines a job type whose payload is this class. */
     public <T> JobType<T> type(final String name, final Class<T> payloadClass) {
-        final JobCodec<T> codec = JobCodec.of(
-                payload -> new String(mapper.write(payload), UTF_8),
-                text -> mapper.read(text.getBytes(UTF_8), payloadClass));
-        return JobType.of(name, codec);
+        return JobType.of(name, codec(payloadClass));
+    }
+
+    /**
+     * Returns a codec for a tracked job's result or progress.
+     *
+     * <pre>{@code
+     * job.setResult(report, json.codec(Report.class));
+     * Report report = handle.await().result(json.codec(Report.class));
+     * }</pre>
+     */
+    public <T> JobCodec<T> codec(final Class<T> type) {
+        return JobCodec.of(this::toText, text -> mapper.read(text.getBytes(UTF_8), type));
+    }
+
+    /** Does the same for a generic type, such as {@code new ParameterizedTypeReference<List<Report>>() {}}. */
+    @SuppressWarnings("unchecked") // The reference holds the type T.
+    public <T> JobCodec<T> codec(final ParameterizedTypeReference<T> type) {
+        return JobCodec.of(this::toText, text -> (T) mapper.readGeneric(text.getBytes(UTF_8), type.getType()));
+    }
+
+    private String toText(final Object value) {
+        return new String(mapper.write(value), UTF_8);
     }
 
     /** Returns the fields of a job with this payload and no type. You can add others. Equal payloads give equal maps. */

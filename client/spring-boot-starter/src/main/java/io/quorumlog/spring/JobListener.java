@@ -12,6 +12,8 @@ import java.lang.annotation.Target;
  * otherwise by the application's Jackson. The values may have placeholders such as {@code ${mail.concurrency}}, and expressions such as
  * {@code #{@settings.queues}}.
  *
+ * <p>A listener stores a tracked job's result with {@code Job.setResult}, and {@link JobJson#codec(Class)} converts it to JSON.
+ *
  * <p>Listeners with the same queues share one worker, and need different {@linkplain #type types}.
  */
 @Documented

@@ -35,7 +35,8 @@ final class ListenerMethod implements JobHandler {
                 declared.getReturnType() == void.class
                         && !AnnotatedElementUtils.hasAnnotation(declared, Async.class)
                         && !AnnotatedElementUtils.hasAnnotation(type, Async.class),
-                "it must return void and not be asynchronous, because its job is finished when it returns");
+                "it must return void and not be asynchronous, because its job is finished when it returns;"
+                        + " to store a tracked job's result, take the Job as a parameter and call setResult");
         Assert.isTrue(
                 parameters.stream()
                                 .filter(parameter -> !parameter.equals(Job.class))

@@ -37,10 +37,7 @@ public final class QuorumLogAutoConfiguration {
                 properties.sendTimeout(),
                 middleware.orderedStream().toList());
         try {
-            // Another bean's constructor may send to a queue, or declare it with the defaults.
-            properties
-                    .queues()
-                    .forEach((name, queue) -> jobs.declare(name, queue.options().lazy()));
+            properties.declareQueuesLazily(jobs);
         } catch (RuntimeException e) {
             jobs.close();
             throw e;

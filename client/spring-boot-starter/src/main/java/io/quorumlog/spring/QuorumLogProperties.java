@@ -3,6 +3,7 @@ package io.quorumlog.spring;
 import static java.time.temporal.ChronoUnit.SECONDS;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.Overlap;
 import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Rule;
@@ -81,7 +82,10 @@ public record QuorumLogProperties(
                 OutboxProperties.DISABLED);
     }
 
-    /** The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. */
+    /**
+     * The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. Setting {@code tracked}
+     * also turns tracking on for an existing queue, but removing it turns nothing off.
+     */
     public record Queue(
             @Nullable String group,
             @DurationUnit(SECONDS) @Nullable Duration timeout,
@@ -92,10 +96,39 @@ public record QuorumLogProperties(
             @Nullable Integer rate,
             @DurationUnit(SECONDS) @DefaultValue("1s") Duration rateSpan,
             @DefaultValue("true") boolean strictOrder,
-            @Nullable Integer keepEnded) {
+            @Nullable Integer keepEnded,
+            @DefaultValue("false") boolean tracked,
+            @DurationUnit(SECONDS) @Nullable Duration keepResults) {
         /** Binds the properties. */
         @ConstructorBinding
         public Queue {}
+
+        /** Creates the options of a queue without tracked jobs. */
+        public Queue(
+                final @Nullable String group,
+                final @Nullable Duration timeout,
+                final @Nullable Duration backoff,
+                final @Nullable Integer attempts,
+                final @Nullable Integer maxInFlight,
+                final @Nullable String orderBy,
+                final @Nullable Integer rate,
+                final Duration rateSpan,
+                final boolean strictOrder,
+                final @Nullable Integer keepEnded) {
+            this(
+                    group,
+                    timeout,
+                    backoff,
+                    attempts,
+                    maxInFlight,
+                    orderBy,
+                    rate,
+                    rateSpan,
+                    strictOrder,
+                    keepEnded,
+                    false,
+                    null);
+        }
 
         /** Creates the options of a queue in which a limit of 1 means strict order. */
         public Queue(
@@ -119,6 +152,8 @@ public record QuorumLogProperties(
             options = maxInFlight == null ? options : options.maxInFlight(maxInFlight);
             options = orderBy == null ? options : options.orderBy(orderBy);
             options = keepEnded == null ? options : options.keepEnded(keepEnded);
+            options = tracked ? options.tracked() : options;
+            options = keepResults == null ? options : options.keepResults(keepResults);
             return rate == null ? options : options.rate(rate, rateSpan);
         }
     }
@@ -182,6 +217,11 @@ public record QuorumLogProperties(
         Optional.ofNullable(tlsCert).ifPresent(value -> variables.put("QUORUMLOG_TLS_CERT", value));
         Optional.ofNullable(tlsKey).ifPresent(value -> variables.put("QUORUMLOG_TLS_KEY", value));
         return QuorumLogClient.builder().environment(variables);
+    }
+
+    /** Call this before other beans get the client, because a constructor may use a queue, or declare it with the defaults. */
+    void declareQueuesLazily(final Jobs jobs) {
+        queues.forEach((name, queue) -> jobs.declare(name, queue.options().lazy()));
     }
 
     QueueOptions optionsOf(final String queue) {

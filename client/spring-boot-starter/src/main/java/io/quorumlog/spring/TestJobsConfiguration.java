@@ -17,7 +17,8 @@ final class TestJobsConfiguration {
     /** It also takes precedence over a client that the application defines. */
     @Bean
     @Primary
-    Jobs quorumlogRecordingJobs(final TestJobs test) {
+    Jobs quorumlogRecordingJobs(final TestJobs test, final QuorumLogProperties properties) {
+        properties.declareQueuesLazily(test.jobs());
         return test.jobs();
     }
 }

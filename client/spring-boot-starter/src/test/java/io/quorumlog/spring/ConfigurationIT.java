@@ -40,6 +40,8 @@ class ConfigurationIT extends Applications {
                                 "max-in-flight=4",
                                 "order-by=user",
                                 "keep-ended=50",
+                                "tracked=true",
+                                "keep-results=90",
                                 "rate=6",
                                 "rate-span=9s")
                         .map(OPTION::concat)
@@ -51,7 +53,7 @@ class ConfigurationIT extends Applications {
                 "maxdeliver 3",
                 "maxpending 4",
                 "orderby user");
-        assertHas(command("XINFO", "CONFIG", queue), "trimacked 50");
+        assertHas(command("XINFO", "CONFIG", queue), "trimacked 50", "jobs-group g", "jobs-maxage 90000");
         assertHas(command("XINFO", "WAITING", queue, "g", "FULL"), "rate 6", "rate-ms 9000");
         assertFalse(context.getBean(QuorumLogProperties.class).toString().contains("secret"));
     }

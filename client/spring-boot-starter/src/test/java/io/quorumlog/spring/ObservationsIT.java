@@ -10,6 +10,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobFailure;
+import io.quorumlog.jobs.JobHandle;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
 import java.time.Duration;
@@ -89,6 +90,26 @@ class ObservationsIT extends Applications {
                 1,
                 meters.timer("quorumlog.run", "queue", queue, "type", "none", "error", "IllegalStateException")
                         .count());
+    }
+
+    @Import(Tracer.class)
+    static class Answering {
+        @JobListener(queues = "${q}")
+        void run(final Job job) {
+            job.setResult(job.id() + " ran in " + MDC.get("trace"));
+        }
+    }
+
+    @Test
+    void aTrackedJobCarriesItsTraceAndReturnsItsResult() throws InterruptedException {
+        final var context = start(Answering.class, "quorumlog.queues.${q}.tracked=true");
+        final JobHandle handle = context.getBean(Jobs.class).queue(queue).submit(Map.of("job-type", "export"));
+        assertEquals(handle.id() + " ran in t1", handle.await().result());
+        final MeterRegistry meters = context.getBean(MeterRegistry.class);
+        assertEquals(
+                1, meters.get("quorumlog.send").tag("type", "export").timer().count());
+        assertEquals(
+                1, meters.get("quorumlog.run").tag("type", "export").timer().count());
     }
 
     static class Careless extends ConfigurationIT.OwnClient {
