@@ -4,6 +4,9 @@ quorumlog:
       attempts: 10
       rate: 10
       order-by: account
+    exports:
+      tracked: true
+      keep-results: 1h
   recurring:
     digest:
       queue: mail

@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Runs three types of job from one queue. Each argument signs up an account. */
+/** Runs three types of job from one queue. Each argument signs up an account, and --export=ACCOUNT exports one. */
 @SpringBootApplication
 public class Mailer {
     record Welcome(String account) {}
@@ -27,6 +27,15 @@ public class Mailer {
     @Bean
     ApplicationRunner signUpArguments(SignUp signUp) {
         return arguments -> arguments.getNonOptionArgs().forEach(signUp::register);
+    }
+
+    @Bean
+    ApplicationRunner exportArguments(Exports exports) {
+        return arguments -> {
+            if (arguments.containsOption("export")) {
+                arguments.getOptionValues("export").forEach(exports::start);
+            }
+        };
     }
 
     public static void main(String[] args) {
