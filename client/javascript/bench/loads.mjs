@@ -5,6 +5,7 @@ import {randomUUID} from 'node:crypto';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {pathToFileURL} from 'node:url';
+import {trackedBullMq, trackedLoads, trackedQuorumLog} from './tracked-loads.mjs';
 
 /**
  * @typedef {object} Queue
@@ -22,10 +23,17 @@ const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
 /** @param {number} n */
 const payload = n => ({n, text: 'x'.repeat(230)});
 
+/** @returns {Promise<typeof import('../api.js')>} */
+const library = () => import(pathToFileURL(`${clone}/client/javascript/src/index.js`).href);
+
+function redisAddress() {
+    const {hostname, port} = new URL(servers);
+    return {host: hostname, port: Number(port)};
+}
+
 /** @param {string} name @returns {Promise<Queue>} */
 async function openQuorumLog(name, route = servers) {
-    /** @type {typeof import('../api.js')} */
-    const {asJson, Jobs} = await import(pathToFileURL(`${clone}/client/javascript/src/index.js`).href);
+    const {asJson, Jobs} = await library();
     const jobs = new Jobs({servers: route, logger: new console.Console(process.stderr)});
     const queue = await jobs.declare(name);
     return {
@@ -40,8 +48,7 @@ async function openQuorumLog(name, route = servers) {
 /** @param {string} name @returns {Promise<Queue>} */
 async function openBullMq(name) {
     const bullMq = await import('bullmq');
-    const {hostname, port} = new URL(servers);
-    const connection = {host: hostname, port: Number(port)};
+    const connection = redisAddress();
     const queue = new bullMq.Queue(name, {connection, defaultJobOptions: {removeOnComplete: true, attempts: 5}});
     await queue.waitUntilReady();
     return {
@@ -143,11 +150,25 @@ const loads = {
     pause,
 };
 
-for await (const line of lines) {
-    const [load, senders, ms, route] = line.split(' ');
+/** @param {string[]} words */
+async function runPlain([load, senders, ms, route]) {
     const name = randomUUID();
     const queue = await (clone ? openQuorumLog(name, route) : openBullMq(name));
     const figures = await loads[load](queue, {name, senders: Number(senders), ms: Number(ms)});
     await queue.close();
-    console.log(String(figures));
+    return figures;
+}
+
+/** @param {string[]} words */
+async function runTracked([load, count]) {
+    const queue = await (clone ? trackedQuorumLog(await library(), servers) : trackedBullMq(redisAddress()));
+    const figure = await trackedLoads[load](queue, Number(count));
+    await queue.close();
+    return figure;
+}
+
+for await (const line of lines) {
+    const words = line.split(' ');
+    const run = words[0] in trackedLoads ? runTracked : runPlain;
+    console.log(String(await run(words)));
 }

@@ -7,6 +7,7 @@ import asyncio
 import itertools
 import os
 import select
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -19,12 +20,14 @@ from pathlib import Path
 
 from celery import Celery
 
+import quorumlog
 from quorumlog import Job, Jobs
 
 BROKER = os.environ["BROKER"]
 TEXT = "x" * 230
 JOB = {"text": TEXT}
 PATIENCE = 120
+BATCH = 1000
 
 
 def note(path: str, text: str) -> None:
@@ -83,6 +86,53 @@ def python(name: str, count: int = 4000) -> tuple[float, float]:
         jobs.worker(queue, concurrency=16).start(handle)
         assert done.wait(PATIENCE), "the worker has not run all jobs"
         return count / (middle - start), count / (time.monotonic() - middle)
+
+
+def answer(job: Job) -> None:
+    job.set_result(f"job-{job.text('n')}")
+
+
+def tracked_16(name: str, size: str) -> tuple[float]:
+    """Returns the jobs per second, from the worker's start until the last result is stored."""
+    count = int(size)
+    runs = itertools.count(1)
+    done = threading.Event()
+
+    def handle(job: Job) -> None:
+        answer(job)
+        if next(runs) == count:
+            done.set()
+
+    with Jobs(BROKER) as jobs:
+        queue = jobs.declare(name, tracked=True)
+        # Importing Submission by name would fail with an older build, which runs the other loads.
+        submissions = [quorumlog.Submission({"n": n, "text": TEXT}, key=f"job-{n}") for n in range(count)]
+        for first in range(0, count, BATCH):
+            queue.submit_all(submissions[first : first + BATCH])
+        start = time.monotonic()
+        jobs.worker(queue, concurrency=16).start(handle)
+        assert done.wait(PATIENCE), "the worker has not run all jobs"
+        while queue.counts().running:
+            time.sleep(0.001)
+        rate = count / (time.monotonic() - start)
+        correct = sum(status.result() == status.key for status in queue.list_jobs("done"))
+        assert correct == count, f"{correct} of {count} jobs have the right result"
+        return (rate,)
+
+
+def tracked_wait(name: str, size: str) -> tuple[float]:
+    """Runs one job at a time, and returns the median milliseconds from its submission to its result."""
+    with Jobs(BROKER) as producer, Jobs(BROKER) as consumer:
+        queue = producer.declare(name, tracked=True)
+        consumer.worker(consumer.queue(name), concurrency=16).start(answer)
+        times = []
+        for n in range(int(size)):
+            key = f"job-{n}"
+            start = time.monotonic()
+            result = queue.submit({"n": n, "text": TEXT}, key=key).wait(PATIENCE).result()
+            times.append(time.monotonic() - start)
+            assert result == key, f"{key} has the result {result}"
+        return (statistics.median(times) * 1000,)
 
 
 def repeat(call: Callable[[], object], jobs_per_call: int, senders: int, seconds: float) -> tuple[float, int]:

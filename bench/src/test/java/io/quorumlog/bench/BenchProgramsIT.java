@@ -50,7 +50,7 @@ final class BenchProgramsIT extends BenchScript {
     void librariesAreComparedAndTheirPausesMeasured() {
         final Outcome outcome = run(
                 "libraries",
-                "--rows=send-far,java-send-far,python-asend-far,work-16-5ms,silent",
+                "--rows=send-far,java-send-far,python-asend-far,work-16-5ms,tracked-16,tracked-wait,silent",
                 "--seconds=0.2",
                 "--rounds=1",
                 "--warm-up=0");
@@ -59,7 +59,9 @@ final class BenchProgramsIT extends BenchScript {
         assertTrue(
                 outcome.output()
                         .matches("(?s)(.*send-far, jobs per second\\s+quorumlog +[1-9]){3}"
-                                + ".*BullMQ .* reaches \\d(.*producer \\d.*worker \\d){3}.*"),
+                                + ".*BullMQ .* reaches \\d"
+                                + "(.*tracked-[^\\n]*\\n([^\\n]*divided by BullMQ: \\d[^\\n]*\\n){3}){2}"
+                                + "(.*producer \\d.*worker \\d){3}.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }

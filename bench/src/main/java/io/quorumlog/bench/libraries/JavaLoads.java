@@ -52,6 +52,10 @@ public final class JavaLoads {
             final String servers = words.length > 3 ? words[3] : arguments[0];
             if (words[0].equals("pause")) {
                 System.out.println(pause(servers, input));
+            } else if (words[0].equals(TrackedRows.THROUGHPUT)) {
+                System.out.println(TrackedLoads.throughput(servers, Integer.parseInt(words[1])));
+            } else if (words[0].equals(TrackedRows.LATENCY)) {
+                System.out.println(TrackedLoads.latency(servers, Integer.parseInt(words[1])));
             } else {
                 final ToIntFunction<JobQueue> call = words[0].equals("send") ? JavaLoads::send : JavaLoads::sendAll;
                 final Duration time = Duration.ofMillis(Long.parseLong(words[2]));

@@ -25,8 +25,10 @@ import picocli.CommandLine.Mixin;
         description = {
             "Measures the JavaScript library beside BullMQ, Celery on both brokers, and each library's pause after a killed"
                     + " and a silent leader.",
-            "The send rows last for --seconds, and the others have a fixed number of jobs. Rows without a language are JavaScript's."
+            "The send rows last for --seconds, and the others have a fixed number of jobs. Send and work rows without a language are JavaScript's."
                     + " A far row has 1,000 senders and a delay of 20 ms each way. The row sends selects all send rows.",
+            "The tracked rows compare all three languages with BullMQ's job IDs and kept results. In tracked-16, a worker with a concurrency of 16"
+                    + " runs 5,000 jobs. In tracked-wait, a producer submits and awaits 51 jobs, one at a time. --seconds multiplies both numbers.",
             "It needs the programs of .ci/install. Another clone runs its own libraries, and needs npm ci in client/javascript."
         },
         sortOptions = false)
@@ -41,7 +43,11 @@ public final class LibrariesMain implements Callable<Integer> {
             .map(SendRow::name)
             .toList();
     private static final List<String> ROWS = Stream.of(
-                    List.of("sends"), SEND_ROWS, WORK_ROWS, List.of("celery", "python", "killed", "silent"))
+                    List.of("sends"),
+                    SEND_ROWS,
+                    WORK_ROWS,
+                    List.of(TrackedRows.THROUGHPUT, TrackedRows.LATENCY),
+                    List.of("celery", "python", "killed", "silent"))
             .flatMap(List::stream)
             .toList();
 
@@ -54,6 +60,7 @@ public final class LibrariesMain implements Callable<Integer> {
     private final List<LoadProgram> python = new ArrayList<>();
     private final List<LoadProgram> java = new ArrayList<>();
     private final List<LocalCluster> clusters = new ArrayList<>();
+    private final TrackedRows tracked = new TrackedRows();
 
     public static void main(final String[] arguments) {
         System.exit(Program.run("libraries", new LibrariesMain(), arguments));
@@ -76,6 +83,7 @@ public final class LibrariesMain implements Callable<Integer> {
             for (final String row : WORK_ROWS) {
                 measureRates(row, javaScript, "jobs");
             }
+            tracked.measure(options);
             measureRates("celery", python, "sends", "runs");
             measureRates("python", pythonLibraries, "sends", "runs");
             final LocalCluster cluster = clusters.get(0);
@@ -117,6 +125,12 @@ public final class LibrariesMain implements Callable<Integer> {
         interpreter.environment().put("PYTHONPATH", clone + "/client/python/src");
         interpreter.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         python.add(new LoadProgram(system.name(), interpreter));
+        final int last = javaScript.size() - 1;
+        if (system instanceof ClusterContender) {
+            tracked.addBuild(clone, broker, java.get(last), python.get(last), javaScript.get(last));
+        } else {
+            tracked.addBullMq(javaScript.get(last));
+        }
     }
 
     /** The clone's classes come first, and so hide the library in this program's jar. */
@@ -200,7 +214,7 @@ public final class LibrariesMain implements Callable<Integer> {
         programs.forEach(LoadProgram::reset);
     }
 
-    private static String summary(final String format, final List<Double> values) {
+    static String summary(final String format, final List<Double> values) {
         return Statistics.summary(format, values.stream().mapToDouble(Double::doubleValue));
     }
 
