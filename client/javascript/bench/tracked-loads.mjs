@@ -107,7 +107,8 @@ async function runAll(queue, count) {
     const lastRun = once(runs, 'last', {signal: AbortSignal.timeout(PATIENCE_MS)});
     let remaining = count;
     await queue.work(n => {
-        if (--remaining === 0) {
+        remaining -= 1;
+        if (remaining === 0) {
             runs.emit('last');
         }
         return keyOf(n);
