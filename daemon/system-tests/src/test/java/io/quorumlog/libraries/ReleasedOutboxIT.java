@@ -73,6 +73,23 @@ final class ReleasedOutboxIT extends Scenarios {
         assertEachJobCameOnce();
         assertEquals(List.of("held"), values("late", "to"));
         assertFinds("is not a queue", postgres.sql("SELECT error FROM quorumlog_outbox"));
+        assertOnlyTheRowWithATrackedKeyFails();
+    }
+
+    /** The released relay knows this refusal by its first words, and would otherwise hold all later rows of the schedule. */
+    private void assertOnlyTheRowWithATrackedKeyFails() {
+        declare(queue);
+        track();
+        redis("XJOBADD", queue, "taken AT +1h FIELDS to tracked");
+        postgres.sql("""
+                INSERT INTO quorumlog_outbox (queue, job_key, run_at, fields)
+                VALUES ('%1$s', 'taken', '2040-01-01', '{"to": "refused"}'), ('%1$s', 'free', '2040-01-01', '{"to": "later"}')
+                """.formatted(queue));
+        awaitEquals("2", () -> postgres.sql("SELECT count(error) FROM quorumlog_outbox"));
+        awaitRows(2);
+        assertFinds("tracked job", postgres.sql("SELECT error FROM quorumlog_outbox WHERE job_key = 'taken'"));
+        assertEquals(List.of("tracked", "later"), values(scheduled, "to"));
+        assertEquals("scheduled", state("taken"));
     }
 
     private void createReleasedTables() throws IOException {

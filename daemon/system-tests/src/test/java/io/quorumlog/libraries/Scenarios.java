@@ -32,6 +32,7 @@ abstract class Scenarios {
     final String other = queue + "-other";
     final String dead = queue + ":dead";
     final String scheduled = queue + ":scheduled";
+    final String outcomes = queue + ":outcomes";
     private final List<Driver> drivers = new ArrayList<>();
 
     @RegisterExtension
@@ -79,6 +80,21 @@ abstract class Scenarios {
 
     String add(final String name, final String steps) {
         return (String) redis("XADD", queue, "* n", name, "do", steps);
+    }
+
+    /** Enables tracked jobs on the declared queue, without a library. */
+    void track() {
+        redis("XCFGSET", queue, "JOBS workers", scheduled, outcomes);
+    }
+
+    /** Adds a tracked job, whose name is its key, and returns its serial. */
+    String submit(final String key, final String steps) {
+        return (String) ((List<?>) redis("XJOBADD", queue, key, "FIELDS n", key, "do", steps)).get(1);
+    }
+
+    String state(final String key) {
+        final List<?> job = (List<?>) ((List<?>) redis("XJOBGET", queue, "key:" + key)).get(0);
+        return (String) job.get(job.indexOf("state") + 1);
     }
 
     /** Returns a field of each message. */
