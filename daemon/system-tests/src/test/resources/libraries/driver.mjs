@@ -3,9 +3,11 @@
 import {existsSync, readFileSync, unlinkSync} from 'node:fs';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {asJson, JobRouter, Jobs, JobType, Postpone, Reject, Retry, SendError} from 'quorumlog';
+import {asJson, JobNotDone, JobRouter, Jobs, JobType, Postpone, Reject, Retry, SendError, WaitTimeout} from 'quorumlog';
 
 const WELCOME = new JobType('welcome', {fields: ({account}) => ({account})});
+const CANCELLATIONS = {true: 'CANCELED', false: 'NOT_FOUND', null: 'UNKNOWN'};
+const RETRIALS = {...CANCELLATIONS, true: 'RETRIED'};
 
 let jobs;
 let worker;
@@ -17,7 +19,7 @@ const raise = error => Promise.reject(error);
 
 const options = given => Object.fromEntries(Object.entries(given).map(([name, value]) => [
     {limit: 'timeLimit', grace: 'gracePeriod'}[name] ?? name,
-    {group: value, orderBy: value, lazy: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
+    {group: value, orderBy: value, lazy: true, tracked: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
 ]));
 
 function call(words) {
@@ -44,7 +46,7 @@ function call(words) {
         everyRun: () => queue.repeat(first, {every: +second, overlap: 'allow'}, fields),
         skipped: async () => (await queue.scheduled(1)).map(job => `${job.rule} ${job.skippedRuns}`),
         yearly: () => queue.repeat(first, {cron: '0 9 1 7 *', zone: second}, fields),
-        cancel: async () => ({true: 'CANCELED', false: 'NOT_FOUND', null: 'UNKNOWN'})[await queue.cancel(first)],
+        cancel: async () => CANCELLATIONS[await queue.cancel(first)],
         scheduled: async () => (await queue.scheduled(1000)).map(({job, nextRun}) => `${job.key ?? '-'}@${+nextRun}`).join(' '),
         start: async () => worker = await newWorker().start(handle),
         route: () => newWorker().start(new JobRouter().on(WELCOME, ({account}) => say('welcome', account))),
@@ -54,7 +56,53 @@ function call(words) {
         problem: () => worker.problem,
         stop: () => void worker.close(),
         close: () => worker.close(),
+        disconnect: () => jobs.close(),
+        pause: () => queue.pause(),
+        resume: () => queue.resume(),
+        paused: async () => await queue.isPaused() ? 'yes' : 'no',
+        watch: () => words.slice(2).forEach(key => watch(queue, key)),
+        ...trackedCalls(queue, first, second, fields),
     }[command]();
+}
+
+function trackedCalls(queue, first, second, fields) {
+    const submitted = handle => `${handle.added ? 'added' : 'joined'} ${handle.id}`;
+    return {
+        submit: () => queue.submit(fields, {key: first}).then(submitted),
+        replace: () => queue.submit(fields, {key: first, replace: true}).then(submitted),
+        submitLater: () => queue.submit(fields, {key: first, delay: 3_600_000}).then(submitted),
+        submitAll: async () => {
+            const handles = await queue.submitAll(first.split(',').map(key => ({fields: {n: key}, key})));
+            return handles.map(submitted).join(' ');
+        },
+        status: async () => (await queue.job(first).status()).state,
+        progress: async () => (await queue.job(first).status()).progress?.account ?? '-',
+        wait: () => wait(queue.job(first), +second),
+        waitById: () => wait(queue.jobById(first), +second),
+        cancelJob: async () => CANCELLATIONS[await queue.job(first).cancel(second)],
+        cancelById: async () => CANCELLATIONS[await queue.jobById(first).cancel()],
+        retryJob: async () => RETRIALS[await queue.job(first).retry()],
+        list: async () => (await Array.fromAsync(queue.listJobs(first), status => status.key ?? '-')).join(' '),
+        cancelAll: async () => `changed=${(await queue.cancelAll(first)).changed}`,
+        retryAll: async () => `changed=${(await queue.retryAll(first)).changed}`,
+    };
+}
+
+async function wait(handle, timeout) {
+    try {
+        return (await handle.wait(timeout)).result().account;
+    } catch (error) {
+        return error instanceof WaitTimeout ? `timeout ${error.status?.state ?? '-'}` : raise(error);
+    }
+}
+
+async function watch(queue, key) {
+    try {
+        say('waited', key, await wait(queue.job(key)));
+    } catch (error) {
+        const problem = `kind=${error.kind?.toUpperCase()} ${error.message}`;
+        say('waited', key, error instanceof JobNotDone ? `not-done ${error.status.state}` : problem);
+    }
 }
 
 async function onResult({job, outcome, duration}) {
@@ -96,6 +144,9 @@ async function perform(job, name, steps) {
             reject: () => raise(new Reject('never')),
             follow: () => job.followUp(argument, {n: name}),
             followLater: () => job.followUp(argument, {n: name}, {delay: 3_600_000}),
+            result: () => job.setResult({account: argument}),
+            progress: () => job.setProgress({account: argument}),
+            id: () => say('id', name, job.id),
             attempt: async () => say('attempt', name, await job.attempt()),
             json: () => say('json', Buffer.from(JSON.stringify(job.json())).toString('hex')),
             bytes: () => say('bytes', Buffer.from(job.fields[argument]).toString('hex')),

@@ -1,18 +1,35 @@
 """JavaDriver in Python."""
 
+import asyncio
 import json
 import multiprocessing
 import os
 import sys
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from datetime import datetime, timezone
 from pathlib import Path
 
-from quorumlog import JobRouter, Jobs, JobsError, JobType, Postpone, Reject, Retry, SendError, as_json
+from quorumlog import (
+    JobNotDone,
+    JobRouter,
+    Jobs,
+    JobsError,
+    JobType,
+    Postpone,
+    Reject,
+    Retry,
+    SendError,
+    Submission,
+    WaitTimeout,
+    as_json,
+)
 
 FORK = multiprocessing.get_context("fork")
+CANCELLATIONS = {True: "CANCELED", False: "NOT_FOUND", None: "UNKNOWN"}
+RETRIALS = {**CANCELLATIONS, True: "RETRIED"}
 
 
 @dataclass
@@ -48,6 +65,7 @@ def options(given):
         "rate": ("rate", lambda count: (int(count), 1)),
         "concurrency": ("concurrency", int),
         "lazy": ("lazy", bool),
+        "tracked": ("tracked", bool),
         "rotate": ("rotate", bool),
         "limit": ("time_limit", seconds),
         "failWhenHung": ("fail_when_hung", bool),
@@ -95,7 +113,7 @@ def call(words):
         "everyRun": lambda: queue.repeat(first, fields, every=seconds(second), overlap="allow"),
         "skipped": lambda: " ".join(f"{one.rule} {one.skipped_runs}" for one in queue.scheduled(1)),
         "yearly": lambda: queue.repeat(first, fields, cron="0 9 1 7 *", zone=second),
-        "cancel": lambda: {True: "CANCELED", False: "NOT_FOUND", None: "UNKNOWN"}[queue.cancel(first)],
+        "cancel": lambda: CANCELLATIONS[queue.cancel(first)],
         "scheduled": lambda: " ".join(f"{one.job.key or '-'}@{unix_ms(one.next_run)}" for one in queue.scheduled(1000)),
         "route": lambda: new_worker().start(JobRouter().on(WELCOME, lambda one, job: say("welcome", one.account))),
         "counts": lambda: " ".join(f"{state}={count}" for state, count in asdict(queue.counts()).items()),
@@ -104,7 +122,56 @@ def call(words):
         "problem": lambda: worker.problem,
         "stop": lambda: worker.stop(),
         "close": lambda: worker.close(),
+        "disconnect": jobs.close,
+        "pause": queue.pause,
+        "resume": queue.resume,
+        "paused": lambda: "yes" if queue.is_paused() else "no",
+        "watch": lambda: threading.Thread(target=asyncio.run, args=[watch_all(queue, words[2:])]).start(),
+        **tracked_calls(queue, first, words[3:], fields),
     }[command]()
+
+
+def tracked_calls(queue, first, rest, fields):
+    def submitted(*handles):
+        return " ".join(f"{'added' if one.added else 'joined'} {one.id}" for one in handles)
+
+    return {
+        "submit": lambda: submitted(queue.submit(fields, key=first)),
+        "replace": lambda: submitted(queue.submit(fields, key=first, replace=True)),
+        "submitLater": lambda: submitted(queue.submit(fields, key=first, delay=3600)),
+        "submitAll": lambda: submitted(*queue.submit_all(Submission({"n": key}, key=key) for key in first.split(","))),
+        "status": lambda: queue.job(first).status().state,
+        "progress": lambda: (queue.job(first).status().progress or {}).get("account", "-"),
+        "wait": lambda: wait(queue.job(first), *rest),
+        "waitById": lambda: wait(queue.job_by_id(first), *rest),
+        "cancelJob": lambda: CANCELLATIONS[queue.job(first).cancel(*rest)],
+        "cancelById": lambda: CANCELLATIONS[queue.job_by_id(first).cancel()],
+        "retryJob": lambda: RETRIALS[queue.job(first).retry()],
+        "list": lambda: " ".join(status.key or "-" for status in queue.list_jobs(first)),
+        "cancelAll": lambda: f"changed={queue.cancel_all(first).changed}",
+        "retryAll": lambda: f"changed={queue.retry_all(first).changed}",
+    }
+
+
+def wait(job_handle, ms):
+    try:
+        return job_handle.wait(seconds(ms)).result()["account"]
+    except WaitTimeout as error:
+        return f"timeout {error.status.state if error.status else '-'}"
+
+
+async def watch_all(queue, keys):
+    await asyncio.gather(*(watch(queue, key) for key in keys))
+
+
+async def watch(queue, key):
+    try:
+        status = await queue.job(key).wait_async()
+        say("waited", key, status.result()["account"])
+    except JobNotDone as error:
+        say("waited", key, "not-done", error.status.state)
+    except JobsError as error:
+        say("waited", key, f"kind={error.kind.upper()}", error)
 
 
 def field(job, name, otherwise):
@@ -156,6 +223,12 @@ def perform(job, name, steps):
                 job.follow_up(queue, {"n": name})
             case ["followLater", queue]:
                 job.follow_up(queue, {"n": name}, delay=3600)
+            case ["result", text]:
+                job.set_result({"account": text})
+            case ["progress", text]:
+                job.set_progress({"account": text})
+            case ["id"]:
+                say("id", name, job.id)
             case ["attempt"]:
                 say("attempt", name, job.attempt())
             case ["json"]:

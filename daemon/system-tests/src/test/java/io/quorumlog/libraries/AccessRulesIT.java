@@ -58,6 +58,10 @@ final class AccessRulesIT extends Scenarios {
                 sender streams HASH add=q*
                 reader streams HASH read=q*
                 chainer streams HASH consume=q*[0-9] add=q*-other add=q*-other:scheduled
+                producer streams HASH add=q*[0-9]
+                observer streams HASH read=q*[0-9]
+                operator streams HASH manage=q*[0-9]
+                scheduler streams HASH add=q*:scheduled
                 worker streams certificate consume=q*
                 """.replace("HASH", Users.hash(PASSWORD.getBytes(UTF_8))));
         CLUSTER.setting("tls-cert", node.cert())
@@ -129,6 +133,70 @@ final class AccessRulesIT extends Scenarios {
         chainer.call("start", queue);
         chainer.await("result a DONE");
         assertFinds("scheduled=1 ready=1", as("reader").call("counts", other));
+    }
+
+    @Test
+    void trackedJobsNeedRightsOnlyOnTheirQueueAndAMissingOneIsNamed() {
+        final Driver admin = as("admin");
+        final Driver sender = as("sender");
+        admin.call("declare", queue);
+        sender.fails("kind=FORBIDDEN.*manage", "declare", queue, "tracked=yes");
+        admin.call("declare", queue, "tracked=yes");
+        sender.call("declare", queue, "tracked=yes");
+        sender.call("submitLater", queue, "k");
+        assertEquals("CANCELED", sender.call("cancel", queue, "k"));
+        assertEquals("canceled", state("k"));
+
+        assertAddSubmitsAndCancels(as("producer"));
+        final Driver observer = as("observer");
+        assertReadOnlyLooks(observer);
+        assertManageRetriesAndPauses(as("operator"));
+
+        final Driver worker = as("chainer");
+        worker.call("start", queue);
+        awaitEquals("half", () -> observer.call("progress", queue, "a"));
+        worker.tell("a", "result:whole");
+        assertEquals("whole", observer.call("wait", queue, "a", HOUR));
+
+        admin.call("yearly", queue, "plain UTC");
+        final Driver scheduler = as("scheduler");
+        scheduler.fails("kind=FORBIDDEN.*\\badd\\b", "submit", queue, "c");
+        assertEquals("CANCELED", scheduler.call("cancel", queue, "plain"));
+    }
+
+    /** Leaves the scheduled job "a". */
+    private void assertAddSubmitsAndCancels(final Driver producer) {
+        producer.call("submitLater", queue, "a n=a do=progress:half,wait");
+        final String id = producer.call("submit", queue, "b").replace("added ", "");
+        assertEquals("CANCELED", producer.call("cancelById", queue, id));
+        assertNeeds("read", producer, "status", queue, "a");
+        assertNeeds("read", producer, "wait", queue, "a", HOUR);
+        assertNeeds("read", producer, "list", queue, "scheduled");
+        assertNeeds("read", producer, "cancelJob", queue, "a");
+        assertNeeds("read", producer, "paused", queue);
+    }
+
+    private void assertReadOnlyLooks(final Driver observer) {
+        assertNeeds("add", observer, "submit", queue, "c");
+        assertNeeds("add", observer, "cancelJob", queue, "a");
+        assertNeeds("manage", observer, "cancelJob", queue, "a running");
+        assertNeeds("manage", observer, "retryJob", queue, "a");
+        assertNeeds("manage", observer, "retryAll", queue, "scheduled");
+        assertNeeds("manage", observer, "pause", queue);
+        assertEquals("a", observer.call("list", queue, "scheduled"));
+        assertEquals("no", observer.call("paused", queue));
+    }
+
+    private void assertManageRetriesAndPauses(final Driver operator) {
+        operator.call("pause", queue);
+        assertEquals("yes", operator.call("paused", queue));
+        assertEquals("changed=1", operator.call("retryAll", queue, "scheduled"));
+        assertEquals("changed=2", operator.call("cancelAll", queue, "canceled"));
+        operator.call("resume", queue);
+    }
+
+    private void assertNeeds(final String right, final Driver app, final Object... words) {
+        app.fails("kind=FORBIDDEN.*right " + right + "=" + queue, words);
     }
 
     @Test

@@ -6,8 +6,12 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobCodec;
 import io.quorumlog.jobs.JobFailure;
+import io.quorumlog.jobs.JobHandle;
+import io.quorumlog.jobs.JobNotDoneException;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobRouter;
+import io.quorumlog.jobs.JobState;
+import io.quorumlog.jobs.JobStatus;
 import io.quorumlog.jobs.JobType;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.JobsException;
@@ -16,6 +20,8 @@ import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Rule;
 import io.quorumlog.jobs.ScheduledJob;
 import io.quorumlog.jobs.SendException;
+import io.quorumlog.jobs.Submission;
+import io.quorumlog.jobs.WaitTimeoutException;
 import io.quorumlog.jobs.Worker;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -26,6 +32,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +66,7 @@ final class JavaDriver {
                 say("reply error added=" + e.added().size() + " uncertain=" + e.uncertain() + " " + describe(e));
             } catch (JobsException e) {
                 say("reply error " + describe(e));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | InterruptedException e) {
                 say("reply error " + e.getMessage());
             }
         });
@@ -77,7 +85,7 @@ final class JavaDriver {
         return Duration.ofMillis(Long.parseLong(number));
     }
 
-    private Object call(final String[] words) {
+    private Object call(final String[] words) throws InterruptedException {
         final Map<String, Object> fields = new LinkedHashMap<>();
         Stream.of(words)
                 .map(word -> word.split("=", 2))
@@ -140,9 +148,90 @@ final class JavaDriver {
             case "problem" -> result = worker.problem().orElse("");
             case "stop" -> worker.stop();
             case "close" -> worker.close();
-            default -> throw new AssertionError(words[0]);
+            case "disconnect" -> jobs.close();
+            case "pause" -> queue.pause();
+            case "resume" -> queue.resume();
+            case "paused" -> result = queue.isPaused() ? "yes" : "no";
+            case "watch" -> Stream.of(words).skip(2).forEach(key -> watch(queue, key));
+            default -> result = callTracked(queue, words, fields);
         }
         return result;
+    }
+
+    /** The word after the queue is a key, a list of keys, or a state. Results and progress are a {@link Welcome} as JSON. */
+    private static Object callTracked(final JobQueue queue, final String[] words, final Map<String, Object> fields)
+            throws InterruptedException {
+        final String first = words[2];
+        return switch (words[0]) {
+            case "submit" -> submitted(queue.submit(Submission.of(fields).key(first)));
+            case "replace" ->
+                submitted(queue.submit(Submission.of(fields).key(first).replace()));
+            case "submitLater" ->
+                submitted(queue.submit(Submission.of(fields).key(first).delay(Duration.ofHours(1))));
+            case "submitAll" -> submitAll(queue, first.split(",", -1));
+            case "status" -> stateOf(queue.job(first).status());
+            case "progress" ->
+                queue.job(first).status().progress(CODEC).map(Welcome::account).orElse("-");
+            case "wait" -> await(queue.job(first), ms(words[3]));
+            case "waitById" -> await(queue.jobById(first), ms(words[3]));
+            case "cancelJob" -> queue.job(first).cancel(states(words, 3));
+            case "cancelById" -> queue.jobById(first).cancel();
+            case "retryJob" -> queue.job(first).retry();
+            case "list" ->
+                queue.listJobs(states(words, 2))
+                        .map(status -> status.key().orElse("-"))
+                        .collect(Collectors.joining(" "));
+            case "cancelAll" ->
+                "changed=" + queue.cancelAll(states(words, 2)[0]).changed();
+            case "retryAll" -> "changed=" + queue.retryAll(states(words, 2)[0]).changed();
+            default -> throw new AssertionError(words[0]);
+        };
+    }
+
+    private static String submitAll(final JobQueue queue, final String[] keys) {
+        final List<Submission> submissions = Stream.of(keys)
+                .map(key -> Submission.of(Map.of("n", key)).key(key))
+                .toList();
+        return queue.submitAll(submissions).stream().map(JavaDriver::submitted).collect(Collectors.joining(" "));
+    }
+
+    private static String submitted(final JobHandle handle) {
+        return (handle.added() ? "added " : "joined ") + handle.id();
+    }
+
+    private static JobState[] states(final String[] words, final int from) {
+        return Stream.of(words)
+                .skip(from)
+                .map(word -> JobState.valueOf(word.toUpperCase(Locale.ROOT)))
+                .toArray(JobState[]::new);
+    }
+
+    private static String stateOf(final JobStatus status) {
+        return status.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String await(final JobHandle handle, final Duration timeout) throws InterruptedException {
+        try {
+            return handle.await(timeout).result(CODEC).account();
+        } catch (WaitTimeoutException e) {
+            return "timeout " + e.status().map(JavaDriver::stateOf).orElse("-");
+        }
+    }
+
+    /** Waits in the background, and prints "waited", the key, and the result or the error. */
+    private static void watch(final JobQueue queue, final String key) {
+        final CompletableFuture<Void> unused = queue.job(key)
+                .awaitAsync()
+                .thenApply(status -> status.result(CODEC).account())
+                .exceptionally(error -> describeWait(error.getCause()))
+                .thenAccept(end -> say("waited " + key + " " + end));
+    }
+
+    private static String describeWait(final Throwable error) {
+        if (error instanceof JobNotDoneException notDone) {
+            return "not-done " + stateOf(notDone.status());
+        }
+        return error instanceof JobsException known ? describe(known) : error.toString();
     }
 
     private static QueueOptions options(final Map<String, Object> given) {
@@ -158,6 +247,7 @@ final class JavaDriver {
                 case "strictOrder" -> options.strictOrder(value.equals("yes"));
                 case "keepEnded" -> options.keepEnded(Integer.parseInt(value));
                 case "lazy" -> options.lazy();
+                case "tracked" -> options.tracked();
                 case "orderBy" -> options.orderBy(value);
                 case "rate" -> options.rate(Integer.parseInt(value), Duration.ofSeconds(1));
                 default -> throw new AssertionError(option);
@@ -228,6 +318,9 @@ final class JavaDriver {
                 case "reject" -> throw JobFailure.reject("never");
                 case "follow" -> job.followUp(words[1], Map.of("n", name));
                 case "followLater" -> job.followUpIn(words[1], Duration.ofHours(1), Map.of("n", name));
+                case "result" -> job.setResult(new Welcome(words[1]), CODEC);
+                case "progress" -> job.setProgress(new Welcome(words[1]), CODEC);
+                case "id" -> say("id " + name + " " + job.id());
                 case "attempt" -> say("attempt " + name + " " + job.attempt());
                 case "json" -> say("json " + HexFormat.of().formatHex(job.bytes("data")));
                 case "bytes" -> say("bytes " + HexFormat.of().formatHex(job.bytes(words[1])));

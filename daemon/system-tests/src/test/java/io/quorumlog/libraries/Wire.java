@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** A proxy for one node, which records requests and injects faults. It replaces the node's port in replies, so no client goes around it. */
 final class Wire implements AutoCloseable {
@@ -53,13 +55,18 @@ final class Wire implements AutoCloseable {
         }
     }
 
+    private static final int PEEKED_BYTES = 64;
+
     private final ServerSocket server = new ServerSocket(FreePorts.nextRun(1), 500, InetAddress.getLoopbackAddress());
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, Fault> faults = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<String, Integer> roundTrips = new ConcurrentHashMap<>();
+    private final Map<String, Set<Socket>> connectionsByCommand = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> queuedByCommand = new ConcurrentHashMap<>();
     private final int port;
+    private volatile UnaryOperator<String> rewrite = UnaryOperator.identity();
 
     Wire(final int port) throws IOException {
         this.port = port;
@@ -97,6 +104,15 @@ final class Wire implements AutoCloseable {
         });
     }
 
+    /** The node gets another word in place of this one. */
+    void replaceWord(final String word, final String replacement) {
+        rewrite = frame -> frame.replace(bulk(word), bulk(replacement));
+    }
+
+    private static String bulk(final String word) {
+        return "$" + word.length() + "\r\n" + word + "\r\n";
+    }
+
     void heal(final String start) {
         faults.remove(start);
     }
@@ -111,6 +127,16 @@ final class Wire implements AutoCloseable {
 
     int connections() {
         return connections.get();
+    }
+
+    /** Counts the connections that have carried this command. */
+    int connectionsWith(final String command) {
+        return connectionsByCommand.getOrDefault(command, Set.of()).size();
+    }
+
+    /** Returns the first bytes of whatever had to wait for a reply to this command, on the same connection. */
+    Set<String> queuedAfter(final String command) {
+        return queuedByCommand.getOrDefault(command, Set.of());
     }
 
     /** Counts the requests with this command that had no further request behind them when their reply was ready. */
@@ -141,9 +167,13 @@ final class Wire implements AutoCloseable {
                         .map(Map.Entry::getValue)
                         .findAny()
                         .orElse(Callable::call);
+                final String command = request.split(" ", 2)[0];
+                connectionsByCommand
+                        .computeIfAbsent(command, unused -> ConcurrentHashMap.newKeySet())
+                        .add(client);
                 requests.add(request);
                 final String reply = fault.reply(() -> {
-                    node.getOutputStream().write(frame.getBytes(ISO_8859_1));
+                    node.getOutputStream().write(rewrite.apply(frame).getBytes(ISO_8859_1));
                     final String answer = frame(fromNode);
                     return request.matches("STATUS|MEMBERS")
                             ? answer.replaceAll(":" + port + "\\b", ":" + server.getLocalPort())
@@ -153,13 +183,24 @@ final class Wire implements AutoCloseable {
                     return;
                 }
                 if (fromClient.available() == 0) {
-                    roundTrips.merge(request.split(" ", 2)[0], 1, Integer::sum);
+                    roundTrips.merge(command, 1, Integer::sum);
+                } else {
+                    queuedByCommand
+                            .computeIfAbsent(command, unused -> ConcurrentHashMap.newKeySet())
+                            .add(peek(fromClient));
                 }
                 client.getOutputStream().write(reply.getBytes(ISO_8859_1));
             }
         } catch (Exception closed) {
             // The program, the node or the test has ended.
         }
+    }
+
+    private static String peek(final InputStream in) throws IOException {
+        in.mark(PEEKED_BYTES);
+        final byte[] bytes = in.readNBytes(Math.min(in.available(), PEEKED_BYTES));
+        in.reset();
+        return new String(bytes, ISO_8859_1);
     }
 
     private static String frame(final InputStream in) throws IOException {
