@@ -295,14 +295,13 @@ public final class LogSpace {
             trimCurrent();
             worked = true;
         }
-        boolean hasReserved = false;
         while (reserveWhereThereIsRoom()) {
-            hasReserved = true;
+            worked = true;
         }
-        if (hasReserved || free.dueInNs() < FreeSpace.SPACING_NS / 2) {
+        if (worked || free.dueInNs() < FreeSpace.SPACING_NS / 2) {
             refreshFreeSpace();
         }
-        return worked || hasReserved;
+        return worked;
     }
 
     private void refreshFreeSpace() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.store.os.FreeSpace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,6 +51,22 @@ class LogSpaceTest {
 
                 assertEquals(fixture.space.end() + step * 3 / 4, reserved - fixture.stream.preallocatedBytes());
             }
+        }
+    }
+
+    /** Otherwise the truncated part counts as used, and a small disk refuses acknowledgments meanwhile. */
+    @Test
+    void freeSpaceIsMeasuredAfterAFileIsClosedEarly() {
+        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+            fixture.append(1, 100);
+            fixture.space.free().refresh();
+            fixture.stream.roll();
+            final long rolledNs = System.nanoTime();
+
+            fixture.space.maintain();
+
+            final long ageNs = FreeSpace.SPACING_NS - fixture.space.free().dueInNs();
+            assertTrue(ageNs <= System.nanoTime() - rolledNs);
         }
     }
 

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The free space on the log's disk. The flush thread measures it after each reservation, and once per second because
- * other processes also use the disk. Any thread can read the latest value.
+ * The free space on the log's disk. The flush thread measures it after each reservation or truncation, and once per
+ * second because other processes also use the disk. Any thread can read the latest value.
  */
 public final class FreeSpace {
     public static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
