@@ -5,7 +5,7 @@ import io.quorumlog.status.JobFigures;
 import io.quorumlog.stream.Streams;
 
 /**
- * Which ended jobs give way during one round of the {@link JobSweeper}: first outcomes, and then the rows of dead jobs. Each pass takes
+ * Which ended jobs are evicted during one round of the {@link JobSweeper}: first outcomes, and then the rows of dead jobs. Each pass takes
  * a quarter from the queues that have the most. The amounts are fixed at the start, so that the round ends even on a busy cluster.
  */
 final class Eviction {
@@ -55,7 +55,7 @@ final class Eviction {
         if (!takesDeadJobs) {
             return needsTable || needsDisk;
         }
-        // Recent outcomes can soon give way instead.
+        // Recent outcomes can soon be evicted instead.
         return needsTable && deadJobsLeft > 0 && (outcomesLeft <= 0 || isUrgent);
     }
 

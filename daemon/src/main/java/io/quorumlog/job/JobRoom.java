@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** How much of the table and the disks tracked jobs may take, and what they have lost to those limits. */
 final class JobRoom {
-    /** Outcomes give way this long before the disks refuse messages, because the cleaner must free their space first. */
+    /** Outcomes are evicted this long before the disks refuse messages, because the cleaner must free their space first. */
     private static final int DISK_MARGIN_BYTES = 64 << 20;
 
     /** A queue is small if it has less than a limit divided by this. */
@@ -75,13 +75,13 @@ final class JobRoom {
         return !disks.areFull(use, 0);
     }
 
-    /** Whether ended jobs should give way in the table. */
+    /** Whether ended jobs should be evicted from the table. */
     boolean isTableLow() {
         return streams.jobs().bytes() >= shareBytes() / 8 * 7
                 || streams.tableBytes() >= streams.maxTableBytes() / 4 * 3;
     }
 
-    /** Whether outcomes should give way on the disks. */
+    /** Whether outcomes should be evicted from the disks. */
     boolean isDiskLow() {
         return disks.areFull(DiskUse.MESSAGES, DISK_MARGIN_BYTES);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a leader sweeps the rows of tracked jobs. No key waits for it. A round starts with a pass that only frees the rows of
- * unknown jobs. While room is still short, further passes make ended jobs give way, as an {@link Eviction} allows.
+ * unknown jobs. While room is still short, further passes evict ended jobs, as an {@link Eviction} allows.
  */
 final class JobSweeper implements BackgroundTask {
     private static final long PERIOD_NS = TimeUnit.MINUTES.toNanos(1);
