@@ -84,6 +84,18 @@ class JobGuideIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "PYTHON", "JAVASCRIPT"})
+    void trackedJobIsAwaitedAndAnotherIsCanceled(final JobApplication language) throws IOException {
+        final String connection = blocks(language, page()).lines().findFirst().orElseThrow();
+        final String tasks = blocks(language, Files.readString(Version.ROOT.resolve("docs/develop/tracked-jobs.md")));
+        final String lines = preamble(language) + connection + "\n" + tasks + "deliver(url);\njobs.close();";
+        final JobApplication.Built guide = language.buildLines(cluster.directory(), lines);
+        try (RunningProgram program = guide.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            assertEquals(List.of("to 18", "to /exports/17.csv"), program.awaitEnd());
+        }
+    }
+
     /** Only Python's workers do not keep their process alive by themselves. */
     @Test
     void firstExampleKeepsRunningAsAScript() throws IOException {
