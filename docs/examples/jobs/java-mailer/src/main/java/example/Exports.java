@@ -45,7 +45,7 @@ public final class Exports {
 
     /** Also interrupts a running export, for which the cluster's user needs the right {@code manage}. */
     JobQueue.Cancellation cancel(String account) {
-        return queue.job(account).cancel(JobState.READY, JobState.RUNNING, JobState.RETRYING);
+        return queue.job(account).cancel(JobState.SCHEDULED, JobState.READY, JobState.RUNNING, JobState.RETRYING);
     }
 
     static JobHandler handler(Archive archive) {

@@ -38,7 +38,7 @@ class Exports {
         this.archive = archive;
     }
 
-    /** While the export is unfinished, a second click gets the same job. */
+    /** While the export is unfinished, a second click gets the same job. A controller returns the handle's ID. */
     JobHandle start(String account) {
         return jobs.queue(QUEUE).submit(Submission.of(json.fields(new Request(account))).key(account));
     }
@@ -53,7 +53,7 @@ class Exports {
 
     /** Also interrupts a running export, for which the cluster's user needs the right {@code manage}. */
     JobQueue.Cancellation cancel(String account) {
-        return jobs.queue(QUEUE).job(account).cancel(JobState.READY, JobState.RUNNING, JobState.RETRYING);
+        return jobs.queue(QUEUE).job(account).cancel(JobState.SCHEDULED, JobState.READY, JobState.RUNNING, JobState.RETRYING);
     }
 
     @JobListener(queues = QUEUE)
