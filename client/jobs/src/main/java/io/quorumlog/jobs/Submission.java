@@ -108,7 +108,7 @@ public final class Submission {
 
     /** Compares the fields and the options, so that a mock can verify a call. A {@code byte[]} is compared by its content. */
     @Override
-    public boolean equals(final @Nullable Object other) {
+    public boolean equals(final Object other) {
         return other instanceof Submission that && parts().equals(that.parts());
     }
 
