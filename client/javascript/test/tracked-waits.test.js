@@ -116,3 +116,17 @@ test('a wait gets its last poll even if the event loop was blocked at the deadli
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
     assert.equal((await wait).result(), 42);
 });
+
+test('a new wait overtakes a backlog of old ones, but not forever', t => {
+    const store = new RecordingBackend().store('mail');
+    /** @param {number} startedAt @param {number} askedAt */
+    function polled(startedAt, askedAt) {
+        t.mock.method(performance, 'now', () => startedAt, {times: 1});
+        const waiter = new Waiter(store, '7:k', Infinity);
+        waiter.onRecord({state: 'ready', reference: '7:k'}, askedAt);
+        return waiter;
+    }
+    const urgency = polled(60_000, 60_000).urgency(60_050);
+    assert.ok(urgency > polled(0, 57_000).urgency(60_050));
+    assert.ok(urgency < polled(0, 50_000).urgency(60_050));
+});

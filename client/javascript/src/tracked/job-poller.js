@@ -91,9 +91,7 @@ class JobPoller {
     /** @param {number} now */
     async #poll(now) {
         const due = [...this.#waiters].filter(waiter => this.#dueAt(waiter) <= now);
-        /** A wait's first and last poll overtake a backlog. @param {Waiter} waiter */
-        const rank = waiter => (waiter.deadline <= now ? 0 : waiter.dueAt);
-        due.sort((one, other) => rank(one) - rank(other));
+        due.sort((one, other) => other.urgency(now) - one.urgency(now));
         const brief = due.filter(waiter => !waiter.needsContent).slice(0, MAX_RECORDS);
         const full = due.filter(waiter => waiter.needsContent).slice(0, MAX_FULL_RECORDS);
         this.#throttledUntil = Math.max(this.#throttledUntil, now + brief.length / POLLS_PER_MS);

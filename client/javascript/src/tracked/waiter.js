@@ -24,6 +24,7 @@ class Waiter {
     needsContent = false;
     onEnd = () => {};
     #startedAt = performance.now();
+    #pause = SHORTEST_PAUSE_MS;
     /** @type {PromiseWithResolvers<JobRecord | undefined>} */
     #end = Promise.withResolvers();
     /** @type {NodeJS.Timeout | undefined} */
@@ -103,7 +104,16 @@ class Waiter {
     /** @param {number} askedAt */
     #schedule(askedAt) {
         const pause = Math.max(SHORTEST_PAUSE_MS, PAUSE_SHARE * (askedAt - this.#startedAt));
-        this.dueAt = Math.min(askedAt + Math.min(pause, LONGEST_PAUSE_MS), this.deadline);
+        this.#pause = Math.min(pause, LONGEST_PAUSE_MS);
+        this.dueAt = Math.min(askedAt + this.#pause, this.deadline);
+    }
+
+    /**
+     * A backlog stretches all pauses by one factor, so that a new wait stays fast. A first or last poll goes first.
+     * @param {number} now
+     */
+    urgency(now) {
+        return this.dueAt === 0 || this.deadline <= now ? Number.MAX_VALUE : (now - this.dueAt) / this.#pause;
     }
 }
 
