@@ -53,6 +53,6 @@ def export_routes(exports: Queue) -> APIRouter:
 
     @routes.delete("/exports/{user}")
     async def cancel(user: int) -> dict[str, bool | None]:
-        return {"canceled": await exports.job(f"export-{user}").acancel("ready", "running", "retrying")}
+        return {"canceled": await exports.job(f"export-{user}").acancel("scheduled", "ready", "running", "retrying")}
 
     return routes
