@@ -51,6 +51,7 @@ class RegressionSeedsTest {
             1798663036026 | groups,policies,finite-disks,deferred-reads,membership-changes,gathering | two learners with small disks are no majority
             1798665795738 | plain-entries,writers,fast-failovers,groups,policies,transactions,forwarding,finite-disks,deferred-reads,upgrades,backups,gathering | the last majority needs a nearly full member, and so a TRIM
             1798625261349659 | plain-entries,streams,pipelines,finite-disks,backups,long-outages,gathering,queues | a leader stays without room for copies, although the others could clean
+            533 | finite-disks,tracked-jobs | a restored member catches up into its reserve, beside a leader that cleans in its own
             109 | plain-entries,deferred-reads,long-outages | a request waits for a hung read without end
             """)
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed, final String mix, final String bug) {

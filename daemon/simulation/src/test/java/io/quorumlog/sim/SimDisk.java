@@ -6,6 +6,7 @@ import io.quorumlog.log.ForwardingRecordStream;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.recovery.StoredFiles;
+import io.quorumlog.sim.invariant.Invariants;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -405,8 +406,15 @@ final class SimDisk extends ForwardingRecordStream {
         record.wrap(whole, 0, whole.capacity());
         rot.evidence().written(record, stream.lastSeq());
         simulation.node(member).watch().onRecord(record);
-        room.measure(stream, record.kind() == RecordKind.MESSAGE);
+        room.measure(stream, record.kind() == RecordKind.MESSAGE && !isRecoveringLostRecord());
         return position;
+    }
+
+    /** A blank member may use its reserve to catch up. No leader can refuse those entries, because they are committed. */
+    private boolean isRecoveringLostRecord() {
+        final Invariants invariants = simulation.invariants();
+        return invariants.member(member).isBlank()
+                && record.index() <= invariants.committed().lastIndex();
     }
 
     @Override
