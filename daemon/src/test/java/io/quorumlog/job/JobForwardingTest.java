@@ -118,6 +118,26 @@ class JobForwardingTest {
         TrackedQueueFixture.assertError("OOM", "table-bytes", replies.get(299));
     }
 
+    @Tag("slow")
+    @Test
+    void reelectedLeaderEvictsNothingForASubmissionOfItsEarlierTerm() {
+        final ScriptedCluster cluster = start();
+        final Member first = cluster.awaitAllFollow();
+        final Member second = cluster.except(first).get(0);
+        first.ask(each(256, i -> "XJOBADD q k" + i + " FIELDS"));
+        final ReplicaClient producer = first.connect();
+        producer.send("XJOBADD q new FIELDS");
+        assertEquals("+OK", first.ask("TRANSFER " + second.id));
+        producer.await();
+
+        second.ask(each(100, i -> "XJOBCANCEL q key:k" + i));
+        second.ask("XTRIM q MAXLEN 0", "ERASE CHECK");
+        cluster.run(11_000);
+        assertEquals("+OK", second.ask("TRANSFER " + first.id));
+        cluster.run(1000);
+        assertEquals(":100", first.ask("XLEN q:out"));
+    }
+
     @Test
     void laggingFollowerDoesNotCallANewJobUnknown() {
         final ScriptedCluster cluster = start();
