@@ -72,6 +72,7 @@ final class JobGetCommand extends JobReadCommand {
         }
         seenIndex = call.lastIndex();
         seenTerm = call.termAt(seenIndex);
+        queue.streams.reader().expectRandomSearches();
         final Outcome outcome = lookUp(queue);
         if (outcome != Outcome.TAKEN) {
             return result.outcome(outcome);

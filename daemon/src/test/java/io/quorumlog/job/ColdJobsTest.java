@@ -109,6 +109,24 @@ class ColdJobsTest extends TrackedQueueFixture {
         assertEquals(expected, reader.ask());
     }
 
+    @Tag("slow")
+    @Test
+    void repeatedLookupsInALongQueueNeedNoDisk() {
+        final int count = 3000;
+        run(each(count, i -> "XJOBADD q k" + i + " FIELDS"));
+        final String[] lookups = each(count, i -> "XJOBGET q key:k" + i);
+        dropCaches();
+        final String expected = member.ask(lookups);
+
+        disk.dropCache();
+        disk.delay = Integer.MAX_VALUE;
+        assertEquals(expected, member.ask(lookups));
+
+        disk.delay = 1;
+        run("XDEL q " + messageId("key:k7"));
+        assertEquals(List.of("unknown", "ready"), List.of(state("key:k7"), state("key:k6")));
+    }
+
     @Test
     void dueAndExhaustedJobsMoveWithTheirRows() {
         run("XGROUP POLICY q g REDELIVER 5000 MAXDELIVER 1 DEADLETTER q:dead");

@@ -45,6 +45,7 @@ public final class StreamReader {
     private final UnsafeBuffer fields = new UnsafeBuffer(0, 0);
 
     final DirtyNodes dirty = new DirtyNodes();
+    private @Nullable EncodedNodeCache encodedNodes;
     private @Nullable RequestCache requestCache;
     private @Nullable CacheMisses misses;
     private long nodesOfChange;
@@ -62,6 +63,13 @@ public final class StreamReader {
     public void serve(final @Nullable RequestCache newCache, final @Nullable CacheMisses newMisses) {
         requestCache = newCache;
         misses = newMisses;
+    }
+
+    /** Caches more nodes from now on. Consumers read in order, and do not need that memory. */
+    public void expectRandomSearches() {
+        if (encodedNodes == null) {
+            encodedNodes = new EncodedNodeCache();
+        }
     }
 
     /** Whether the running transaction will be discarded, and only continues to find out what else it needs from the disk. */
@@ -185,7 +193,7 @@ public final class StreamReader {
         }
         checkStored(index);
         final long term = log.termAt(index);
-        final Pointers cached = cache.get(index, term);
+        final Pointers cached = cachedNode(index, term);
         if (cached != null) {
             if (requestCache != null) {
                 requestCache.putNode(index, term, cached);
@@ -193,9 +201,25 @@ public final class StreamReader {
             return cached;
         }
         final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
-        input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
+        final int from = LogRecord.HEADER_LENGTH + Long.BYTES;
+        final int length = entry.payloadLength() - Long.BYTES;
+        if (encodedNodes != null) {
+            encodedNodes.put(index, term, entry.buffer(), from, length);
+        }
+        return decode(index, term, input.wrap(entry.buffer(), from, length));
+    }
+
+    private @Nullable Pointers cachedNode(final long index, final long term) {
+        final Pointers decoded = cache.get(index, term);
+        if (decoded != null || encodedNodes == null || !encodedNodes.find(index, term, input)) {
+            return decoded;
+        }
+        return decode(index, term, input);
+    }
+
+    private Pointers decode(final long index, final long term, final Varints pointers) {
         nodesOfChange++;
-        return cache.put(index, term).addEncoded(input);
+        return cache.put(index, term).addEncoded(pointers);
     }
 
     private LogRecord read(
