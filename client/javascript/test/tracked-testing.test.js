@@ -79,6 +79,23 @@ test('listings and bulk actions cover several pages', async () => {
     assert.equal((await mail.cancelAll('ready')).changed, 250);
 });
 
+test("as in a cluster, a dead job keeps its time, and a done or canceled one doesn't", async () => {
+    const {jobs, mail} = tracked();
+    const at = new Date(Date.now() - 1000);
+    const handles = await mail.submitAll(['done', 'canceled', 'dead'].map(key => ({fields: {}, key, at})));
+    await handles[1].cancel();
+    await drainAll(jobs, mail, job => (job.key === 'dead' ? Promise.reject(new Reject()) : undefined));
+    const statuses = await Promise.all(handles.map(handle => handle.status()));
+    assert.deepEqual(
+        statuses.map(({state, job}) => [state, job.key, job.dueAt]),
+        [
+            ['done', 'done', undefined],
+            ['canceled', 'canceled', undefined],
+            ['dead', 'dead', at],
+        ],
+    );
+});
+
 test('an async function can return a listing', async () => {
     const {mail} = tracked();
     const listing = await mail.submit({}).then(() => mail.listJobs());

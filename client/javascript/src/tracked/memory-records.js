@@ -16,11 +16,12 @@ const PLACES = {scheduled: 'scheduled', dead: 'dead', done: 'outcome', canceled:
 
 /** @param {Entry} entry @returns {Content} */
 function outcomeOf({stored, run}) {
-    const own = Object.entries(stored).filter(([name]) => ![KEY, TIME, TYPE].includes(name));
+    const kept = Object.entries(stored).filter(([name]) => name !== TIME);
+    const own = kept.filter(([name]) => name !== KEY && name !== TYPE);
     const fieldBytes = encodedSize(own.flatMap(([name, value]) => [FIELD_PREFIX + name, value]));
     return {
         type: stored[TYPE]?.toString(),
-        stored: fieldBytes > MAX_KEPT_FIELD_BYTES ? undefined : stored,
+        stored: fieldBytes > MAX_KEPT_FIELD_BYTES ? undefined : Object.fromEntries(kept),
         result: run?.result,
         isResultDropped: Buffer.byteLength(run?.result ?? '') > MAX_RESULT_BYTES,
     };
