@@ -169,3 +169,30 @@ test('the remedy for a running job also cancels one that waits', async t => {
     link.always('XJOBCANCEL', [0, 'running']);
     await assert.rejects(mail.jobById('7:k').cancel(), /'scheduled', 'ready', 'retrying', 'running'/);
 });
+
+test('a submission names its mode unless that is the default', async t => {
+    const {link, mail} = scripted(t);
+    link.always('XJOBADD', [1, '7']);
+    await mail.submit(FIELDS, {key: 'k', until: 'started'});
+    await mail.submit(FIELDS, {key: 'k', until: 'ended'});
+    const starts = link.requests('XJOBADD').map(request => request.split(' IDMP')[0]);
+    assert.deepEqual(starts, ['XJOBADD mail k UNTIL STARTED', 'XJOBADD mail k']);
+});
+
+test('a bulk action spares a later job of the same millisecond', async t => {
+    const {link, mail} = scripted(t);
+    const [newest, later] = ['queue:5-9', 'queue:5-10'].map(position => ['state', 'ready', 'position', position]);
+    link.always('XJOBLIST mail 0 1 REV', ['a', [newest]]);
+    link.always('XJOBLIST mail 0 100', ['0', [newest, later]]);
+    link.always('XJOBCANCEL', [1, 'ready']);
+    await mail.cancelAll('ready');
+    assert.deepEqual(link.requests('XJOBCANCEL'), ['XJOBCANCEL mail queue:5-9 ready']);
+});
+
+test('reading what a node has dropped throws', async t => {
+    const {link, mail} = scripted(t);
+    link.once('XJOBGET', [record('done', 7, ['job-result-dropped', '70000', 'job-fields-dropped', '70000'])]);
+    const status = await mail.job('k').status();
+    assert.throws(() => status.result(), /result did not fit/);
+    assert.throws(() => status.fields, /fields .* were dropped/);
+});

@@ -130,3 +130,20 @@ test('a new wait overtakes a backlog of old ones, but not forever', t => {
     assert.ok(urgency > polled(0, 57_000).urgency(60_050));
     assert.ok(urgency < polled(0, 50_000).urgency(60_050));
 });
+
+test('waits that share a request each get their own job', async t => {
+    const {link, mail} = scripted(t);
+    /** @param {string} reference */
+    function done(reference) {
+        const serial = Number.parseInt(reference);
+        return record('done', serial, ['job-result', String(serial)]);
+    }
+    link.always('XJOBGET', (/** @type {string} */ request) => referencesOf(request).map(done));
+    const serials = [1, 2, 3, 4];
+    const statuses = await Promise.all(serials.map(serial => mail.jobById(`${serial}:k`).wait()));
+    assert.ok(link.requests('XJOBGET').some(request => referencesOf(request).length > 1));
+    assert.deepEqual(
+        statuses.map(status => status.result()),
+        serials,
+    );
+});

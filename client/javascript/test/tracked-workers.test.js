@@ -117,3 +117,24 @@ for (const [serial, warns] of Object.entries({1: true, 2: false})) {
         assert.equal(client.logged.join().includes("until: 'started'"), warns);
     });
 }
+
+test('follow-ups are stored only if the worker still owns the job', async t => {
+    const client = scripted(t);
+    client.link.always('MULTI', new JobsError('CONFLICT no'));
+    const reports = await run(client, job => {
+        job.setResult(42);
+        job.followUp('mail', FIELDS);
+    });
+    assert.deepEqual(reports, [`MULTI ${DONE} IFOWNER c1 RESULT 42; XADD mail NOMKSTREAM * to ada`]);
+    assert.deepEqual(client.outcomes, ['lost']);
+});
+
+test('the handler of a lost job sends no progress', async t => {
+    const client = scripted(t);
+    client.link.always('XCLAIM', []);
+    await run(client, async job => {
+        await until(() => job.signal.aborted);
+        job.setProgress(1);
+    });
+    assert.deepEqual(client.link.requests('XJOBPROGRESS'), []);
+});
