@@ -1,5 +1,7 @@
 """The replies of a node with tracked jobs."""
 
+from enum import Enum
+
 from scripted_link import ScriptedTest
 
 from quorumlog import JobsError
@@ -8,6 +10,12 @@ CONFIG = ["idmp-duration", 100, "idmp-maxsize", 2]
 UNKNOWN = ["state", "unknown"]
 OLD_NODE = JobsError("unknown command 'XJOBDONE'")
 OLD_LEVEL = JobsError("the cluster is at feature level 10, but XJOBDONE needs level 11: raise it")
+
+
+class Key(str, Enum):
+    """Formatting a member gives its name."""
+
+    EXPORT = "k"
 
 
 def brief(state: str, serial: int = 7) -> list[object]:

@@ -4,6 +4,7 @@ import unittest
 from unittest.mock import patch
 
 from scripted_link import FIELDS, raising
+from scripted_tracking import Key
 from shared_cases import cases
 from test_outbox import Django
 from tracked_cases import Case
@@ -53,6 +54,11 @@ class FakeTrackedJobsTest(unittest.TestCase):
         self.mail.schedule("b", 60, FIELDS)
         self.assertRaises(SendError, self.mail.submit_all, [Submission(FIELDS, key=key) for key in "ab"])
         self.assertEqual(JobCounts(scheduled=1), self.mail.counts())
+
+    def test_key_from_an_enum_is_its_value(self) -> None:
+        handle = self.mail.submit(FIELDS, key=Key.EXPORT, delay=60)
+        self.assertTrue(self.mail.cancel(Key.EXPORT))
+        self.assertEqual("canceled", handle.status().state)
 
     def test_strict_order_refuses_to_cancel_a_running_job(self) -> None:
         def cancel(job: Job) -> None:

@@ -4,7 +4,7 @@ from typing import Any
 from unittest.mock import patch
 
 from scripted_link import FIELDS, LOST_REPLY
-from scripted_tracking import CONFIG, OLD_LEVEL, OLD_NODE, UNKNOWN, TrackedTest, brief, done, full
+from scripted_tracking import CONFIG, OLD_LEVEL, OLD_NODE, UNKNOWN, Key, TrackedTest, brief, done, full
 from test_middleware import Tenant
 
 from quorumlog import BulkResult, JobsError, SendError, Submission
@@ -67,6 +67,14 @@ class SubmissionTest(TrackedTest):
             handle = asyncio.run(self.mail.asubmit(FIELDS, key="k", replace=True, delay=0))
         self.assertRegex(self.link.wait_for("XJOBADD"), "mail k REPLACE IDMP")
         self.assertEqual(("7:k", False), (handle.id, handle.added))
+
+    def test_key_from_an_enum_is_its_value(self) -> None:
+        handles = [
+            self.mail.submit(FIELDS, key=Key.EXPORT),
+            asyncio.run(self.mail.asubmit(FIELDS, key=Key.EXPORT)),
+            *self.mail.submit_all([Submission(FIELDS, key=Key.EXPORT)]),
+        ]
+        self.assertEqual(["7:k"] * 3, [handle.id for handle in handles])
 
     def test_middleware_applies(self) -> None:
         self.connect(Tenant())
@@ -151,6 +159,11 @@ class KeyCancellationTest(TrackedTest):
         self.mail.submit(FIELDS)
         self.assertTrue(self.mail.cancel("k"))
         self.assertFalse(self.mail.cancel("k" * 1025))
+
+    def test_key_from_an_enum_is_its_value(self) -> None:
+        self.link.always("XINFO CONFIG mail$", TRACKED_CONFIG)
+        self.mail.cancel(Key.EXPORT)
+        self.assertIn("XJOBCANCEL mail key:k;", self.link.wait_for("MULTI"))
 
     def test_schedule_alone_suffices(self) -> None:
         self.link.always("XCANCEL", 1)

@@ -40,6 +40,11 @@ def _encode(name: object, value: object) -> bytes:
     raise TypeError(f"the field {name!r} must be text, bytes, a number or a boolean, not {type(value)}; see as_json")
 
 
+def as_text(value: object) -> str:
+    """Returns what a command would send. For a member of an enum of text, `str` and formatting give its name."""
+    return str.__str__(value) if isinstance(value, str) else str(value)
+
+
 def as_map(words: Sequence[Any] | None) -> dict[str, Any]:
     pairs = iter(words or ())
     return {name.decode(errors="replace"): value for name, value in zip(pairs, pairs, strict=True)}

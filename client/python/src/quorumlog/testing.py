@@ -22,7 +22,7 @@ from ._awaitables import in_own_thread
 from ._connection.link import Link
 from ._counts import JobCounts
 from ._errors import ErrorKind, JobsError, send_error
-from ._fields import Command, Duration, NewJob, encode, time_text
+from ._fields import Command, Duration, NewJob, as_text, encode, time_text
 from ._job import Handler, Job, ScheduledJob, check_handler
 from ._jobs import Jobs
 from ._middleware import Middleware
@@ -279,7 +279,7 @@ class _FakeQueue(Queue):
 
     def _cancel(self, key: str) -> bool:
         with self._client._lock:
-            latest = Reference("key", str(key).encode())
+            latest = Reference("key", as_text(key).encode())
             verdict = self._client._recording(self).cancel_job(latest, CANCELABLE, self._client._now())
             return self._unschedule(key) or verdict == CHANGED
 

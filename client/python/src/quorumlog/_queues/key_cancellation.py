@@ -4,7 +4,7 @@ import time
 
 from .._connection.link import Link, checked
 from .._errors import JobsError
-from .._fields import Command, as_map, scheduled_stream
+from .._fields import Command, as_map, as_text, scheduled_stream
 from .._tracked.reference import MAX_KEY_BYTES, Reference
 
 _RECHECK = 1  # Another process may turn tracking on at any time.
@@ -25,7 +25,7 @@ class KeyCancellation:
 
     def attempt(self, queue: str, key: str) -> bool:
         plain: Command = ["XCANCEL", scheduled_stream(queue), key]
-        latest = Reference("key", key if isinstance(key, bytes) else str(key).encode())
+        latest = Reference("key", key if isinstance(key, bytes) else as_text(key).encode())
         try:
             if 0 < len(latest.name) <= MAX_KEY_BYTES and self._is_tracked(queue):
                 verdict, count = self._link.transaction([["XJOBCANCEL", queue, bytes(latest)], plain])

@@ -5,7 +5,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
 
-from .._fields import Command, Duration, Fields, NewJob, Word, millis, time_text
+from .._fields import Command, Duration, Fields, NewJob, Word, as_text, millis, time_text
 from .job_record import DEAD_REASON
 from .reference import Reference
 
@@ -46,7 +46,7 @@ class Submission:
         when = self.delay if millis(self.delay or 0) > 0 else self.at
         time = None if when is None else time_text(when)
         until = self.until or ("started" if self.replace else "ended")
-        return NewTrackedJob(queue, encoded, time, self.key or uuid.uuid4().hex, until, self.replace)
+        return NewTrackedJob(queue, encoded, time, as_text(self.key or uuid.uuid4().hex), until, self.replace)
 
 
 class HolderId(str):
