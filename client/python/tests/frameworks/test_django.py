@@ -6,6 +6,7 @@ import unittest
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import datetime, timedelta
+from enum import Enum
 from typing import Any
 from unittest.mock import patch
 
@@ -162,6 +163,11 @@ class ResultsTest(unittest.TestCase):
         self.assertTrue(default_task_backend.supports_get_result)
         self.assertEqual(result, division.get_result(result.id))
         self.assertEqual((2, 1), (self.finish(result).return_value, result.attempts))
+
+    def test_result_is_found_if_an_enum_names_its_queue(self) -> None:
+        queues: Any = Enum("queues", {"FAST": "urgent"}, type=str)
+        result = division.using(queue_name=queues.FAST).enqueue(6, 3)
+        self.assertEqual(2, self.finish(result).return_value)
 
     def test_running_task_has_its_start_also_without_time_zones(self) -> None:
         with override_settings(USE_TZ=False):

@@ -24,6 +24,7 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from .._errors import JobsError
+from .._fields import as_text
 from .._jobs import Jobs
 from .._queues.queue import Queue
 from .._queues.setup import unless
@@ -100,7 +101,7 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
     def _submit(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
         result = new_result(task, args, kwargs, TrackedResult)
         key = result.id
-        result = replace(result, id=f"{task.queue_name}:{key}")
+        result = replace(result, id=f"{as_text(task.queue_name)}:{key}")
         at = None if task.run_after is None else task.run_after.astimezone()
         self.queue(task.queue_name).submit(job_fields(result), key=key, at=at)
         return result
