@@ -20,7 +20,7 @@ from django.tasks import TaskContext, TaskResult, default_task_backend, signals,
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.test import override_settings
 from django.utils import timezone, translation
-from scripted_link import ScriptedTest, until
+from scripted_link import ScriptedTest, raising, until
 from test_outbox import Django
 
 from quorumlog import Canceled, Job, Jobs, JobsError, Reject
@@ -180,6 +180,19 @@ class ResultsTest(unittest.TestCase):
         self.assertEqual(("FAILED", CommandError), (result.status, result.errors[0].exception_class))
         self.assertRegex(result.errors[0].traceback, "ä!$")
         self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
+
+    def test_error_message_can_not_pose_as_the_run(self) -> None:
+        for time in ("noon", "2020-01-01T00:00:00+00:00"):
+            with self.subTest(time):
+                result = self.finish(echoing.enqueue(f"failed:\nbackup on db1, started at {time}\nno space"))
+                self.assertEqual("django.core.management.base.CommandError", result.errors[0].exception_class_path)
+                self.assertLessEqual(result.enqueued_at, result.started_at)
+
+    def test_failure_outside_the_task_has_only_its_reason(self) -> None:
+        reason = "failed:\nbackup on db1, started at noon\nno space"
+        result = echoing.enqueue("")
+        self.assertRaises(Reject, self.jobs.drain, "default", raising(Reject(reason)))
+        self.assertEqual((reason, None), (self.finish(result).errors[0].traceback, result.started_at))
 
     def test_return_value_without_json_is_not_retried(self) -> None:
         for text, cause in (("object", TypeError), ("cycle", RecursionError)):

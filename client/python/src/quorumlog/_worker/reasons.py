@@ -23,10 +23,11 @@ def describe(error: BaseException) -> str:
 
 
 def with_details(reason: str, details: str | None) -> str:
+    """The details start in the second line, so that no error message can pose as them."""
     if details is None:
         return reason
     shortened = reason.encode(errors="replace")[: MAX_BYTES - MAX_DETAIL_BYTES - 1].decode(errors="ignore")
-    return f"{shortened}\n{details}"
+    return shortened.replace("\n", " ") + "\n" + details
 
 
 def is_caused_by(error: BaseException, cause: BaseException | None) -> bool:

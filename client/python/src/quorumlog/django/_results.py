@@ -21,7 +21,9 @@ from .._worker.reasons import MAX_DETAIL_BYTES
 
 UNKNOWN_WORKER = "unknown"
 
-_FAILURE = re.compile(r"(?s)\n(?P<path>\S+) on (?P<worker>\S+), started at (?P<started_at>\S+)\n(?P<traceback>.*)")
+_FAILURE = re.compile(
+    r"(?s)[^\n]*\n(?P<path>\S+) on (?P<worker>\S+), started at (?P<started_at>[\d-]{10}T\S+)\n(?P<traceback>.*)"
+)
 _STATUSES = {
     "running": TaskResultStatus.RUNNING,
     "done": TaskResultStatus.SUCCESSFUL,
@@ -99,7 +101,7 @@ def _last_run(status: JobStatus) -> dict[str, Any]:
             return dict(status.result())
         except JobsError as error:
             return {"return_value": error}
-    if failure := _FAILURE.search(status.error or ""):
+    if failure := _FAILURE.match(status.error or ""):
         return failure.groupdict()
     return status.progress if isinstance(status.progress, dict) else {}
 
