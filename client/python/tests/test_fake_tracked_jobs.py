@@ -60,6 +60,14 @@ class FakeTrackedJobsTest(unittest.TestCase):
         self.assertTrue(self.mail.cancel(Key.EXPORT))
         self.assertEqual("canceled", handle.status().state)
 
+    def test_outcome_lacks_the_time_that_a_dead_letter_keeps(self) -> None:
+        handles = [self.mail.submit(FIELDS, delay=delay) for delay in (10, 20, 30)]
+        self.jobs.drain("mail", lambda job: None, 15)
+        self.assertRaises(KeyError, self.jobs.drain, "mail", raising(KeyError()), 25)
+        handles[2].cancel()
+        has_time = {status.state: bool(status.job.due_at) for status in (handle.status() for handle in handles)}
+        self.assertEqual({"done": False, "dead": True, "canceled": False}, has_time)
+
     def test_strict_order_refuses_to_cancel_a_running_job(self) -> None:
         def cancel(job: Job) -> None:
             results.append(self.jobs.queue(job.queue).cancel_all("running"))

@@ -119,6 +119,8 @@ class TrackedRecording(Recording):
         ended = replace(record, state=state, order=(number,), progress=None, next_run=None, ended_at=now)
         size = encoded_size([word for field in record.stored.items() for word in field])
         ended.has_dropped_fields = state != "dead" and size > _MAX_KEPT_FIELD_BYTES
+        if state != "dead":
+            ended.stored = {name: value for name, value in record.stored.items() if name != TIME}
         if not record.reference.is_id:
             ended.reference = Reference("dead", b"0-%d" % number)
         self._taken[number] = ended
