@@ -169,6 +169,15 @@ class ResultsTest(unittest.TestCase):
         result = division.using(queue_name=queues.FAST).enqueue(6, 3)
         self.assertEqual(2, self.finish(result).return_value)
 
+    def test_ended_task_keeps_its_run_after(self) -> None:
+        for has_zones in (True, False):
+            with self.subTest(has_zones), override_settings(USE_TZ=has_zones):
+                later = timezone.now() + timedelta(seconds=30)
+                results = [self.finish(echoing.using(run_after=later).enqueue(text)) for text in ("done", "fail")]
+                results.append(echoing.using(run_after=later).enqueue("canceled"))
+                self.jobs.queue("default").cancel_all("scheduled")
+                self.assertEqual([later] * 3, [echoing.get_result(each.id).task.run_after for each in results])
+
     def test_running_task_has_its_start_also_without_time_zones(self) -> None:
         with override_settings(USE_TZ=False):
             result = self.finish(lookup.enqueue())

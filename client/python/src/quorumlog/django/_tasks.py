@@ -36,6 +36,7 @@ class _Call:
     kwargs: dict[str, Any] = field(default_factory=dict)
     id: str | None = None
     enqueued_at: datetime | None = None
+    run_after: datetime | None = None  # An outcome lacks the job's own time.
 
 
 def new_result(
@@ -58,7 +59,7 @@ def new_result(
 
 
 def job_fields(result: TaskResult) -> Fields:
-    call = _Call(result.args, result.kwargs, result.id, result.enqueued_at)
+    call = _Call(result.args, result.kwargs, result.id, result.enqueued_at, result.task.run_after)
     return {TYPE: result.task.module_path, **as_json(to_json(call))}
 
 
@@ -67,7 +68,7 @@ def stored_result(result_id: str, task: Task, status: JobStatus) -> TaskResult:
     result = replace(new_result(task, [], {}, TrackedResult), id=result_id, args=None, kwargs=None, enqueued_at=None)
     if not status._record.has_dropped_fields:
         call = JobType(task.module_path, _Call).payload(status.job)
-        task = task.using(run_after=status.job.due_at)
+        task = task.using(run_after=call.run_after)
         result = replace(result, task=task, args=call.args, kwargs=call.kwargs, enqueued_at=call.enqueued_at)
     return with_status(result, status)
 
