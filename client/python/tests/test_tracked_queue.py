@@ -76,6 +76,10 @@ class SubmissionTest(TrackedTest):
         ]
         self.assertEqual(["7:k"] * 3, [handle.id for handle in handles])
 
+    def test_until_reaches_the_node(self) -> None:
+        self.mail.submit(FIELDS, key="k", until="started")
+        self.assertRegex(self.link.wait_for("XJOBADD"), "mail k UNTIL STARTED IDMP")
+
     def test_middleware_applies(self) -> None:
         self.connect(Tenant())
         asyncio.run(self.mail.asubmit(FIELDS))
@@ -123,6 +127,12 @@ class HandleTest(TrackedTest):
         self.script("XJOBGET", [done("job-result", "null", "field:job-result", "1")])
         status = self.handle.status()
         self.assertEqual((None, {"job-result": b"1"}), (status.result(), status.fields))
+
+    def test_dropped_parts_are_not_taken_for_absent_ones(self) -> None:
+        self.script("XJOBGET", [done("job-result-dropped", "70000", "job-fields-dropped", "80000")])
+        status = self.handle.status()
+        self.assertRaisesRegex(JobsError, "70000 bytes was dropped", status.result)
+        self.assertRaisesRegex(JobsError, "were dropped", lambda: status.fields)
 
     def test_text_from_java_can_be_read(self) -> None:
         self.script("XJOBGET", [done("job-result", "a.csv")], [[*full("running"), "progress", "half"]])

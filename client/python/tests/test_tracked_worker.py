@@ -1,3 +1,4 @@
+import os
 from unittest.mock import patch
 
 from scripted_link import FIELDS, LOST_REPLY, until
@@ -61,6 +62,11 @@ class TrackedWorkerTest(TrackedTest):
         with self.assertLogs("quorumlog", "WARNING"):
             self.assertEqual(f"{DONE} DROPPED 8", self.run_job(set_result)[-1])
         self.assertRegex(self.run_job(follow_up)[-1], rf"MULTI {DONE} IFOWNER c\d DROPPED 8; XADD")
+
+    def test_child_process_can_not_set_a_result_that_would_be_lost(self) -> None:
+        job = Job.of(FIELDS)
+        job._handler_pid = os.getppid()
+        self.assertRaisesRegex(RuntimeError, "child process", job.set_result, 1)
 
     def test_failure_has_the_details_that_a_framework_adds(self) -> None:
         def handler(job: Job) -> None:

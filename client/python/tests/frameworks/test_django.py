@@ -161,6 +161,7 @@ class ResultsTest(unittest.TestCase):
         later = timezone.now().replace(microsecond=0) + timedelta(seconds=60)
         result = division.using(queue_name="urgent", run_after=later).enqueue(6, divisor=3)
         self.assertTrue(default_task_backend.supports_get_result)
+        self.assertEqual(later, self.jobs.recorded("urgent")[0].due_at)
         self.assertEqual(result, division.get_result(result.id))
         self.assertEqual((2, 1), (self.finish(result).return_value, result.attempts))
 
