@@ -52,6 +52,19 @@ class JobActionsTest extends TrackedScriptedTest {
         assertFails(JobsException.class, "setResult", status::result);
     }
 
+    @ParameterizedTest
+    @CsvSource({"dead-letter-reason broken,broken", "'',"})
+    void aDeadJobHasOnlyItsOwnFields(final String reason, final String error) {
+        final String origin =
+                " dead-letter-stream mail dead-letter-group workers dead-letter-id 1-0 dead-letter-deliveries 3";
+        link.once("XJOBGET", List.of(full("dead", ("dead-letter-id own " + reason + origin).split(" +", -1))));
+        final JobStatus status = mail.job("k").status();
+        assertEquals(Set.of("dead-letter-id"), status.fields().keySet());
+        assertEquals("own", status.job().text("dead-letter-id"));
+        assertEquals(Optional.ofNullable(error), status.error());
+        assertEquals(3, status.attempts());
+    }
+
     @Test
     void aListingReadsOnDemandAndPassesEmptyPages() {
         link.always("XJOBLIST mail 0", page("a", "1-0"));
@@ -104,6 +117,15 @@ class JobActionsTest extends TrackedScriptedTest {
             link.always("XINFO CONFIG mail$", List.of("jobs-group", "workers"));
             ScriptedLink.until(() -> mail.cancel("k") == Cancellation.CANCELED);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unknown,0,NOT_FOUND", "running,0,NOT_FOUND", "untracked,1,CANCELED"})
+    void cancelingAKeyOfATrackedQueueCountsAPlainJob(
+            final String reason, final int plain, final Cancellation expected) {
+        link.always("XINFO CONFIG mail$", List.of("jobs-group", "workers"));
+        link.once("MULTI XJOBCANCEL", List.of(List.of(0, reason), plain));
+        assertEquals(expected, mail.cancel("k"));
     }
 
     @ParameterizedTest

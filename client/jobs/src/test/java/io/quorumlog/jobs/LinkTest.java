@@ -5,11 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.fake.FakeNode;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LinkTest {
     private final FakeNode node = new FakeNode().leads();
@@ -42,5 +51,30 @@ class LinkTest {
 
         link.retry(() -> link.call("DBSIZE"));
         assertEquals(1, link.answers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XJOBADD", "XJOBDONE", "XJOBPROGRESS"})
+    void submissionsAndReportsDoNotShareTheFewConnectionsOfLookups(final String command) throws Exception {
+        final int calls = 9;
+        final CountDownLatch arrivals = new CountDownLatch(calls);
+        node.script((words, session) -> {
+            if (!words.get(0).equals(command)) {
+                return false;
+            }
+            arrivals.countDown();
+            arrivals.await();
+            session.reply(":1\r\n");
+            return true;
+        });
+        final Callable<Reply> call = () -> link.call(command, "q");
+        final ExecutorService threads = Executors.newFixedThreadPool(calls);
+        try {
+            for (final Future<Reply> reply : threads.invokeAll(Collections.nCopies(calls, call))) {
+                assertEquals(1, Replies.number(reply.get()));
+            }
+        } finally {
+            threads.shutdown();
+        }
     }
 }

@@ -97,6 +97,15 @@ class TrackedWorkerTest extends TrackedScriptedTest {
     }
 
     @Test
+    void progressThatFoundNoRoomIsSentAgain() {
+        link.once(PROGRESS, 0);
+        finish(job -> {
+            job.setProgress("1");
+            ScriptedLink.until(() -> link.requests(PROGRESS + 1).size() == 2);
+        });
+    }
+
+    @Test
     void unansweredProgressDelaysNoRenewalOrReport() {
         link.once(PROGRESS, (Supplier<Object>) () -> link.await(DONE));
         assertEquals(List.of(DONE), finish(job -> {
