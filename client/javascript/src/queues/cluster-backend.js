@@ -121,11 +121,15 @@ class ClusterBackend {
     }
 
     /** @param {string} queue @param {string | undefined} namedGroup @param {boolean} isPaused */
-    setPaused(queue, namedGroup, isPaused) {
-        return this.#link.retry(async () => {
-            const group = await this.#setup.group(queue, namedGroup);
-            await this.#link.call('XGROUP', isPaused ? 'PAUSE' : 'RESUME', queue, group);
-        });
+    async setPaused(queue, namedGroup, isPaused) {
+        try {
+            await this.#link.retry(async () => {
+                const group = await this.#setup.group(queue, namedGroup);
+                await this.#link.call('XGROUP', isPaused ? 'PAUSE' : 'RESUME', queue, group);
+            });
+        } catch (error) {
+            throw hasCode(error, 'NOPERM') ? explained(error, queue, 'manage') : error;
+        }
     }
 
     /** @param {string} queue @param {string} [namedGroup] */

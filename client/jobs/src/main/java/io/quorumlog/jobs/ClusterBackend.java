@@ -154,7 +154,11 @@ final class ClusterBackend implements Backend {
     @Override
     public void setPaused(final String queue, final @Nullable String group, final boolean isPaused) {
         final String action = isPaused ? "PAUSE" : "RESUME";
-        jobs.link.retry(() -> jobs.link.call("XGROUP", action, queue, jobs.setup.group(queue, group)));
+        try {
+            jobs.link.retry(() -> jobs.link.call("XGROUP", action, queue, jobs.setup.group(queue, group)));
+        } catch (JobsException e) {
+            throw Remedies.ifForbidden(e, "grant the right manage=" + queue + ", or the role append");
+        }
     }
 
     @Override

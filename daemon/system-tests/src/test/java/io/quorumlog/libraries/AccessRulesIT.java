@@ -55,6 +55,7 @@ final class AccessRulesIT extends Scenarios {
         final Path users = Files.writeString(
                 CLUSTER.directory().resolve("users"), """
                 admin admin HASH
+                viewer read HASH
                 sender streams HASH add=q*
                 reader streams HASH read=q*
                 chainer streams HASH consume=q*[0-9] add=q*-other add=q*-other:scheduled
@@ -150,6 +151,7 @@ final class AccessRulesIT extends Scenarios {
         assertAddSubmitsAndCancels(as("producer"));
         final Driver observer = as("observer");
         assertReadOnlyLooks(observer);
+        as("viewer").fails("kind=FORBIDDEN.*role append", "pause", queue);
         assertManageRetriesAndPauses(as("operator"));
 
         final Driver worker = as("chainer");
@@ -174,6 +176,7 @@ final class AccessRulesIT extends Scenarios {
         assertNeeds("read", producer, "list", queue, "scheduled");
         assertNeeds("read", producer, "cancelJob", queue, "a");
         assertNeeds("read", producer, "paused", queue);
+        producer.fails("kind=FORBIDDEN.*right manage", "pause", queue);
     }
 
     private void assertReadOnlyLooks(final Driver observer) {
