@@ -96,6 +96,7 @@ class TrackedCase {
         progress: async name => (await this.#status(name)).progress,
         error: async name => (await this.#status(name)).error,
         result: async name => (await this.#status(name)).result(),
+        due: async name => (await this.#status(name)).job.dueAt !== undefined,
         times: async name => {
             const {submittedAt, nextRun, endedAt} = await this.#status(name);
             return [submittedAt && 'submitted', nextRun && 'next-run', endedAt && 'ended'].filter(Boolean);

@@ -176,6 +176,8 @@ class Case:
                 status = handle.status()
                 times = {"submitted": status.submitted_at, "next-run": status.next_run, "ended": status.ended_at}
                 return [name for name in times if times[name]]
+            case "due":
+                return handle.status().job.due_at is not None
             case "same":
                 return handle.status().id == self.handle(arguments[0]).status().id
             case "wait":

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A job that was sent to {@link TestJobs}. */
 public final class RecordedJob {
@@ -23,11 +24,23 @@ public final class RecordedJob {
 
     private final NewJob sent;
 
+    /** The time that its message has, which stays when the job moves. */
+    private final @Nullable Instant storedTime;
+
     RecordedJob(final NewJob sent, final long number, final long serial, final Instant now) {
         this.sent = sent;
         this.number = number;
         this.serial = serial;
         readyAt = sent.time() == null ? now : parseTime(sent.time(), now);
+        storedTime = dueAt().orElse(null);
+    }
+
+    private RecordedJob(final RecordedJob original, final long number, final Instant now) {
+        sent = new NewJob(original.queue(), original.sent.fields(), null, original.sent.key(), original.sent.mode());
+        this.number = number;
+        serial = original.serial;
+        readyAt = now;
+        storedTime = original.storedTime;
     }
 
     private static Instant parseTime(final String time, final Instant now) {
@@ -63,7 +76,9 @@ public final class RecordedJob {
     Map<String, byte[]> storedFields() {
         final Map<String, byte[]> stored = new LinkedHashMap<>(sent.fields());
         key().ifPresent(key -> stored.put(Fields.KEY, Link.bytesOf(key)));
-        dueAt().ifPresent(time -> stored.put(Fields.TIME, Link.bytesOf(time.toEpochMilli())));
+        if (storedTime != null) {
+            stored.put(Fields.TIME, Link.bytesOf(storedTime.toEpochMilli()));
+        }
         return stored;
     }
 
@@ -79,10 +94,9 @@ public final class RecordedJob {
         return sent.time() != null;
     }
 
-    /** Returns the same job as a new message without a time. */
+    /** Returns the same job as a new message that is due. */
     RecordedJob moved(final long newNumber, final Instant now) {
-        return new RecordedJob(
-                new NewJob(queue(), sent.fields(), null, sent.key(), sent.mode()), newNumber, serial, now);
+        return new RecordedJob(this, newNumber, now);
     }
 
     /** Returns its fields as text, including those from middleware. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -48,7 +49,10 @@ final class RecordedStates {
         final JobRecord outcome = newRecord(moved, state);
         outcome.attempts = running.containsKey(job) ? 1 : 0;
         outcome.endedAt = now;
-        outcome.areFieldsDropped = state != JobState.DEAD && keptBytes(job) > MAX_KEPT_FIELD_BYTES;
+        if (state != JobState.DEAD) {
+            outcome.areFieldsDropped = keptBytes(job) > MAX_KEPT_FIELD_BYTES;
+            Objects.requireNonNull(outcome.fields).remove(Fields.TIME);
+        }
         remove(job);
         if (job.isTracked() || state == JobState.DEAD) {
             ended.put(moved, outcome);

@@ -145,6 +145,7 @@ final class TrackedCases {
             case "error" -> handle.status().error().orElse("none");
             case "result" -> handle.status().result();
             case "times" -> times(handle.status());
+            case "due" -> handle.status().job().dueAt().isPresent();
             case "same" ->
                 handle.status().id().equals(handle(rest.get(0)).status().id());
             case "wait" -> handle.await(Duration.ofMillis(50)).state().word();
