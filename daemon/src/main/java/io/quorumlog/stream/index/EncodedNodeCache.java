@@ -1,8 +1,8 @@
 package io.quorumlog.stream.index;
 
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Index nodes as the log stores them, which takes a tenth of the memory that {@link NodeCache} needs. It serves searches for random
@@ -19,7 +19,7 @@ final class EncodedNodeCache {
     private static final int POINTERS_OFFSET = LENGTH_OFFSET + Integer.BYTES;
 
     /** Each node's term, length and pointers. */
-    private final ExpandableArrayBuffer nodes = new ExpandableArrayBuffer();
+    private final UnsafeBuffer nodes = new UnsafeBuffer(new byte[MAX_BYTES]);
 
     private final Long2LongHashMap offsets = new Long2LongHashMap(ABSENT);
     private int end;
