@@ -9,6 +9,7 @@ import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
@@ -16,6 +17,7 @@ from scripted_link import LOST_REPLY, until
 from scripted_tracking import UNKNOWN, TrackedTest, brief, done, full
 
 from quorumlog import JobHandle, JobNotDone, JobsError, JobStatus, WaitTimeout
+from quorumlog._tracked.job_poller import _Loop
 from quorumlog._tracked.job_record import JobRecord
 from quorumlog._tracked.reference import Reference
 from quorumlog._tracked.wait import Wait
@@ -141,6 +143,34 @@ class WaitingTest(TrackedTest):
                 finally:
                     sys.settrace(None)
         self.link.wait_for_more("XJOBGET mail [^ ]*other$", 1)
+
+    def test_poller_wakes_up_for_a_poll_that_is_due_at_once(self) -> None:
+        """With this timing, SimpleQueue.get can miss its timeout on Python 3.10 and 3.11."""
+        loop = _Loop()
+        wait = self.handle._new_wait(None)
+        finished = threading.Event()
+
+        def alternate_arrivals_and_polls() -> None:
+            for _ in range(20_000):
+                loop.add(wait)
+                loop._await_due()
+                loop._due.clear()
+                loop._timeline.append((1e-6, 0, wait))
+                loop._await_due()
+                loop._timeline.clear()
+            finished.set()
+
+        clock = SimpleNamespace(monotonic=lambda: 0, sleep=lambda seconds: None)
+        with loop._running, patch("quorumlog._tracked.job_poller.time", clock):
+            threading.Thread(target=alternate_arrivals_and_polls, daemon=True).start()
+            self.assertTrue(finished.wait(20), "the poller sleeps beyond its timeout")
+
+    def test_new_wait_wakes_a_poller_that_sleeps_for_an_old_one(self) -> None:
+        with patch("quorumlog._tracked.wait._SHORTEST_PAUSE", 60), patch("quorumlog._tracked.wait._LONGEST_PAUSE", 60):
+            for key in ("first", "second", "third"):
+                self.add_wait(self.mail.job(key))
+                self.link.wait_for(f"XJOBGET mail key:{key}$")
+                until(lambda: len(self.jobs._poller._own_loop()._timeline) == len(self.link.requests("XJOBGET")))
 
     def test_last_poll_overtakes_a_backlog(self) -> None:
         self.link.always("XJOBGET", JobsError("NOLEADER"))

@@ -5,9 +5,8 @@ import itertools
 import os
 import threading
 import time
-from collections import defaultdict
+from collections import defaultdict, deque
 from contextlib import suppress
-from queue import Empty, SimpleQueue
 
 from .._errors import JobsError
 from .._producer.daemon_threads import DaemonThreads
@@ -46,7 +45,9 @@ class _Loop:
     def __init__(self) -> None:
         self._threads = DaemonThreads("quorumlog-poller", self._run)
         self._waits: set[Wait] = set()
-        self._arrivals: SimpleQueue[Wait] = SimpleQueue()
+        # A SimpleQueue does not suit, because its get can miss a short timeout and block forever in older Pythons.
+        self._arrivals: deque[Wait] = deque()
+        self._wakeup = threading.Lock()  # An arrival releases it.
         self._running = threading.Lock()  # The polling thread holds it, and owns the following fields.
         self._timeline: list[tuple[float, int, Wait]] = []  # In this heap, a canceled wait stays until it is due.
         self._numbers = itertools.count()
@@ -55,7 +56,9 @@ class _Loop:
 
     def add(self, wait: Wait) -> None:
         self._waits.add(wait)
-        self._arrivals.put(wait)
+        self._arrivals.append(wait)
+        with suppress(RuntimeError):  # An earlier arrival has released it.
+            self._wakeup.release()
         if not self._running.locked():
             self._threads.start_task()
 
@@ -65,9 +68,9 @@ class _Loop:
 
     def _run(self) -> None:
         # A wait that arrives just before the release starts no thread, so this checks again.
-        while not self._arrivals.empty() and self._running.acquire(blocking=False):
+        while self._arrivals and self._running.acquire(blocking=False):
             try:
-                while self._timeline or self._due or not self._arrivals.empty():
+                while self._timeline or self._due or self._arrivals:
                     self._await_due()
                     self._poll_most_urgent()
             finally:
@@ -76,10 +79,9 @@ class _Loop:
     def _await_due(self) -> None:
         time.sleep(max(0, self._rests_until - time.monotonic()))
         if self._timeline and not self._due:
-            with suppress(Empty):
-                self._due.append(self._arrivals.get(timeout=max(0, self._timeline[0][0] - time.monotonic())))
-        while not self._arrivals.empty():
-            self._due.append(self._arrivals.get())
+            self._wakeup.acquire(timeout=max(0, self._timeline[0][0] - time.monotonic()))
+        while self._arrivals:
+            self._due.append(self._arrivals.popleft())
         while self._timeline and self._timeline[0][0] <= time.monotonic():
             _, _, wait = heapq.heappop(self._timeline)
             self._due.append(wait)
