@@ -39,11 +39,20 @@ record JobReference(
     }
 
     static boolean isKey(final String text) {
-        return !text.isEmpty() && Link.bytesOf(text).length <= MAX_KEY_BYTES;
+        return !text.isEmpty() && Link.bytesOf(text).length <= MAX_KEY_BYTES && isWellFormed(text);
+    }
+
+    /** UTF-8 encoding replaces an unpaired surrogate with a question mark, so different keys would become equal. */
+    private static boolean isWellFormed(final String text) {
+        return text.codePoints().noneMatch(each -> Character.getType(each) == Character.SURROGATE);
     }
 
     static String checkedKey(final String key) {
-        if (!isKey(Objects.requireNonNull(key, "key"))) {
+        if (!isWellFormed(Objects.requireNonNull(key, "key"))) {
+            throw new IllegalArgumentException(
+                    "the key '" + key + "' has an unpaired surrogate; do not cut a key inside a character");
+        }
+        if (!isKey(key)) {
             throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);
         }
         return key;

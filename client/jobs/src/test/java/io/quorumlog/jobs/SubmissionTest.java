@@ -75,6 +75,16 @@ class SubmissionTest extends TrackedScriptedTest {
     }
 
     @Test
+    void aKeyThatWasCutInsideACharacterIsRefused() {
+        final String whole = "post-" + Character.toString(0x1F600);
+        final String cut = whole.substring(0, whole.length() - 1);
+        assertFails(IllegalArgumentException.class, "surrogate", () -> JOB.key(cut));
+        assertFails(IllegalArgumentException.class, "surrogate", () -> mail.job(whole.substring(cut.length())));
+        assertFails(IllegalArgumentException.class, "SERIAL:KEY", () -> mail.jobById("7:" + cut));
+        assertEquals("7:" + whole, mail.jobById("7:" + whole).id());
+    }
+
+    @Test
     void misuseSendsNothing() {
         final List<Submission> all = List.of(JOB, JOB.delay(Duration.ZERO).at(Instant.EPOCH));
         assertFails(IllegalArgumentException.class, "delay or at", () -> mail.submitAll(all));
