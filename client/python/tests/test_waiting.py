@@ -172,6 +172,13 @@ class WaitingTest(TrackedTest):
                 self.link.wait_for(f"XJOBGET mail key:{key}$")
                 until(lambda: len(self.jobs._poller._own_loop()._timeline) == len(self.link.requests("XJOBGET")))
 
+    def test_waking_the_poller_hides_no_error_of_a_signal_handler(self) -> None:
+        def raise_as_a_handler() -> None:
+            raise RuntimeError("alarm")
+
+        with patch.object(self.jobs._poller._own_loop(), "_wakeup", SimpleNamespace(release=raise_as_a_handler)):
+            self.assertRaisesRegex(RuntimeError, "alarm", self.handle.wait, 0)
+
     def test_last_poll_overtakes_a_backlog(self) -> None:
         self.link.always("XJOBGET", JobsError("NOLEADER"))
         with self.busy_poller():

@@ -6,7 +6,6 @@ import os
 import threading
 import time
 from collections import defaultdict, deque
-from contextlib import suppress
 
 from .._errors import JobsError
 from .._producer.daemon_threads import DaemonThreads
@@ -45,9 +44,9 @@ class _Loop:
     def __init__(self) -> None:
         self._threads = DaemonThreads("quorumlog-poller", self._run)
         self._waits: set[Wait] = set()
-        # A SimpleQueue does not suit, because its get can miss a short timeout and block forever in older Pythons.
+        # This is no SimpleQueue, whose get can miss a short timeout and block forever in Python 3.10 and 3.11.
         self._arrivals: deque[Wait] = deque()
-        self._wakeup = threading.Lock()  # An arrival releases it.
+        self._wakeup = threading.Lock()  # The poller sleeps by acquiring it, and an arrival releases it.
         self._running = threading.Lock()  # The polling thread holds it, and owns the following fields.
         self._timeline: list[tuple[float, int, Wait]] = []  # In this heap, a canceled wait stays until it is due.
         self._numbers = itertools.count()
@@ -57,10 +56,17 @@ class _Loop:
     def add(self, wait: Wait) -> None:
         self._waits.add(wait)
         self._arrivals.append(wait)
-        with suppress(RuntimeError):  # An earlier arrival has released it.
-            self._wakeup.release()
+        self._wake_poller()
         if not self._running.locked():
             self._threads.start_task()
+
+    def _wake_poller(self) -> None:
+        try:
+            self._wakeup.release()
+        except RuntimeError as error:
+            # An earlier arrival may have released the lock. An error from a deeper frame is a signal handler's.
+            if error.__traceback__ and error.__traceback__.tb_next:
+                raise
 
     def end_all(self, error: JobsError) -> None:
         for wait in self._waits.copy():
