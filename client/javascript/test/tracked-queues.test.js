@@ -84,6 +84,17 @@ test('after a lost reply, cancel is repeated by ID, and retry is not repeated', 
     assert.equal(link.requests('XJOBRETRY mail 7:k').length, 2);
 });
 
+test('only an untracked queue cancels a key that was cut inside a character', async t => {
+    const {link, jobs, mail} = scripted(t);
+    const cut = 'post-\u{1F600}'.slice(0, -1);
+    link.always('XINFO CONFIG mail$', TRACKED);
+    link.always('XINFO CONFIG plain:scheduled', ['replaceby', 'job-key']);
+    link.always('XCANCEL', 1);
+    await assert.rejects(mail.cancel(cut), /well-formed/);
+    assert.deepEqual(link.requests('XCANCEL|MULTI'), []);
+    assert.equal(await jobs.queue('plain').cancel(cut), true);
+});
+
 test("a queue's cancel notices tracking within a second, and at once after a submission", async t => {
     const {link, mail} = scripted(t);
     let now = 0;

@@ -14,7 +14,7 @@ const {explained, isUnsupported} = require('../tracked/errors.js');
 const {JobPoller} = require('../tracked/job-poller.js');
 const {keyReference} = require('../tracked/job-store.js');
 const {parseMessage} = require('../tracked/records.js');
-const {isValidKey} = require('../tracked/submission.js');
+const {checkedKey, isValidKey} = require('../tracked/submission.js');
 const {callingRun} = require('../worker/job-run.js');
 
 /** @param {Buffer | undefined} time */
@@ -104,6 +104,10 @@ class ClusterBackend {
      * @param {string} key
      */
     async #cancelOnce(queue, key) {
+        if (!key.isWellFormed() && (await this.#setup.isTracked(queue))) {
+            // Once encoded, it could equal the key of a tracked job, which XCANCEL would delete.
+            checkedKey(key);
+        }
         const cancelPlain = ['XCANCEL', scheduledStream(queue), key];
         if (isValidKey(key) && (await this.#setup.isTracked(queue))) {
             try {

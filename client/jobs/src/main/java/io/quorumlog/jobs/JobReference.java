@@ -17,6 +17,8 @@ record JobReference(
     /** An ID that a node refuses would end all waits that share its request. */
     private static final Pattern ID = Pattern.compile("[1-9]\\d{0,17}:(.+)", Pattern.DOTALL);
 
+    private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
+
     static JobReference ofKey(final String key) {
         return new JobReference("key:" + checkedKey(key), null, key);
     }
@@ -43,14 +45,15 @@ record JobReference(
     }
 
     /** UTF-8 encoding replaces an unpaired surrogate with a question mark, so different keys would become equal. */
-    private static boolean isWellFormed(final String text) {
-        return text.codePoints().noneMatch(each -> Character.getType(each) == Character.SURROGATE);
+    static boolean isWellFormed(final String text) {
+        return !UNPAIRED_SURROGATE.matcher(text).find();
     }
 
     static String checkedKey(final String key) {
-        if (!isWellFormed(Objects.requireNonNull(key, "key"))) {
-            throw new IllegalArgumentException(
-                    "the key '" + key + "' has an unpaired surrogate; do not cut a key inside a character");
+        final Matcher surrogate = UNPAIRED_SURROGATE.matcher(Objects.requireNonNull(key, "key"));
+        if (surrogate.find()) {
+            throw new IllegalArgumentException("the key has an unpaired surrogate at index " + surrogate.start()
+                    + "; do not cut a key inside a character");
         }
         if (!isKey(key)) {
             throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);

@@ -27,6 +27,10 @@ final class KeyCancellations {
 
     Cancellation cancel(final String queue, final String key) {
         link.retry(() -> setup.checked(queue, true));
+        if (!JobReference.isWellFormed(key) && isTracked(queue)) {
+            // Once encoded, it could equal the key of a tracked job, which XCANCEL would delete.
+            JobReference.checkedKey(key);
+        }
         final boolean isTracked = JobReference.isKey(key) && isTracked(queue);
         final boolean[] isUncertain = {false};
         final boolean isCanceled =

@@ -128,6 +128,17 @@ class JobActionsTest extends TrackedScriptedTest {
         assertEquals(expected, mail.cancel("k"));
     }
 
+    @Test
+    void onlyAnUntrackedQueueCancelsAKeyThatWasCutInsideACharacter() {
+        final String cut = "post-" + Character.highSurrogate(0x1F600);
+        link.always("XINFO CONFIG mail$", List.of("jobs-group", "workers"));
+        link.always("XINFO CONFIG plain:scheduled", List.of("replaceby", "job-key"));
+        link.always("XCANCEL", 1);
+        assertFails(IllegalArgumentException.class, "surrogate", () -> mail.cancel(cut));
+        assertEquals(List.of(), link.requests("XCANCEL|MULTI"));
+        assertEquals(Cancellation.CANCELED, jobs.queue("plain").cancel(cut));
+    }
+
     @ParameterizedTest
     @CsvSource({"MULTI,NOGROUP no", "MULTI,NOPERM no", "XINFO CONFIG mail$,NOPERM no"})
     void cancelingAKeyFallsBackToTheSchedule(final String request, final String refusal) {

@@ -78,7 +78,7 @@ class SubmissionTest extends TrackedScriptedTest {
     void aKeyThatWasCutInsideACharacterIsRefused() {
         final String whole = "post-" + Character.toString(0x1F600);
         final String cut = whole.substring(0, whole.length() - 1);
-        assertFails(IllegalArgumentException.class, "surrogate", () -> JOB.key(cut));
+        assertFails(IllegalArgumentException.class, "surrogate at index 5", () -> JOB.key(cut));
         assertFails(IllegalArgumentException.class, "surrogate", () -> mail.job(whole.substring(cut.length())));
         assertFails(IllegalArgumentException.class, "SERIAL:KEY", () -> mail.jobById("7:" + cut));
         assertEquals("7:" + whole, mail.jobById("7:" + whole).id());
