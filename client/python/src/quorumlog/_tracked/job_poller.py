@@ -44,7 +44,7 @@ class _Loop:
     def __init__(self) -> None:
         self._threads = DaemonThreads("quorumlog-poller", self._run)
         self._waits: set[Wait] = set()
-        # This is no SimpleQueue, whose get can miss a short timeout and block forever in Python 3.10 and 3.11.
+        # Do not use a SimpleQueue here: in Python 3.10 and 3.11, its get can miss a short timeout and block forever.
         self._arrivals: deque[Wait] = deque()
         self._wakeup = threading.Lock()  # The poller sleeps by acquiring it, and an arrival releases it.
         self._running = threading.Lock()  # The polling thread holds it, and owns the following fields.
