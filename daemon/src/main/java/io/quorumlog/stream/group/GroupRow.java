@@ -7,6 +7,7 @@ import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A consumer group's row, decoded. The value is the fields in the order below, of eight bytes each. Those after the seventh
@@ -14,6 +15,8 @@ import java.util.Arrays;
  * Each drops what it ignores. */
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
+
+    private static final byte[] ON_DEAD_PREFIX = "on-dead:".getBytes(StandardCharsets.US_ASCII);
 
     // The values of the field for a policy's order, which is 0 otherwise. The second needs level 10.
     private static final long ORDERBY = 1;
@@ -93,6 +96,12 @@ public final class GroupRow {
 
     public byte[] name() {
         return Arrays.copyOfRange(key.buffer.byteArray(), GroupKey.OF_STREAM, key.length);
+    }
+
+    /** Whether handlers of dead jobs read in this group. Operators delete its messages on purpose, so that is no loss. */
+    public boolean isOnDead() {
+        final int end = Math.min(key.length, GroupKey.OF_STREAM + ON_DEAD_PREFIX.length);
+        return Arrays.equals(key.buffer.byteArray(), GroupKey.OF_STREAM, end, ON_DEAD_PREFIX, 0, ON_DEAD_PREFIX.length);
     }
 
     /** New messages are those after this ID. Callers must not modify it. */

@@ -77,8 +77,8 @@ public final class LagRanking {
         place.oldestPendingMs = oldestPendingMs;
         place.deliveries = group.deliveries;
         place.deadLetters = group.deadLetters;
-        place.removedUnread = group.removedUnread(stream, unread);
-        place.removedPending = group.removedPending;
+        place.removedUnread = group.isOnDead() ? 0 : group.removedUnread(stream, unread);
+        place.removedPending = group.isOnDead() ? 0 : group.removedPending;
         // A group that has lost messages may have no backlog.
         place.rank =
                 unread + group.pending + Math.min(1, place.deadLetters + place.removedUnread + place.removedPending);

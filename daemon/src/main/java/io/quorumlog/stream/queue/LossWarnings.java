@@ -29,7 +29,8 @@ final class LossWarnings {
         // The count is 0 if it rose only in a transaction that was discarded.
         if (inMinute < PER_MINUTE
                 && streams.groups().writer().unreported.remove(group.number)
-                && group.removedPending > 0) {
+                && group.removedPending > 0
+                && !group.isOnDead()) {
             inMinute++;
             final byte[] name = group.name();
             warnings.accept("group '" + GroupLags.text(name, name.length) + "' of stream '"
