@@ -42,6 +42,7 @@ public final class LagCollector implements BackgroundTask {
 
     private final Streams streams;
     private final LossWarnings losses;
+    private final DeletedLetters deletedLetters;
     private final TableScan scan;
     private final PendingCursor pending;
 
@@ -78,6 +79,7 @@ public final class LagCollector implements BackgroundTask {
             final Streams streams,
             final Consumer<String> warnings) {
         losses = new LossWarnings(streams, warnings);
+        deletedLetters = new DeletedLetters(streams);
         survey = new WaitingSurvey(warnings);
         this.raft = raft;
         this.log = log;
@@ -183,6 +185,10 @@ public final class LagCollector implements BackgroundTask {
             group.streamNumber = streams.row().number;
             group.decodeValue();
             repeatsGroup = true;
+            if (group.isOnDead() && streams.groups().select(group) && deletedLetters.drop()) {
+                streams.writer().endBatch();
+                return false;
+            }
             if (group.pending > 0
                     && streams.groups().select(group)
                     && streams.trimmedPending().count()) {
