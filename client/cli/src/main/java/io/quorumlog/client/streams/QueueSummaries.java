@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,9 +36,16 @@ public final class QueueSummaries {
         /** Null if the user may not read them. */
         public DeadLetterCounts.@Nullable Count deadLetters = DeadLetterCounts.Count.NONE;
 
+        /** Of its on-dead group. Null if it has none, or if the user may not read that. */
+        public @Nullable GroupCounts onDead;
+
         private Summary(final byte[] stream, final GroupReader.Group group) {
             this.stream = stream;
             this.group = group;
+        }
+
+        public GroupName name() {
+            return new GroupName(stream, group.name());
         }
     }
 
@@ -53,7 +61,7 @@ public final class QueueSummaries {
         this.client = client;
     }
 
-    /** Visits the groups of the streams that match a pattern. */
+    /** Visits the groups of the streams that match a pattern. An on-dead group is part of its queue, if it has one. */
     public static void forEach(final QuorumLogClient client, final byte[] pattern, final Consumer<Summary> visitor) {
         final QueueSummaries reader = new QueueSummaries(client);
         StreamNames.forEachPage(client, new byte[] {'*'}, reader::readSettings);
@@ -77,11 +85,13 @@ public final class QueueSummaries {
 
     private List<Summary> read(final List<byte[]> streams) {
         final List<Summary> all = groups(streams);
+        all.removeAll(partsOfQueues(all));
         final List<Reply> counts =
                 Pipelines.ask(client, all, each -> words("XINFO", "WAITING", each.stream, each.group.name(), "FULL"));
         final List<Reply> policies =
                 Pipelines.ask(client, all, each -> words("XINFO", "CONFIG", each.stream, each.group.name()));
         final Map<byte[], List<Summary>> byTarget = new TreeMap<>(Arrays::compareUnsigned);
+        final List<Summary> mayHaveOnDead = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             final Summary summary = all.get(i);
             final Reply reply = counts.get(i);
@@ -91,12 +101,17 @@ public final class QueueSummaries {
             if (jobs != null && Arrays.equals(jobs.group(), summary.group.name())) {
                 summary.outcomes = jobs.outcomes();
             }
-            final byte[] target = GroupReader.Policy.of(policies.get(i)).deadLetters();
+            final GroupReader.Policy policy = GroupReader.Policy.of(policies.get(i));
+            if (summary.name().feedsOnDead(policy)) {
+                mayHaveOnDead.add(summary);
+            }
+            final byte[] target = policy.deadLetters();
             if (target != null) {
                 byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(summary);
             }
         }
         countDeadLetters(byTarget);
+        countOnDead(mayHaveOnDead);
         return all;
     }
 
@@ -110,6 +125,40 @@ public final class QueueSummaries {
             }
         }
         return all;
+    }
+
+    /** The on-dead groups whose queue exists. That may be on another page. */
+    private List<Summary> partsOfQueues(final List<Summary> all) {
+        final List<Summary> candidates =
+                all.stream().filter(each -> each.name().queue() != null).toList();
+        final List<GroupName> queues = candidates.stream()
+                .map(each -> Objects.requireNonNull(each.name().queue()))
+                .toList();
+        final List<Reply> policies =
+                Pipelines.ask(client, queues, queue -> words("XINFO", "CONFIG", queue.stream(), queue.group()));
+        final List<Summary> parts = new ArrayList<>();
+        for (int i = 0; i < queues.size(); i++) {
+            final Reply policy = policies.get(i);
+            if (!isMissing(policy) && queues.get(i).feedsOnDead(GroupReader.Policy.of(policy))) {
+                parts.add(candidates.get(i));
+            }
+        }
+        return parts;
+    }
+
+    private void countOnDead(final List<Summary> queues) {
+        final List<GroupName> names =
+                queues.stream().map(queue -> queue.name().onDead()).toList();
+        final List<Reply> counts =
+                Pipelines.ask(client, names, name -> words("XINFO", "WAITING", name.stream(), name.group(), "FULL"));
+        for (int i = 0; i < queues.size(); i++) {
+            queues.get(i).onDead = isMissing(counts.get(i)) ? null : GroupCounts.of(counts.get(i));
+        }
+    }
+
+    /** Whether the group does not exist, as far as the user may see. */
+    private static boolean isMissing(final Reply reply) {
+        return reply instanceof Reply.Failure failure && failure.code().matches("ERR|NOGROUP|NOPERM");
     }
 
     private void countDeadLetters(final Map<byte[], List<Summary>> byTarget) {

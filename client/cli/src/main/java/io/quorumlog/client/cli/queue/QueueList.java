@@ -2,6 +2,7 @@ package io.quorumlog.client.cli.queue;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.JsonLine;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -10,6 +11,7 @@ import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.QueueSummaries;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -17,6 +19,7 @@ import java.util.stream.Collectors;
 /** {@code queue list}: prints the jobs of each consumer group by their state. */
 final class QueueList {
     private static final String COLUMNS = "%-20s %-12s %9s %9s %9s %9s %9s  %s";
+    private static final String ON_DEAD_COLUMNS = "  %-31s %9s %9s %9s %19s  %s";
 
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
@@ -49,7 +52,7 @@ final class QueueList {
             counts.retrying(),
             later,
             dead == null ? "unknown" : dead,
-            counts.isPaused() ? "paused" : "active"
+            state(counts)
         };
         if (printer.isJson()) {
             printer.line(new String(
@@ -69,6 +72,9 @@ final class QueueList {
                             json.writeNumberField("rate", counts.rate().messages());
                             json.writeNumberField("rate_ms", counts.rate().spanMs());
                         }
+                        if (summary.onDead != null) {
+                            writeOnDead(json, summary.onDead);
+                        }
                     }),
                     StandardCharsets.UTF_8));
         } else if (printer.isForPerson()) {
@@ -79,9 +85,31 @@ final class QueueList {
             printer.line(COLUMNS.formatted(columns)
                     + (counts.rate().isOn() ? ", rate " + counts.rate().text() : "")
                     + (summary.outcomes == null ? "" : ", tracked, outcomes in " + escaped(summary.outcomes)));
+            if (summary.onDead != null) {
+                printOnDead(summary.name().onDead().group(), summary.onDead);
+            }
         } else {
             printer.line(Arrays.stream(columns).map(String::valueOf).collect(Collectors.joining("\t")));
         }
         hasPrinted = true;
+    }
+
+    /** Its name spans the first two columns. */
+    private void printOnDead(final byte[] group, final GroupCounts counts) {
+        printer.line(ON_DEAD_COLUMNS.formatted(
+                escaped(group), counts.ready(), counts.inFlight(), counts.retrying(), "", state(counts)));
+    }
+
+    private static void writeOnDead(final JsonGenerator json, final GroupCounts counts) throws IOException {
+        json.writeObjectFieldStart("on_dead");
+        json.writeNumberField("ready", counts.ready());
+        json.writeNumberField("in_flight", counts.inFlight());
+        json.writeNumberField("retrying", counts.retrying());
+        json.writeBooleanField("paused", counts.isPaused());
+        json.writeEndObject();
+    }
+
+    private static String state(final GroupCounts counts) {
+        return counts.isPaused() ? "paused" : "active";
     }
 }
