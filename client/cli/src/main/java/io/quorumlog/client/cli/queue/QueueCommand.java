@@ -14,6 +14,7 @@ import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.queue.JobAction;
 import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.QueueActions;
 import io.quorumlog.client.streams.TrackedJobs;
@@ -48,7 +49,11 @@ public final class QueueCommand {
                 }
                 final NamedOptions options = new NamedOptions(
                         words,
-                        Set.of(QueueCreation.TRIM_ACKED, QueueCreation.SCHEDULED, QueueCreation.TRACKED),
+                        Set.of(
+                                QueueCreation.TRIM_ACKED,
+                                QueueCreation.SCHEDULED,
+                                QueueCreation.TRACKED,
+                                OnDeadPlan.OPTION),
                         QueueCreation.VALUED);
                 new QueueCreation(session, stream(session, words, options), options).run(printer);
             }
@@ -155,12 +160,11 @@ public final class QueueCommand {
                         + (options.has(GROUP) ? " with that group" : "") + "; try queue list"));
     }
 
-    /** The named group, or else the stream's only one, or the default for a stream without any. */
+    /** The named group, or else the stream's only one, or the default for a stream without any. An on-dead group must be named. */
     static byte[] groupName(
-            final Session session,
-            final byte[] stream,
-            final List<GroupReader.Group> groups,
-            final NamedOptions options) {
+            final Session session, final byte[] stream, final List<GroupReader.Group> all, final NamedOptions options) {
+        final List<GroupReader.Group> groups =
+                all.stream().filter(each -> !GroupName.isOnDead(each.name())).toList();
         if (groups.size() > 1 && !options.has(GROUP)) {
             throw new CommandFailure("nothing was sent: '" + escaped(stream) + "' has " + groups.size()
                     + " groups, so name one with " + GROUP + "; queue list shows them");

@@ -13,6 +13,7 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.Rate;
@@ -101,6 +102,10 @@ final class QueueCreation {
         final List<GroupReader.Group> groups = reader.groups();
         final List<GroupReader.Group> known = groups == null ? List.of() : groups;
         final byte[] group = QueueCommand.groupName(session, stream, known, options);
+        require(
+                !GroupName.isOnDead(group),
+                "the group '" + escaped(group) + "' is reserved for handlers of dead jobs; create it by adding "
+                        + OnDeadPlan.OPTION + " to its queue, or change it with xgroup policy");
         final Optional<GroupReader.Group> existing =
                 known.stream().filter(each -> Arrays.equals(each.name(), group)).findFirst();
         final boolean hasGroup = existing.isPresent();
@@ -111,7 +116,7 @@ final class QueueCreation {
         if (!hasGroup) {
             commands.add(words("XGROUP", "CREATE", stream, group, 0, "MKSTREAM"));
         }
-        planPolicy(group, hasGroup ? reader.policy(group) : GroupReader.Policy.OFF);
+        final GroupReader.Policy policy = planPolicy(group, hasGroup ? reader.policy(group) : GroupReader.Policy.OFF);
         options.value(RATE)
                 .ifPresent(word -> planRate(
                         group,
@@ -138,6 +143,10 @@ final class QueueCreation {
             planTracking(group, tracked);
         }
         final Optional<byte[][]> keepResults = planKeptResults(tracked);
+        if (options.has(OnDeadPlan.OPTION)) {
+            neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
+            commands.addAll(new OnDeadPlan(client, new GroupName(stream, group), policy).commands());
+        }
         if (commands.isEmpty() && keepResults.isEmpty()) {
             session.errors().line("nothing was sent, because the queue has these settings already");
             return;
@@ -164,7 +173,7 @@ final class QueueCreation {
     }
 
     /** A group without a policy gets the defaults, and another one keeps what is not named. */
-    private void planPolicy(final byte[] group, final GroupReader.Policy old) {
+    private GroupReader.Policy planPolicy(final byte[] group, final GroupReader.Policy old) {
         final byte[] orderBy = options.value(ORDER_BY).map(session::payload).orElse(old.orderBy());
         final long inFlight =
                 number(MAX_IN_FLIGHT, old.maxPending(), orderBy == null ? Integer.MAX_VALUE : MAX_ORDERED_IN_FLIGHT);
@@ -191,7 +200,7 @@ final class QueueCreation {
                 orderBy,
                 isUnordered(old, inFlight, orderBy != null));
         if (Arrays.deepEquals(policy.options().toArray(), old.options().toArray())) {
-            return;
+            return policy;
         }
         if (policy.isUnordered()) {
             neededLevel = Level.VERSION_0_8;
@@ -202,8 +211,13 @@ final class QueueCreation {
                     "the messages of '" + escaped(deadLetters)
                             + "' lead back to the queue, so it can't take its dead letters");
         }
-        commands.add(words(Stream.concat(Stream.of("XGROUP", "POLICY", stream, group), policy.options().stream())
-                .toArray()));
+        commands.add(policyCommand(stream, group, policy));
+        return policy;
+    }
+
+    static byte[][] policyCommand(final byte[] stream, final byte[] group, final GroupReader.Policy policy) {
+        return words(Stream.concat(Stream.of("XGROUP", "POLICY", stream, group), policy.options().stream())
+                .toArray());
     }
 
     private boolean isUnordered(final GroupReader.Policy old, final long inFlight, final boolean hasOrderBy) {
@@ -348,14 +362,17 @@ final class QueueCreation {
                         + (options.has(TRACKED) ? "; upgrade all members, and run level " + neededLevel : ""));
         final List<Reply> replies = StreamReplies.array(
                 StreamWrites.checked(List.of(words("exec")), client.transaction(batch)), batch.size());
-        batch.forEach(command ->
-                printer.line(Arrays.stream(command).map(QueueCreation::quoted).collect(Collectors.joining(" "))));
+        batch.forEach(command -> printer.line(typed(command)));
         for (final Reply reply : replies) {
             // Another run may have created the group meanwhile.
             if (reply instanceof Reply.Failure failure && !failure.code().equals("BUSYGROUP")) {
                 throw new CommandFailure("one of these commands failed, and the others took effect: " + failure.text());
             }
         }
+    }
+
+    static String typed(final byte[][] command) {
+        return Arrays.stream(command).map(QueueCreation::quoted).collect(Collectors.joining(" "));
     }
 
     /** As redis-cli and this client read a word. */
@@ -419,7 +436,7 @@ final class QueueCreation {
         return new Rate(messages, span.toMillis(), 0);
     }
 
-    private static void require(final boolean holds, final String otherwise) {
+    static void require(final boolean holds, final String otherwise) {
         if (!holds) {
             throw new CommandFailure("nothing was sent: " + otherwise);
         }

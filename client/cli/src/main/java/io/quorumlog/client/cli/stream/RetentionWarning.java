@@ -5,13 +5,14 @@ import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamSettings;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Warns of TRIMACKED on a stream with several groups and dead letters, where requeue needs the original message. */
+/** Warns of TRIMACKED where it removes what requeue needs: the originals in a stream with several groups, or the dead letters. */
 @NullMarked
 public final class RetentionWarning {
     private RetentionWarning() {}
@@ -34,11 +35,17 @@ public final class RetentionWarning {
             final GroupReader reader = new GroupReader(session.client(), stream);
             final List<GroupReader.Group> groups =
                     StreamSettings.of(session.client(), stream).trimsAcknowledged() ? reader.groups() : null;
+            final String name = ReplyPrinter.escaped(stream);
+            if (groups != null && groups.stream().anyMatch(group -> GroupName.isOnDead(group.name()))) {
+                session.errors()
+                        .line("warning: TRIMACKED deletes the dead letters of '" + name + "' once they are handled,"
+                                + " so workers that handle dead jobs refuse to start; to turn it off, use: xcfgset "
+                                + name + " trimacked off");
+            }
             if (groups != null
                     && groups.size() > 1
                     && groups.stream()
                             .anyMatch(group -> reader.policy(group.name()).deadLetters() != null)) {
-                final String name = ReplyPrinter.escaped(stream);
                 session.errors()
                         .line("warning: '" + name
                                 + "' has several groups, and TRIMACKED removes the originals of its dead letters,"
