@@ -34,6 +34,11 @@ final class TrackedQueue implements AutoCloseable {
         call("XCFGSET q JOBS workers q:scheduled q:outcomes");
     }
 
+    void createOnDeadGroup() {
+        call("XGROUP CREATE q:dead on-dead:workers $ MKSTREAM");
+        call("XGROUP POLICY q:dead on-dead:workers REDELIVER 3600000 BACKOFF 3600000");
+    }
+
     /** Each character is one byte. */
     Reply call(final String command) {
         final Object[] words = Stream.of(command.split(" "))
@@ -65,8 +70,15 @@ final class TrackedQueue implements AutoCloseable {
     }
 
     MessageId take() {
-        final Reply stream =
-                array(call("XREADGROUP GROUP workers w COUNT 1 STREAMS q >"), 1).get(0);
+        return firstId(call("XREADGROUP GROUP workers w COUNT 1 STREAMS q >"));
+    }
+
+    MessageId takeLetter() {
+        return firstId(call("XREADGROUP GROUP on-dead:workers w COUNT 1 STREAMS q:dead >"));
+    }
+
+    private static MessageId firstId(final Reply delivery) {
+        final Reply stream = array(delivery, 1).get(0);
         return StreamReplies.messages(array(stream, 2).get(1)).get(0).id();
     }
 

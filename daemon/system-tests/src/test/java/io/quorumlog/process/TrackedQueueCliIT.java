@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operator sees of tracked jobs, and does to them. */
 @Tag("slow")
@@ -327,6 +329,58 @@ final class TrackedQueueCliIT {
                 queue cancel q --key plain""".formatted(ids.get(1));
         cli(commands, 1, "line 3: 'q' has no stream for scheduled jobs");
         assertEquals(List.of("canceled", "canceled"), queue.states(ids));
+    }
+
+    /** Adds a tracked and a plain letter for each state in the on-dead group: handled, retrying, running and unread. */
+    private void addLettersForOnDead() {
+        queue.createOnDeadGroup();
+        for (int i = 0; i < 4; i++) {
+            queue.add("k" + i, "dead");
+            queue.call("XADD q * data plain");
+            queue.failNext();
+        }
+        queue.call("XACK q:dead on-dead:workers " + takeTwoLetters());
+        queue.call("XNACK q:dead on-dead:workers FAIL IDS 2 " + takeTwoLetters());
+        takeTwoLetters();
+    }
+
+    private String takeTwoLetters() {
+        return queue.takeLetter() + " " + queue.takeLetter();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"requeue q:dead, 8", "queue requeue q --all --yes, 8", "queue delete q --all --yes, 0"})
+    void onDeadGroupHoldsNoLetterBack(final String command, final int ready) throws IOException {
+        addLettersForOnDead();
+        assertEquals(8, search(matching("").within(Set.of(JobState.DEAD))).size());
+        final String output = cli(command + "\nqueue list", 0, "q\tworkers\t" + ready + "\t0\t0\t0\t0\tactive\n");
+        assertFalse(output.contains("on-dead") || output.contains("plain"), output);
+        assertEquals(0, queue.length("q:dead"));
+    }
+
+    @Test
+    void onDeadGroupIsListedWithItsQueueWhileThatExists() throws IOException {
+        addLettersForOnDead();
+        assertEquals("q\tworkers\t0\t0\t0\t0\t8\tactive\n", cli("queue list", 0));
+        cli("queue list q --json", 0, "\"on_dead\":{\"ready\":2,\"in_flight\":2,\"retrying\":2,\"paused\":false}");
+
+        queue.call("XGROUP DESTROY q workers");
+        queue.call("XGROUP CREATE q audit $");
+        cli("queue list", 0, "q:dead\ton-dead:workers\t2\t2\t2\t");
+    }
+
+    @Test
+    void actionsOnAnOnDeadGroupKeepTheLetters() throws IOException {
+        addLettersForOnDead();
+        cli("queue delete q:dead --all --yes", 1, "there is no queue 'q:dead'");
+        cli("queue delete q:dead --group on-dead:workers --all --yes", 1, "would delete the dead letters");
+        final String commands = """
+                queue retry q --all --yes
+                queue retry q:dead --group on-dead:workers --all --yes
+                queue purge q:dead --group on-dead:workers --yes
+                queue list --json""";
+        cli(commands, 0, "no job matches", "retried 2 of 2", "\"on_dead\":{\"ready\":0,\"in_flight\":2,\"retrying\":0");
+        assertEquals(8, queue.length("q:dead"));
     }
 
     @Test

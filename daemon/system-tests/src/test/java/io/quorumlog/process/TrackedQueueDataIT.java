@@ -84,6 +84,24 @@ final class TrackedQueueDataIT {
         assertEquals(1, OutcomeStreams.notEmpty(queue.client).size());
     }
 
+    @Test
+    void onDeadGroupKeepsNoPayloadFromAnErasure() throws IOException {
+        queue.createOnDeadGroup();
+        final List<String> keys = List.of("handled", "pending", "unread");
+        keys.forEach(key -> queue.add(key, "dead"));
+        queue.call("XACK q:dead on-dead:workers " + queue.takeLetter());
+        queue.takeLetter();
+        final Set<String> texts = keys.stream().map(key -> "payload-of-" + key).collect(Collectors.toSet());
+        assertEquals(texts, inFiles(cluster.awaitLeader(), texts));
+
+        ToolRun.client(cluster, "queue delete q --all --yes\n").expect(0, "deleted 3 of 3 jobs");
+        ToolRun.client(cluster, "", "erase", "--yes").expect(0, "erased: no member's log files");
+        for (int member = 1; member <= 3; member++) {
+            assertEquals(Set.of(), inFiles(member, texts));
+        }
+        ToolRun.client(cluster, "queue list --json\n").expect(0, "\"on_dead\":{\"ready\":0,");
+    }
+
     private Set<String> inFiles(final int member, final Set<String> texts) throws IOException {
         final Set<String> found = new HashSet<>();
         collect(cluster.dataDir(member), texts, found);

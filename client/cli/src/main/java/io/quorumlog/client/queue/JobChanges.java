@@ -7,6 +7,7 @@ import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Pipelines;
@@ -47,6 +48,11 @@ final class JobChanges {
     private final TrackedChanges tracked;
 
     JobChanges(final QueueReader queue, final JobAction action) {
+        if (action == JobAction.DELETE && GroupName.isOnDead(queue.group)) {
+            throw new StreamException("nothing was changed: deleting the jobs of " + quoted(queue.group)
+                    + " would delete the dead letters; purge this group to skip its calls,"
+                    + " or delete the dead jobs of its queue");
+        }
         this.queue = queue;
         this.action = action;
         serverChecksState = StreamReplies.level(queue.client.command("LEVEL")) >= Level.VERSION_0_8;
