@@ -187,6 +187,10 @@ interface Group {
     /** 0 unless it is at its rate limit. */
     rateLimitedUntilMs: number;
     keys: WaitingKey[];
+    /** Whether handlers of dead jobs read in it. */
+    isOnDead: boolean;
+    /** That group of this queue. Only /queues and /group have it. */
+    onDead?: Group;
     policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes; rate?: string};
 }
 

@@ -27,6 +27,12 @@ test('a bulk action needs the rights for all listed jobs', () => {
     assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), [PLAIN, PLAIN], '')), all);
 });
 
+test('an on-dead group offers no deletion, which would remove the dead letter', () => {
+    const group = {...groupWith(MANAGER), isOnDead: true, policy: {redeliverMs: 1000}};
+    assert.deepEqual(verbs(bulkActions(null, group, [PLAIN], '')), ['Retry']);
+    assert.deepEqual(verbs(bulkActions(null, group, [{...PLAIN, state: 'ready'}], '')), []);
+});
+
 test('acknowledging needs the right manage only for a tracked job', () => {
     assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), TRACKED)), ['Claim']);
     assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), PLAIN)), ['Acknowledge', 'Claim']);

@@ -664,6 +664,43 @@ final class ConsolePageIT {
     }
 
     @Test
+    @OpensItsOwnPage
+    void onDeadGroupIsShownUnderItsQueue() {
+        run("XGROUP CREATE emails mailer 0 MKSTREAM");
+        run("XGROUP POLICY emails mailer REDELIVER 600000 MAXDELIVER 5 DEADLETTER emails:dead");
+        run("XGROUP CREATE emails:dead on-dead:mailer $ MKSTREAM");
+        run("XGROUP POLICY emails:dead on-dead:mailer REDELIVER 600000");
+        List.of(1, 2, 3).forEach(id -> run("XADD emails " + id + " to ada"));
+        run("XREADGROUP GROUP mailer worker-1 STREAMS emails >");
+        run("XNACK emails mailer FATAL IDS 3 1 2 3");
+        run("XREADGROUP GROUP on-dead:mailer worker-1 COUNT 2 STREAMS emails:dead >");
+        final List<String> letters = StreamReplies.messages(client.command("XRANGE", "emails:dead", "-", "+")).stream()
+                .map(letter -> letter.id().toString())
+                .toList();
+        run("XACK emails:dead on-dead:mailer " + letters.get(0));
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+
+        link("Queues").click();
+        assertThat(page.locator("#queue-list")).containsText("on-dead:mailer: 1 ready, 1 running, 0 retrying.");
+        assertThat(page.locator("#queue-list li")).hasCount(1);
+        inspect("on-dead-group");
+
+        link("emails / mailer").click();
+        final Locator state = page.locator("#group-state");
+        page.locator(".counts").getByText("Dead").click();
+        for (final String action : List.of("Requeue " + letters.get(1), "Delete " + letters.get(2))) {
+            button(action).click();
+            page.locator("#confirm-yes").click();
+            assertThat(button(action)).hasCount(0);
+        }
+        assertThat(state).containsText("1 dead letter in");
+        assertThat(state).containsText("on-dead:mailer: 0 ready, 0 running, 0 retrying.");
+
+        link("on-dead:mailer").click();
+        assertThat(state).containsText("Each job here is a call");
+    }
+
+    @Test
     void reasonWithManyLinesDoesNotFillThePage() {
         run("XGROUP CREATE emails mailer 0 MKSTREAM");
         run("XADD emails 1 to ada");

@@ -3,6 +3,7 @@ package io.quorumlog.client.web;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
@@ -44,6 +45,10 @@ final class GroupState {
         this.stream = stream;
         this.group = group;
         counts = GroupCounts.of(group);
+    }
+
+    GroupName name() {
+        return new GroupName(stream, group.name());
     }
 
     /** The oldest job may only wait for its retry, while a later one is stuck. */
@@ -149,6 +154,7 @@ final class GroupState {
             json.writeNumberField("deliveries", key.deliveries());
         });
         json.writeNumberField("rateLimitedUntilMs", counts.rate().limitedUntilMs());
+        json.writeBooleanField("isOnDead", GroupName.isOnDead(group.name()));
         json.writeObjectFieldStart("policy");
         if (counts.rate().isOn()) {
             json.writeStringField("rate", counts.rate().text());

@@ -140,6 +140,7 @@ final class StreamPages {
             final List<GroupState> matching = all.streams().stream()
                     .filter(row -> filter.test(row.name))
                     .flatMap(row -> row.groups.stream())
+                    .filter(state -> !all.isPartOfQueue(state))
                     .toList();
             json.writeNumberField("total", matching.size());
             json.writeBooleanField("isComplete", all.isComplete());
@@ -147,9 +148,24 @@ final class StreamPages {
             StreamJson.objects(
                     json,
                     "queues",
-                    page(matching, state -> state.troubles().isEmpty() ? 0 : 1, offset),
-                    state -> state.write(json, all.delayedFor(state.stream)));
+                    page(matching, state -> isInTrouble(state) || isInTrouble(all.onDeadOf(state)) ? 1 : 0, offset),
+                    state -> writeQueue(json, state, all));
         });
+    }
+
+    private static boolean isInTrouble(final @Nullable GroupState state) {
+        return state != null && !state.troubles().isEmpty();
+    }
+
+    private static void writeQueue(final JsonGenerator json, final GroupState queue, final StreamSurvey.Result all)
+            throws IOException {
+        queue.write(json, all.delayedFor(queue.stream));
+        final GroupState onDead = all.onDeadOf(queue);
+        if (onDead != null) {
+            json.writeObjectFieldStart("onDead");
+            onDead.write(json, 0);
+            json.writeEndObject();
+        }
     }
 
     /** The next scheduled messages of {@code stream}, in the order of moving, or the one whose key is {@code text}. */
@@ -215,7 +231,7 @@ final class StreamPages {
                     .findFirst()
                     .orElseThrow(() -> new StreamException("there is no such group"));
             survey.examine(client.get(), List.of(state));
-            state.write(json, survey.advance().delayedFor(stream));
+            writeQueue(json, state, survey.advance());
             final StreamRights rights = new StreamRights(client.get());
             rights.write(json, "rights", stream);
             StreamJson.objects(json, "history", history.record(state), sample -> {

@@ -6,6 +6,7 @@ import static io.quorumlog.client.streams.StreamReplies.words;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupCounts;
+import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.StreamNames;
@@ -14,6 +15,7 @@ import io.quorumlog.client.streams.StreamSettings;
 import io.quorumlog.client.streams.Waiting;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -74,6 +76,30 @@ final class StreamSurvey {
                     .filter(row -> Arrays.equals(row.scheduleTarget, target))
                     .map(row -> row.name)
                     .toList();
+        }
+
+        @Nullable
+        GroupState onDeadOf(final GroupState queue) {
+            return queue.name().feedsOnDead(queue.policy) ? find(queue.name().onDead()) : null;
+        }
+
+        /** Whether it is an on-dead group whose queue exists. */
+        boolean isPartOfQueue(final GroupState state) {
+            final GroupName name = state.name().queue();
+            final GroupState queue = name == null ? null : find(name);
+            return queue != null && onDeadOf(queue) != null;
+        }
+
+        private @Nullable GroupState find(final GroupName name) {
+            final Comparator<Row> byName = Comparator.comparing(row -> row.name, Arrays::compareUnsigned);
+            final int at = Collections.binarySearch(streams, new Row(name.stream()), byName);
+            if (at < 0) {
+                return null;
+            }
+            return streams.get(at).groups.stream()
+                    .filter(state -> Arrays.equals(state.group.name(), name.group()))
+                    .findFirst()
+                    .orElse(null);
         }
 
         /** The scheduled messages that will move to a stream. */

@@ -6,7 +6,7 @@ import {dateAndTime, duration, whole} from './format.js';
 import {groupActions} from './group-actions.js';
 import {lagChart, throughputChart} from './group-charts.js';
 import {JobList} from './job-list.js';
-import {attemptOf, counted, diagnosis, isSilent, keyInWords, link, loading, named, note, pager, render, streamLink, table} from './lists.js';
+import {attemptOf, counted, isSilent, keyInWords, link, loading, named, note, pager, queueState, render, streamLink, table} from './lists.js';
 import {shown} from './payload.js';
 import {Poll} from './poll.js';
 import {nameOf} from './route.js';
@@ -15,6 +15,7 @@ import {go, here} from './views.js';
 
 const PARTS = ['group-state', 'throughput-chart', 'group-chart', 'failure-list', 'consumer-list', 'group-policy'];
 const TOO_OLD = 'This needs version 0.7 on all members.';
+const ON_DEAD = 'Each job here is a call to the handler of dead jobs. Acknowledging or purging skips calls, and keeps their dead letters.';
 
 export class GroupView {
     #source;
@@ -59,7 +60,7 @@ export class GroupView {
         }
         this.#showActions(page);
         this.#jobs.onGroup(page);
-        render('group-state', diagnosis(page));
+        render('group-state', queueState(page), page.isOnDead && note(ON_DEAD));
         render('group-policy', policyTable(page.policy, page.tracking),
             page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
             page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),

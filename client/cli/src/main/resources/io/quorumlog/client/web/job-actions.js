@@ -37,7 +37,7 @@ function trackedChanges({state}) {
 }
 
 /** The changes that the job's state and the user's rights allow. @param {GroupDetails} group @param {Job} job */
-function changes({rights, policy}, job) {
+function changes({rights, policy, isOnDead}, job) {
     const mayConsume = rights.includes('consume');
     const mayTrim = job.rights.includes('trim');
     const mayRetry = mayConsume && policy.redeliverMs > 0;
@@ -57,7 +57,9 @@ function changes({rights, policy}, job) {
     if (job.tracked && job.state !== 'running') {
         return [...rights.includes('manage') ? trackedChanges(job) : [], ...job.state === 'retrying' && mayDeadLetter ? [DEAD_LETTER] : []];
     }
-    return byState[job.state].filter(change => !!change);
+    const allowed = byState[job.state].filter(change => !!change);
+    // Deleting a call would delete its dead letter.
+    return isOnDead ? allowed.filter(change => change !== DELETE) : allowed;
 }
 
 /** @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */

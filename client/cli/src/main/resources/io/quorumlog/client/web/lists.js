@@ -115,6 +115,17 @@ export function diagnosis({troubles, oldest, retrying, lag, pending, ageMs, cons
     return troubles.length || (rateLimitedUntilMs && lag) || deadLetters === null || mayHaveMoreDeadLetters ? make('p', {class: 'diagnosis'}, ...reasons.filter(words => words.length).flatMap(words => [...words, ' '])) : null;
 }
 
+/** A queue's diagnosis, followed by the state of its on-dead group. @param {Group} queue */
+export function queueState(queue) {
+    const {onDead} = queue;
+    if (!onDead) {
+        return diagnosis(queue);
+    }
+    const [ready, running, retrying] = [onDead.ready, onDead.inFlight, onDead.retrying].map(count => whole.format(count));
+    const calls = make('p', {class: 'more'}, 'Calls for dead jobs in ', groupLink(onDead), `: ${ready} ready, ${running} running, ${retrying} retrying.`);
+    return make('div', {class: 'queue-state'}, diagnosis(queue) ?? '', calls, diagnosis(onDead) ?? '');
+}
+
 /** @param {WaitingKey} waitingKey */
 export function keyInWords({key, missingField, waiting, id, consumer, deliveries}) {
     const subject = missingField ? ['Messages lack the ORDERBY field ', named(missingField), ', so they share one key and run one at a time. That key']

@@ -2,7 +2,7 @@
 
 import {$, make} from './dom.js';
 import {whole} from './format.js';
-import {diagnosis, note, pager, progress, queueLink, render, table} from './lists.js';
+import {note, pager, progress, queueLink, queueState, render, table} from './lists.js';
 import {Poll} from './poll.js';
 import {textOf, utf8} from './route.js';
 import {go, here} from './views.js';
@@ -39,7 +39,7 @@ function show(page) {
     }
     render('queue-list', progress(page), page.queues.length > 0 && table(STATES, page.queues.map(group => ({
         key: {...group.name, payload: `${group.stream.payload} ${group.name.payload}`},
-        name: queueLink(group), figures: jobCounts(group), below: diagnosis(group),
+        name: queueLink(group), figures: jobCounts(group), below: queueState(group),
     }))), pager(page.total, 'queues'), page.isComplete && page.total === 0
         && (here().text ? note('No name contains this text.') : note('There are no queues yet. To make one, run ', make('code', {}, 'scripts/client queue create NAME'), '.')));
 }
