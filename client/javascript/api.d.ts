@@ -30,14 +30,40 @@ export class JobType<T> {
     payload(job: Job): T;
 }
 
+/** How a handler's failures are retried. It changes neither the queue's timeout, nor what happens after a crash. */
+export interface RetryPolicy {
+    /** A failure of this attempt is final. The queue's attempts are both the default and the upper limit. */
+    attempts?: number | undefined;
+    /** The first delay, which doubles with each attempt. A function returns the delay after a failed attempt. */
+    delay: number | ((attempt: number, error: unknown) => number);
+    /** Limits the delay before the jitter is added. */
+    maxDelay?: number | undefined;
+    /** Each delay grows by a random share of up to this, by default 0.25. */
+    jitter?: number | undefined;
+    /** An error of one of these classes makes the job a dead letter at once. */
+    rejectOn?: readonly (abstract new (...args: any[]) => unknown)[] | undefined;
+}
+
+/** It is called once per attempt, and must not be async. If a route's returns nothing, the worker's option applies. */
+export type OfJob<T> = (job: Job) => T | undefined | null;
+
+/** The options of a route replace those of its worker. */
+export interface HandlerOptions {
+    /** Without it, the queue's timeout, backoff and attempts apply. */
+    retry?: RetryPolicy | OfJob<RetryPolicy>;
+    /** Aborts a handler that runs for longer. Its job fails, unless it still returns normally. */
+    timeLimit?: number | OfJob<number>;
+}
+
 /**
  * Chooses a handler by the job's type. A job without a handler, or with a payload that does not fit, fails its attempt.
+ * A dead job without a handler is skipped.
  */
 export class JobRouter {
     /** A type can have only one handler. */
-    on<T>(type: JobType<T>, handler: (payload: T, job: Job) => unknown): this;
+    on<T>(type: JobType<T>, handler: (payload: T, job: Job) => unknown, options?: HandlerOptions): this;
     /** Sets the handler of all other jobs, with or without a type. */
-    otherwise(handler: Handler): this;
+    otherwise(handler: Handler, options?: HandlerOptions): this;
     /** The router as a function, for a test or another handler. */
     readonly handle: (job: Job) => Promise<void>;
 }
@@ -86,10 +112,11 @@ export interface QueueOptions {
     /** The default is the stream's only consumer group, or "workers" if it has none. */
     group?: string;
     /**
-     * How soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer.
+     * How soon a job is retried if its worker dies, or if it fails without a {@link RetryPolicy}, by default after 30
+     * seconds. A job may run for longer.
      */
     timeout?: number;
-    /** The timeout doubles with each attempt, up to this. The default is 10 minutes. */
+    /** The timeout doubles with each attempt, up to this, by default 10 minutes. It is not the first delay. */
     backoff?: number;
     /** After so many, by default 5, a job becomes a dead letter. */
     attempts?: number;
@@ -148,13 +175,11 @@ export interface JobCounts {
     dead: number;
 }
 
-export interface WorkerOptions {
+export interface WorkerOptions extends HandlerOptions {
     /** How many jobs run at once, by default 1. */
     concurrency?: number;
     /** Makes the queues take turns. Otherwise the earlier ones have priority. */
     rotate?: boolean;
-    /** Aborts a handler that runs for longer. Its job fails, unless it still returns normally. */
-    timeLimit?: number;
     /**
      * Makes the worker fail once handlers that ignore their time limit have held every slot for a further grace period.
      * `run` then rejects, so that the process can exit and be restarted.
@@ -163,6 +188,11 @@ export interface WorkerOptions {
     /** How long closing waits for running jobs, by default 20 seconds. */
     gracePeriod?: number;
     onResult?: (result: JobResult) => unknown;
+    /**
+     * Is called at least once, on one of the queue's workers, for each job that dies, also by a crash. The dead letter
+     * stays. After ten failed calls, the worker logs the job and gives it up. The time limit defaults to five minutes.
+     */
+    onDead?: ((job: DeadJob) => unknown) | JobRouter;
 }
 
 /** A connection to a cluster, which opens on first use. An application needs only one. */
@@ -199,15 +229,26 @@ export interface RecordedJob {
     rule: string | undefined;
 }
 
+/** One call of a handler in {@link TestJobs.runWorker}. */
+export interface RecordedAttempt {
+    job: Job;
+    attempt: number;
+    outcome: JobResult['outcome'];
+    error: unknown;
+    /** How long the job would wait for its next run, without the jitter. A job that has ended has no delay. */
+    delay: number | undefined;
+    timeLimit: number | undefined;
+}
+
 export interface TestJobs extends Jobs {}
 
 /**
- * Stands in for {@link Jobs} in a test, and records jobs instead of sending them. Its workers run nothing. It has no
- * rates or retries, and accepts what only a node refuses, such as a wrong cron rule or a missing queue.
+ * Stands in for {@link Jobs} in a test, and records jobs instead of sending them. Its workers run only in runWorker.
+ * It has no rates, and accepts what only a node refuses, such as a wrong cron rule or a missing queue.
  * Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
  */
 export class TestJobs {
-    constructor(options?: Pick<ConnectionOptions, 'middleware'>);
+    constructor(options?: Pick<ConnectionOptions, 'middleware' | 'logger'>);
     /** Lists the jobs that have not been run, replaced or canceled, in the order of sending. */
     recorded(queue: string | Queue): RecordedJob[];
     /** Makes one more send reject with a {@link SendError}, by default of the kind unavailable. No outbox fails. */
@@ -218,7 +259,14 @@ export class TestJobs {
      * In a tracked queue, the job whose handler has thrown becomes dead.
      */
     drain(queue: string | Queue, handler: Handler | JobRouter, until?: Date): Promise<number>;
-    /** Forgets all jobs, pauses, the IDs of sendOnce, and the calls of failNextSend. Queues stay tracked. */
+    /**
+     * Runs the same jobs as drain, but with the handler and the options of the queue's started worker. It retries a
+     * failed job at once, and passes a dead one to onDead. It rejects with an error of onDead or onResult.
+     */
+    runWorker(queue: string | Queue, until?: Date): Promise<RecordedAttempt[]>;
+    /** Aborts one more attempt in runWorker as soon as it starts, as its time limit would. */
+    timeOutNextAttempt(): void;
+    /** Forgets all jobs, pauses, the IDs of sendOnce, and the planned failures. Queues stay tracked. */
     clear(): void;
 }
 
@@ -459,6 +507,10 @@ export interface Job {
      * Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending.
      */
     attempt(): Promise<number>;
+    /** Asks the cluster whether a failure now would be final, by the retry policy or by the queue's attempts. */
+    isLastAttempt(): Promise<boolean>;
+    /** Only a job in {@link WorkerOptions.onDead} has it. */
+    readonly death?: Death | undefined;
     /**
      * Adds a job to a queue if the handler resolves. That is atomic with finishing this job, so it happens once. It
      * throws beyond 19,999 follow-ups or 10 MiB.
@@ -476,9 +528,25 @@ export interface Job {
     readonly progress: unknown;
 }
 
+export interface Death {
+    readonly queue: string;
+    /** The ID of the job's message in that queue. */
+    readonly id: string;
+    /** It is 0 if that is unknown. */
+    readonly attempts: number;
+    /** The last attempt's error. It is missing after a crash. */
+    readonly reason: string | undefined;
+}
+
+export interface DeadJob extends Job {
+    readonly death: Death;
+}
+
 export const Job: {
     /** Returns a job with which a test can call a handler without a cluster. */
-    of<F extends object>(fields: FieldsOf<F>, attempt?: number): Job;
+    of<F extends object>(fields: FieldsOf<F>, attempt?: number, options?: {isLastAttempt?: boolean}): Job;
+    /** Returns a job with which a test can call onDead. */
+    dead<F extends object>(fields: FieldsOf<F>, death?: Partial<Death>): DeadJob;
 };
 
 export interface JobResult {

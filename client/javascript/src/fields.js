@@ -18,6 +18,7 @@ const {kindOf} = require('./json.js');
 const TIME = 'job-at';
 const KEY = 'job-key';
 const TYPE = 'job-type';
+const DEAD_SUFFIX = ':dead';
 
 /** @param {unknown} payload */
 const asJson = payload => ({data: JSON.stringify(payload)});
@@ -192,6 +193,7 @@ exports.asMap = asMap;
 exports.checkObject = checkObject;
 exports.checkOptions = checkOptions;
 exports.checkOptionsObject = checkOptionsObject;
+exports.DEAD_SUFFIX = DEAD_SUFFIX;
 exports.encode = encode;
 exports.encodedSize = encodedSize;
 exports.hasField = hasField;

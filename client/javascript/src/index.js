@@ -15,11 +15,12 @@ const {Link} = require('./connection/link.js');
 const {MiddlewareChain} = require('./middleware.js');
 const {Producer} = require('./producer/producer.js');
 const {Queue} = require('./queues/queue.js');
-const {checkNames, checkQueueOptions} = require('./queues/queue-options.js');
+const {checkNames, checkQueueOptions, warnOfMistakes} = require('./queues/queue-options.js');
 const {readSettings} = require('./connection/settings.js');
 const {Setup} = require('./queues/setup.js');
 const {TestJobs} = require('./testing.js');
-const {checkedQueues, CLOSING_END_MS, DEFAULT_GRACE_MS, HANDLERS_END_MS, Worker} = require('./worker/worker.js');
+const {CLOSING_END_MS, HANDLERS_END_MS, Worker} = require('./worker/worker.js');
+const {checkedQueues, DEFAULT_GRACE_MS} = require('./worker/worker-options.js');
 
 /** @implements {api.Jobs} */
 class Jobs {
@@ -47,6 +48,7 @@ class Jobs {
         }
         checkQueueOptions(options);
         const queue = this.queue(name, options.group);
+        warnOfMistakes(name, options, this.#link.settings.log);
         this.#setup.declareLater(name, options);
         return queue;
     }
@@ -55,6 +57,7 @@ class Jobs {
     async #declareNow(name, options) {
         checkNames(options);
         const queue = this.queue(name, options.group);
+        warnOfMistakes(name, options, this.#link.settings.log);
         await this.#link.retry(async () => {
             await this.#setup.lazyQueues.declare(name);
             await this.#setup.declare(name, options);
@@ -70,8 +73,13 @@ class Jobs {
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
         const all = checkedQueues(queues, options, extra);
-        const parts = {setup: this.#setup, warnings: this.#producer.warnings, middleware: this.#middleware};
-        const worker = new Worker(all, options, this.#link.settings, parts);
+        const parts = {
+            link: this.#link,
+            setup: this.#setup,
+            warnings: this.#producer.warnings,
+            middleware: this.#middleware,
+        };
+        const worker = new Worker(all, options, parts);
         this.#workers.add(worker);
         void worker.ended.then(() => this.#workers.delete(worker));
         return worker;

@@ -4,8 +4,13 @@
 
 /** @import * as api from '../api.js' */
 const {shareAcrossCopies} = require('./copies.js');
-const {markUnhandled} = require('./job.js');
+const {checkOptionsObject} = require('./fields.js');
+const {contextOf, markUnhandled} = require('./job.js');
 const {JobType} = require('./job-type.js');
+const {HandlerOptions} = require('./worker/handler-options.js');
+
+/** Gives a worker of any copy of the package the routes of a router. */
+const ROUTES = Symbol.for('quorumlog.routes');
 
 /** @param {unknown} handler */
 function refuseGenerator(handler) {
@@ -14,47 +19,82 @@ function refuseGenerator(handler) {
     }
 }
 
+/** @typedef {{handler: api.Handler, options: HandlerOptions}} Route */
+
+/** @param {api.Handler} handler @param {api.HandlerOptions} options @param {string} owner @returns {Route} */
+function newRoute(handler, options, owner) {
+    checkOptionsObject(options, 'retry timeLimit');
+    return {handler, options: new HandlerOptions(options, owner)};
+}
+
+class Routes {
+    /** @type {Map<string | undefined, Route>} */
+    byType = new Map();
+    /** @type {Route | undefined} */
+    fallback;
+
+    /** @param {api.Job} job */
+    find(job) {
+        return this.byType.get(job.type) ?? this.fallback;
+    }
+
+    all() {
+        return [...this.byType.values(), this.fallback].filter(route => route !== undefined);
+    }
+}
+
 /** @implements {api.JobRouter} */
 class JobRouter {
-    /** @type {Map<string | undefined, api.Handler>} */
-    #byType = new Map();
-    /** @type {api.Handler | undefined} */
-    #fallback;
+    [ROUTES] = new Routes();
 
-    /** @template T @param {api.JobType<T>} type @param {(payload: T, job: api.Job) => unknown} handler */
-    on(type, handler) {
+    /**
+     * @template T
+     * @param {api.JobType<T>} type
+     * @param {(payload: T, job: api.Job) => unknown} handler
+     * @param {api.HandlerOptions} options
+     */
+    on(type, handler, options = {}) {
         if (!(type instanceof JobType) || typeof handler !== 'function') {
             throw new TypeError('on needs a JobType and a function');
         }
         refuseGenerator(handler);
-        if (this.#byType.has(type.name)) {
+        const {byType} = this[ROUTES];
+        if (byType.has(type.name)) {
             throw new TypeError(`the job type '${type.name}' already has a handler`);
         }
-        this.#byType.set(type.name, job => handler(type.payload(job), job));
+        const route = newRoute(job => handler(type.payload(job), job), options, `the job type '${type.name}'`);
+        byType.set(type.name, route);
         return this;
     }
 
-    /** @param {api.Handler} handler */
-    otherwise(handler) {
-        if (typeof handler !== 'function' || this.#fallback) {
+    /** @param {api.Handler} handler @param {api.HandlerOptions} options */
+    otherwise(handler, options = {}) {
+        if (typeof handler !== 'function' || this[ROUTES].fallback) {
             throw new TypeError('otherwise needs a function, and can be called only once');
         }
         refuseGenerator(handler);
-        this.#fallback = handler;
+        this[ROUTES].fallback = newRoute(handler, options, 'the route for all other jobs');
         return this;
     }
 
     /** @param {api.Job} job */
     handle = async job => {
-        const handler = this.#byType.get(job.type) ?? this.#fallback;
-        if (!handler) {
+        const route = this[ROUTES].find(job);
+        const context = contextOf(job);
+        if (route) {
+            const {handler, options} = route;
+            context?.onRoute?.(options);
+            await handler(job);
+        } else if (!context?.death) {
             markUnhandled(job);
             const subject = job.type === undefined ? 'jobs without a type' : `the job type '${job.type}'`;
             throw new Error(`this worker has no handler for ${subject}`);
         }
-        await handler(job);
     };
 }
+
+/** @param {api.Handler | api.JobRouter} handler */
+const routesOf = handler => (handler instanceof JobRouter ? handler[ROUTES] : undefined);
 
 /** @param {api.Handler | api.JobRouter} handler @returns {api.Handler} */
 function asFunction(handler) {
@@ -72,3 +112,4 @@ shareAcrossCopies(JobRouter, 'JobRouter');
 
 exports.asFunction = asFunction;
 exports.JobRouter = JobRouter;
+exports.routesOf = routesOf;

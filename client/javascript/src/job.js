@@ -6,6 +6,7 @@
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {toJson} = require('./json.js');
 const {FollowUps} = require('./worker/follow-ups.js');
+const {withCauses} = require('./worker/reasons.js');
 
 /** Marks a job whose type has no handler, or whose payload could not be decoded, for all copies of the package. */
 const UNHANDLED = Symbol.for('quorumlog.unhandled');
@@ -13,11 +14,23 @@ const UNHANDLED = Symbol.for('quorumlog.unhandled');
 /** @param {api.Job} job */
 const markUnhandled = job => Reflect.defineProperty(job, UNHANDLED, {value: true});
 
-/** @param {api.Job} job */
-const isUnhandled = job => UNHANDLED in job;
+/** Gives a router of any copy of the package the context of a job. */
+const CONTEXT = Symbol.for('quorumlog.context');
+
+/** @param {api.Job} job @returns {HandlerContext | undefined} */
+const contextOf = job => Reflect.get(job, CONTEXT);
 
 /** The latest error of each job's `json`, from which a handler may recover. @type {WeakMap<api.Job, unknown>} */
 const jsonErrors = new WeakMap();
+
+/**
+ * Tells whether an attempt has failed because the job's type or payload does not fit this worker.
+ * @param {api.Job} job
+ * @param {unknown} error
+ */
+function isUnreadable(job, error) {
+    return UNHANDLED in job || (jsonErrors.has(job) && withCauses(error).includes(jsonErrors.get(job)));
+}
 
 /** @param {string} subject @param {unknown} value */
 function encodeValue(subject, value) {
@@ -51,6 +64,16 @@ class HandlerContext {
     progress;
     /** @type {((json: string) => void) | undefined} */
     onProgress;
+    /** @type {api.Death | undefined} */
+    death;
+
+    // The dispatcher sets these.
+    /** @type {import('./worker/retry-policy.js').RetryPolicy | undefined} */
+    retry;
+    timeLimit = Infinity;
+    queueAttempts = Infinity;
+    /** @type {((options: import('./worker/handler-options.js').HandlerOptions) => void) | undefined} */
+    onRoute;
 
     /** @param {import('./middleware.js').MiddlewareChain} [middleware] */
     constructor(middleware) {
@@ -81,8 +104,38 @@ class Job {
     }
 
     /** @param {api.Fields} fields */
-    static of(fields, attempt = 1) {
-        return new Job('test', '0-1', Object.fromEntries(encode(fields)), async () => attempt);
+    static of(fields, attempt = 1, {isLastAttempt = false} = {}) {
+        const job = new Job('test', '0-1', Object.fromEntries(encode(fields)), async () => attempt);
+        job.#context.queueAttempts = isLastAttempt ? attempt : Infinity;
+        return job;
+    }
+
+    /** @param {api.Fields} fields @param {Partial<api.Death>} details */
+    static dead(fields, details = {}) {
+        checkOptions(details, 'queue id attempts reason');
+        const {queue = 'test', id = '0-1', attempts = 1, reason} = details;
+        const job = new Job(queue, id, Object.fromEntries(encode(fields)), async () => 1);
+        job.#context.death = {queue, id, attempts, reason};
+        return job;
+    }
+
+    /** A proxy of a job has no private fields. */
+    get [CONTEXT]() {
+        return #context in this ? this.#context : undefined;
+    }
+
+    async isLastAttempt() {
+        const attempt = await this.attempt();
+        const {retry, queueAttempts} = this.#context;
+        return attempt >= queueAttempts || Boolean(retry?.isExhausted(attempt));
+    }
+
+    get death() {
+        return this.#context.death;
+    }
+
+    set death(value) {
+        attach(this, 'death', value);
     }
 
     get signal() {
@@ -157,12 +210,12 @@ class Job {
     }
 
     toString() {
-        return `job ${this.id} of '${this.queue}'`;
+        return `${contextOf(this)?.death ? 'dead ' : ''}job ${this.id} of '${this.queue}'`;
     }
 }
 
+exports.contextOf = contextOf;
 exports.HandlerContext = HandlerContext;
-exports.isUnhandled = isUnhandled;
+exports.isUnreadable = isUnreadable;
 exports.Job = Job;
-exports.jsonErrors = jsonErrors;
 exports.markUnhandled = markUnhandled;

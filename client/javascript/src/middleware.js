@@ -6,8 +6,7 @@
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
-const {isUnhandled, jsonErrors} = require('./job.js');
-const {withCauses} = require('./worker/reasons.js');
+const {isUnreadable} = require('./job.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {
@@ -85,15 +84,11 @@ class MiddlewareChain {
             const invocation = new Invocation(this.#runners, job, async () => handler(job), {mustAwait: true});
             await invocation.run();
             // A job whose handler was canceled or never reached is not done just because the error was caught.
-            if (job.signal.aborted || isUnhandled(job)) {
-                await invocation.result;
-            } else if (jsonErrors.has(job)) {
-                await invocation.result?.catch(error => {
-                    if (withCauses(error).includes(jsonErrors.get(job))) {
-                        throw error;
-                    }
-                });
-            }
+            await invocation.result?.catch(error => {
+                if (job.signal.aborted || isUnreadable(job, error)) {
+                    throw error;
+                }
+            });
         };
     }
 }

@@ -3,15 +3,17 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {checkOptions, refuseExtra, required} = require('./fields.js');
-const {HandlerContext, Job} = require('./job.js');
+const {checkOptions, required} = require('./fields.js');
 const {asFunction} = require('./job-router.js');
+const {Log} = require('./log.js');
 const {MiddlewareChain} = require('./middleware.js');
 const {Queue} = require('./queues/queue.js');
-const {checkQueueOptions} = require('./queues/queue-options.js');
+const {checkQueueOptions, warnOfMistakes} = require('./queues/queue-options.js');
+const {RecordedRun} = require('./queues/recorded-run.js');
 const {RecordingBackend} = require('./queues/recording-backend.js');
 const {reasonOf} = require('./worker/reasons.js');
-const {checkedQueues, withDefaults} = require('./worker/worker.js');
+const {TestWorker} = require('./worker/test-worker.js');
+const {checkedQueues} = require('./worker/worker-options.js');
 
 const KINDS = ['unavailable', 'full', 'unauthenticated', 'forbidden', 'missing', 'closed', 'other'];
 /** A test's timeout could not end an endless chain of jobs, because no timer fires between them. */
@@ -20,44 +22,18 @@ const MAX_ADDED_RUNS = 100_000;
 /** @param {string | api.Queue} queue */
 const nameOf = queue => (queue instanceof Queue ? queue.name : required(queue));
 
-/** @implements {api.Worker} */
-class IdleWorker {
-    /** @type {api.Worker['state']} */
-    state = 'stopped';
-    problem = undefined;
-    /** @type {PromiseWithResolvers<void>} */
-    #end = Promise.withResolvers();
-
-    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
-    async start(handler, ...extra) {
-        refuseExtra(extra, 'pass the options to worker');
-        asFunction(handler);
-        this.state = 'running';
-        return this;
-    }
-
-    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
-    async run(handler, ...extra) {
-        await this.start(handler, ...extra);
-        await this.#end.promise;
-    }
-
-    async close() {
-        this.state = 'stopped';
-        this.#end.resolve();
-    }
-}
-
 /** @implements {api.TestJobs} */
 class TestJobs {
     #backend = new RecordingBackend();
     #middleware;
-    /** @type {IdleWorker[]} */
+    #log;
+    /** @type {TestWorker[]} */
     #workers = [];
 
-    /** @param {Pick<api.ConnectionOptions, 'middleware'>} options */
+    /** @param {Pick<api.ConnectionOptions, 'middleware' | 'logger'>} options */
     constructor(options = {}) {
-        checkOptions(options, 'middleware');
+        checkOptions(options, 'middleware logger');
+        this.#log = new Log(options.logger);
         this.#middleware = new MiddlewareChain(options.middleware);
     }
 
@@ -65,6 +41,7 @@ class TestJobs {
     declare(name, options = {}) {
         const open = () => {
             checkQueueOptions(options);
+            warnOfMistakes(required(name), options, this.#log);
             this.#backend.declare(name, options);
             return this.queue(name, options.group);
         };
@@ -78,9 +55,8 @@ class TestJobs {
 
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
-        checkedQueues(queues, options, extra);
-        withDefaults(options);
-        const worker = new IdleWorker();
+        const names = checkedQueues(queues, options, extra).map(nameOf);
+        const worker = new TestWorker(names, options, this.#backend, this.#middleware, this.#log);
         this.#workers.push(worker);
         return worker;
     }
@@ -105,51 +81,61 @@ class TestJobs {
 
     /** @param {string | api.Queue} queue @param {api.Handler | api.JobRouter} handler @param {Date} [until] */
     async drain(queue, handler, until) {
-        if (until !== undefined && !Number.isFinite(until.getTime?.())) {
-            throw new TypeError(`drain needs a Date as its time, not ${until}`);
-        }
-        const name = nameOf(queue);
         const wrapped = this.#middleware.wrap(asFunction(handler));
+        return this.#runDue(nameOf(queue), until, async entry => {
+            const run = new RecordedRun(entry, this.#backend, this.#middleware);
+            try {
+                await run.call(wrapped);
+            } catch (error) {
+                run.die(reasonOf(error));
+                throw error;
+            }
+        });
+    }
+
+    /** @param {string | api.Queue} queue @param {Date} [until] */
+    async runWorker(queue, until) {
+        const name = nameOf(queue);
+        const worker = this.#workers.findLast(each => each.state === 'running' && each.queues.includes(name));
+        if (!worker) {
+            throw new Error(`no worker of '${name}' is running; start one with this test client first`);
+        }
+        /** @type {api.RecordedAttempt[]} */
+        const attempts = [];
+        await this.#runDue(name, until, entry => worker.runToEnd(entry, attempts));
+        return attempts;
+    }
+
+    timeOutNextAttempt() {
+        this.#backend.plannedTimeouts++;
+    }
+
+    /**
+     * Returns the number of jobs.
+     * @param {string} name
+     * @param {Date | undefined} until
+     * @param {(entry: import('./queues/recording-backend.js').Entry) => Promise<void>} run
+     */
+    async #runDue(name, until, run) {
+        if (until !== undefined && !Number.isFinite(until.getTime?.())) {
+            throw new TypeError(`the test client needs a Date as its time, not ${until}`);
+        }
         const most = this.recorded(name).length + MAX_ADDED_RUNS;
         for (let runs = 0; runs <= most; runs++) {
             const entry = this.#backend.takeDue(name, until?.getTime() ?? Date.now());
             if (!entry) {
                 return runs;
             }
-            await this.#run(entry, wrapped);
+            this.#backend.runningAt = entry.readyAt;
+            try {
+                await run(entry);
+            } finally {
+                this.#backend.runningAt = 0;
+            }
         }
         throw new Error(
             `the jobs of '${name}' have added ${MAX_ADDED_RUNS} more; check whether a job always adds itself`,
         );
-    }
-
-    /** @param {import('./queues/recording-backend.js').Entry} entry @param {api.Handler} handler */
-    async #run(entry, handler) {
-        const {queue, id, jobId, stored, readyAt} = entry;
-        const store = this.#backend.store(queue);
-        this.#backend.runningAt = readyAt;
-        const context = new HandlerContext(this.#middleware);
-        store.start(entry, context);
-        try {
-            const job = new Job(queue, jobId ?? id, stored, async () => 1, context);
-            // After a direct call, a store that the handler enters would apply to the test and to the next job.
-            await Promise.resolve(job).then(handler);
-            context.hasEnded = true;
-            await context.followUps.awaitMiddleware();
-            // The job may have been canceled meanwhile.
-            if (entry.state === 'running') {
-                context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
-                store.end(entry, 'done');
-            }
-        } catch (error) {
-            if (entry.state === 'running') {
-                store.end(entry, 'dead', reasonOf(error));
-            }
-            throw error;
-        } finally {
-            context.hasEnded = true;
-            this.#backend.runningAt = 0;
-        }
     }
 
     clear() {

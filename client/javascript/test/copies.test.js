@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const {dirname} = require('node:path');
 const {test} = require('node:test');
 const {Reject, Retry} = require('../src/index.js');
-const {scripted} = require('../test-support/scripted-link.js');
+const {scripted, wait} = require('../test-support/scripted-link.js');
 
 const sources = dirname(require.resolve('../src/index.js'));
 for (const path of Object.keys(require.cache).filter(each => each.startsWith(sources))) {
@@ -19,6 +19,7 @@ const CASES = [
     ['Postpone', () => Promise.reject(new copy.Postpone(77)), /SILENT .*77/],
     ['an undecodable payload', job => new copy.JobType('welcome').payload(job), /FAIL .*does not fit/],
     ['a router', new copy.JobRouter(), /FAIL .*no handler/],
+    ["a route's time limit", new copy.JobRouter().otherwise(wait, {timeLimit: 1}).handle, /time limit is over/],
 ];
 for (const [name, handler, report] of CASES) {
     test(`${name} of a second copy has its effect, even inside middleware that catches errors`, async t => {

@@ -30,6 +30,8 @@ class Scenario {
                 return this.ledger.renewals().map(each => each.job.id + this.at(each.consumer));
             case 'permit':
                 return [this.permit.isFree ? 'free' : 'taken'];
+            case 'take-permit':
+                return this.ledger.select(job => job.id === words[1]).map(job => this.ledger.isolate(job));
             case 'blocked':
                 return this.ledger.blockedQueues();
             case 'starts':
@@ -79,7 +81,7 @@ class Scenario {
                 return ledger.retire(this.names[Number(words[0]) - 1]);
             case 'pass':
                 this.now += 1000 * Number(words[0]);
-                return ledger.enforce(60_000);
+                return ledger.enforceTimeLimits();
             case 'close':
                 return ledger.close();
             case 'cancel-all':
@@ -93,7 +95,7 @@ class Scenario {
     start(job) {
         const controller = new AbortController();
         this.runs.push({id: job.id, signal: controller.signal});
-        return controller;
+        return {controller, timeLimit: 60_000};
     }
 
     beginRead() {

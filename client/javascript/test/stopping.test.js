@@ -56,6 +56,6 @@ test('closing waits for the calls in flight', async t => {
     assert.equal(link.requests('XCANCEL').length, 2);
 });
 
-test('failWhenHung needs a time limit', t => {
-    assert.throws(() => scripted(t).newWorker({failWhenHung: true}), /time limit/);
+test('failWhenHung needs a time limit', async t => {
+    await assert.rejects(scripted(t).newWorker({failWhenHung: true}).start(wait), /time limit/);
 });

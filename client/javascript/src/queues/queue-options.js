@@ -4,7 +4,55 @@
 
 /** @import {QueueOptions} from '../../api.js' */
 const {JobsError} = require('../errors.js');
-const {checkOptions, required} = require('../fields.js');
+const {checkOptions, DEAD_SUFFIX, required} = require('../fields.js');
+
+const DEFAULT_GROUP = 'workers';
+const DEFAULT_TIMEOUT_MS = 30_000;
+const DEFAULT_BACKOFF_MS = 600_000;
+
+/**
+ * Returns the policy of a new group with these options.
+ * @param {string} queue
+ * @param {QueueOptions} options
+ */
+function declaredPolicy(queue, options) {
+    const {group = DEFAULT_GROUP, timeout = DEFAULT_TIMEOUT_MS, attempts = 5} = options;
+    const backoff = options.backoff ?? Math.max(DEFAULT_BACKOFF_MS, timeout);
+    const isLimited = options.maxInFlight !== undefined || options.orderBy !== undefined;
+    return {queue, group, timeout, backoff, attempts, isLimited, deadLetters: queue + DEAD_SUFFIX};
+}
+
+/**
+ * Explains a backoff that was probably meant as the first delay.
+ * @param {string} queue
+ * @param {QueueOptions} options
+ */
+function backoffMistake(queue, options) {
+    const {timeout, backoff} = declaredPolicy(queue, options);
+    if (!(Number(backoff) < Number(timeout))) {
+        return undefined;
+    }
+    return (
+        `the queue '${queue}' can't be created with a backoff of ${backoff} ms, which is below its timeout of` +
+        ` ${timeout} ms; backoff is the longest delay, so set the first one in the retry policy of a worker or a route`
+    );
+}
+
+/**
+ * These are no errors, because such a declaration works if the queue exists.
+ * @param {string} queue
+ * @param {QueueOptions} options
+ * @param {import('../log.js').Log} log
+ */
+function warnOfMistakes(queue, options, log) {
+    const mistake = backoffMistake(queue, options);
+    if (mistake) {
+        log.warn(mistake);
+    }
+    if (queue.endsWith(DEAD_SUFFIX)) {
+        log.warn(`a worker of '${queue}' can delete the dead letters that it handles; use the option onDead instead`);
+    }
+}
 
 /** @param {QueueOptions} options */
 function checkNames(options) {
@@ -70,8 +118,14 @@ function checkQueueOptions(options) {
     [group, orderBy].filter(name => name !== undefined).forEach(required);
 }
 
+exports.backoffMistake = backoffMistake;
 exports.checkKeepEnded = checkKeepEnded;
 exports.checkNames = checkNames;
 exports.checkOrder = checkOrder;
 exports.checkQueueOptions = checkQueueOptions;
 exports.checkTracking = checkTracking;
+exports.declaredPolicy = declaredPolicy;
+exports.DEFAULT_BACKOFF_MS = DEFAULT_BACKOFF_MS;
+exports.DEFAULT_GROUP = DEFAULT_GROUP;
+exports.DEFAULT_TIMEOUT_MS = DEFAULT_TIMEOUT_MS;
+exports.warnOfMistakes = warnOfMistakes;

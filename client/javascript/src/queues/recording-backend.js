@@ -10,6 +10,7 @@ const {clientClosed, JobsError, SendError} = require('../errors.js');
 const {encode, KEY, required, TIME} = require('../fields.js');
 const {Job} = require('../job.js');
 const {MemoryStore} = require('../tracked/memory-store.js');
+const {declaredPolicy} = require('./queue-options.js');
 
 /**
  * @typedef {object} Entry
@@ -23,6 +24,8 @@ const {MemoryStore} = require('../tracked/memory-store.js');
  * @property {string} [jobId] if it is tracked
  * @property {api.JobState} [state] once it no longer waits
  * @property {import('../job.js').HandlerContext} [run]
+ * @property {number} [attempts] how many have started
+ * @property {boolean} [isCounted] whether counts shows it as running or dead even in a plain queue
  * @property {string} [progress]
  * @property {string} [error]
  * @property {number} [endedAt]
@@ -61,6 +64,10 @@ class RecordingBackend {
     runningAt = 0;
     /** The kinds with which the next sends fail. @type {api.ErrorKind[]} */
     failures = [];
+    /** So many of the next attempts exceed their time limit. */
+    plannedTimeouts = 0;
+    /** @type {Map<string, import('./setup.js').Policy>} */
+    #policies = new Map();
     /** For each queue, in the order of sending. @type {Map<string, Set<Entry>>} */
     #entries = new Map();
     /** @type {Map<string, string[]>} */
@@ -72,10 +79,17 @@ class RecordingBackend {
     #lastId = 0;
 
     /** @param {string} queue @param {api.QueueOptions} options */
-    declare(queue, {tracked = false, orderBy, maxInFlight, strictOrder = true}) {
+    declare(queue, options) {
+        const {tracked = false, orderBy, maxInFlight, strictOrder = true} = options;
+        this.#policies.set(queue, this.#policies.get(queue) ?? declaredPolicy(queue, options));
         const store = this.store(queue);
         store.isTracked ||= tracked;
         store.isOrdered ||= orderBy !== undefined || (maxInFlight === 1 && strictOrder);
+    }
+
+    /** @param {string} queue */
+    policy(queue) {
+        return this.#policies.get(queue) ?? declaredPolicy(queue, {});
     }
 
     /** @param {string} queue @returns {MemoryStore} */
@@ -298,6 +312,7 @@ class RecordingBackend {
         this.#entries.clear();
         this.#sentOnce.clear();
         this.failures = [];
+        this.plannedTimeouts = 0;
         this.#paused.clear();
         this.#stores.forEach(store => store.clear());
     }

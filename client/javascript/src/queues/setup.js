@@ -7,7 +7,14 @@
 const {hasCode, JobsError} = require('../errors.js');
 const {asMap, KEY, scheduledStream, TIME} = require('../fields.js');
 const {LazyQueues} = require('./lazy-queues.js');
-const {checkKeepEnded, checkOrder, checkTracking} = require('./queue-options.js');
+const {
+    backoffMistake,
+    checkKeepEnded,
+    checkOrder,
+    checkTracking,
+    declaredPolicy,
+    DEFAULT_GROUP,
+} = require('./queue-options.js');
 const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js');
 
 /**
@@ -18,9 +25,10 @@ const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js'
  * @property {number} timeout
  * @property {number} backoff
  * @property {boolean} isLimited whether it has ORDERBY or MAXPENDING
+ * @property {number} attempts
+ * @property {string} [deadLetters] the stream for them, which only a group of onDead lacks
  */
 
-const DEFAULT_GROUP = 'workers';
 const REFRESH_MS = 60_000;
 /** The feature level with isolated jobs, skipped runs and limits without strict order. */
 const LEVEL_0_8 = 10;
@@ -58,10 +66,14 @@ function checkPurpose(queue, {'schedule-field': field = TIME, 'schedule-target':
 
 /** @param {string} queue @param {string} group @param {QueueOptions} options @returns {Command[]} */
 function newGroup(queue, group, options) {
-    const {timeout = 30_000, attempts = 5, maxInFlight, orderBy, rate} = options;
-    const backoff = options.backoff ?? Math.max(600_000, timeout);
+    const mistake = backoffMistake(queue, options);
+    if (mistake) {
+        throw new JobsError(mistake);
+    }
+    const {maxInFlight, orderBy, rate} = options;
+    const {timeout, backoff, attempts, deadLetters} = declaredPolicy(queue, options);
     const policy = ['XGROUP', 'POLICY', queue, group, 'REDELIVER', timeout, 'BACKOFF', backoff];
-    policy.push('MAXDELIVER', attempts, 'DEADLETTER', `${queue}:dead`);
+    policy.push('MAXDELIVER', attempts, 'DEADLETTER', deadLetters);
     if (maxInFlight !== undefined) {
         policy.push('MAXPENDING', maxInFlight);
     }
@@ -175,12 +187,20 @@ class Setup {
     async policy(queue, namedGroup) {
         const group = await this.group(queue, namedGroup);
         const words = await this.#link.call('XINFO', 'CONFIG', queue, group);
-        const {redeliver, backoff = 0, maxdeliver, maxpending} = asMap(words);
+        const {redeliver, backoff = 0, maxdeliver, maxpending, deadletter} = asMap(words);
         if (!redeliver || !maxdeliver) {
             const remedy = `queue create ${queue} --group ${group} --timeout 30s --attempts 5`;
             throw new JobsError(`a worker needs a group with REDELIVER and DEADLETTER; run: ${remedy}`);
         }
-        return {queue, group, timeout: Number(redeliver), backoff, isLimited: maxpending > 0};
+        return {
+            queue,
+            group,
+            timeout: Number(redeliver),
+            backoff,
+            isLimited: maxpending > 0,
+            attempts: maxdeliver,
+            deadLetters: String(deadletter),
+        };
     }
 
     /** @param {string} queue @param {QueueOptions} options */

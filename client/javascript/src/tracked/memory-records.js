@@ -34,7 +34,7 @@ function recordOf(entry, state) {
         state,
         reference: entry.jobId ?? position,
         position,
-        attempts: entry.run ? 1 : 0,
+        attempts: entry.attempts ?? 0,
         progress: state === 'running' ? entry.progress : undefined,
         error: entry.error,
         submitted: entry.jobId ? Math.floor(Number.parseInt(entry.jobId) / SERIALS_PER_MS) : undefined,

@@ -236,8 +236,10 @@ class MemoryStore {
         return 'changed';
     }
 
-    /** @param {Entry} entry @param {import('../job.js').HandlerContext} context */
-    start(entry, context) {
+    /** @param {Entry} entry @param {import('../job.js').HandlerContext} context @param {number} attempt */
+    start(entry, context, attempt) {
+        entry.attempts = attempt;
+        entry.progress = undefined;
         entry.run = context;
         context.onProgress = text => {
             if (entry.jobId && fitsAsProgress(text)) {
@@ -263,7 +265,7 @@ class MemoryStore {
     #move(entry, state) {
         entry.state = state;
         this.#backend.entries(this.queue).delete(entry);
-        if (this.isTracked && state !== 'unknown') {
+        if ((this.isTracked || entry.isCounted) && state !== 'unknown') {
             this.#taken.add(entry);
         } else {
             this.#taken.delete(entry);

@@ -50,10 +50,22 @@ function parseOutcome(outcome) {
     return {attempts: Number(outcome['job-attempts']), content};
 }
 
+/**
+ * Separates a job's fields from those that the cluster has added to its dead letter.
+ * @param {Record<string, Buffer>} letter
+ */
+function splitDeadLetter(letter) {
+    const [reason, deliveries, queue = '', id = '', group] = LETTER_FIELDS.map(name => letter[name]?.toString());
+    const stored = Object.fromEntries(Object.entries(letter).filter(([name]) => !LETTER_FIELDS.includes(name)));
+    // A rejected job that could not be moved at once has the highest possible count.
+    const attempts = /^\d{1,9}$/.test(deliveries) ? Number(deliveries) : 0;
+    return {death: {queue, id, attempts, reason}, group, stored};
+}
+
 /** @param {Record<string, Buffer>} letter */
 function parseDeadLetter(letter) {
-    const stored = Object.fromEntries(Object.entries(letter).filter(([name]) => !LETTER_FIELDS.includes(name)));
-    return {attempts: Number(letter[DELIVERIES] ?? 0), error: letter[REASON]?.toString(), content: contentOf(stored)};
+    const {death, stored} = splitDeadLetter(letter);
+    return {attempts: death.attempts, error: death.reason, content: contentOf(stored)};
 }
 
 /** @param {string} state @param {Record<string, Buffer>} stored */
@@ -89,3 +101,4 @@ exports.FIELD_PREFIX = FIELD_PREFIX;
 exports.parseMessage = parseMessage;
 exports.parseRecord = parseRecord;
 exports.REASON = REASON;
+exports.splitDeadLetter = splitDeadLetter;

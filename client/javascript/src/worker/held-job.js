@@ -6,6 +6,7 @@ const {FAIL} = require('./report.js');
 
 /** @typedef {'waiting' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State */
 /** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
+/** @typedef {{controller: AbortController, timeLimit: number}} Run */
 /** @typedef {{job: HeldJob, consumer: string, report: import('./report.js').Report}} PendingReport */
 /**
  * A job as it was when its renewal was sent.
@@ -32,8 +33,8 @@ class HeldJob {
     renewedAt = 0;
 
     // These describe its latest run.
-    /** @type {AbortController | undefined} */
-    controller;
+    /** @type {Run | undefined} */
+    run;
     startedAt = 0;
     /** The renewer sets this, if the queue has a limit. */
     attempt = 0;
@@ -78,6 +79,17 @@ class HeldJob {
 
     get needsSlot() {
         return this.isActive || this.state === 'waiting' || this.ownership === 'redelivered';
+    }
+
+    /**
+     * Asks for the number of its attempt, which a delivery does not tell. It is 0 if the job is no longer pending.
+     * @param {import('../connection/link.js').Link} link
+     * @param {string} group
+     * @returns {Promise<number>}
+     */
+    async readAttempt(link, group) {
+        const [row] = await link.call('XPENDING', this.queue, group, this.id, this.id, 1);
+        return row ? row[3] : 0;
     }
 
     toString() {

@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+/** @import {Dispatcher} from './dispatcher.js' */
 /** @import {Ending} from './outcome.js' */
 const {AsyncLocalStorage} = require('node:async_hooks');
 const {hasCode, isRetriable} = require('../errors.js');
@@ -11,7 +12,7 @@ const {HandlerContext, Job} = require('../job.js');
 const {backOff} = require('../connection/link.js');
 const {Completion} = require('../tracked/completion.js');
 const {ProgressReporter} = require('../tracked/progress-reporter.js');
-const {failure} = require('./outcome.js');
+const {failure, underPolicy} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
 /** @type {AsyncLocalStorage<JobRun>} */
@@ -38,6 +39,7 @@ class JobRun {
     #receiver;
     #listener;
     #client;
+    #isTracked;
     #duration = 0;
     /** Whether a transaction with its follow-ups got no reply. */
     #mayBeStored = false;
@@ -49,47 +51,55 @@ class JobRun {
      * @param {import('./receiver.js').Receiver} receiver
      * @param {api.WorkerOptions['onResult']} listener
      * @param {import('./worker.js').ClientParts} client
+     * @param {{death: api.Death, stored: Record<string, Buffer>}} [letter] if the job is dead
      */
-    constructor(held, receiver, listener, client) {
+    constructor(held, receiver, listener, client, letter) {
         this.#held = held;
         this.#receiver = receiver;
         this.#listener = listener;
         this.#client = client;
+        this.#isTracked = held.jobId !== undefined && !letter;
         this.context = new HandlerContext(client.middleware);
-        this.job = new Job(held.queue, held.jobId ?? held.id, held.fields, () => this.#attempt(), this.context);
-        if (held.jobId) {
+        this.context.death = letter?.death;
+        const {queue, id} = letter?.death ?? held;
+        this.job = new Job(queue, held.jobId ?? id, letter?.stored ?? held.fields, () => this.#attempt(), this.context);
+        if (this.#isTracked) {
             const progress = new ProgressReporter(held, receiver, this.context);
             this.context.onProgress = text => progress.set(text);
         }
     }
 
-    async #attempt() {
+    #attempt() {
         const {link, policies} = this.#receiver;
-        const {queue, id} = this.#held;
-        const [row] = await link.ask('XPENDING', queue, policies.group, id, id, 1);
-        return row ? row[3] : 0;
+        return link.retry(() => this.#held.readAttempt(link, policies.group));
+    }
+
+    /** @param {Dispatcher} dispatcher @returns {unknown} */
+    callHandler(dispatcher) {
+        const policy = this.#receiver.policies.of(this.#held.queue);
+        return currentHandler.run(this, () => dispatcher.call(this.job, this.context, policy));
     }
 
     /**
      * Nothing that a handler throws gets past this method.
-     * @param {api.Handler} handler
+     * @param {Dispatcher} dispatcher
      */
-    async run(handler) {
+    async run(dispatcher) {
         /** @type {Ending} */
         let ending = {outcome: 'done', report: COMPLETE};
         try {
-            await currentHandler.run(this, handler, this.job);
+            await this.callHandler(dispatcher);
             if (this.context.followUps.usesMiddleware) {
                 this.context.hasEnded = true;
                 await this.context.followUps.awaitMiddleware();
             }
         } catch (error) {
-            ending = this.#failure(error);
+            ending = this.#failure(error, this.#held.cancellation);
         }
         this.context.hasEnded = true;
         this.#duration = performance.now() - this.#held.startedAt;
         this.#receiver.ledger.leaveHandler(this.#held);
-        if (ending.outcome === 'done' && this.#held.jobId) {
+        if (ending.outcome === 'done' && this.#isTracked) {
             this.#completion = new Completion(this.#held, this.context.result);
             ending.report = {...COMPLETE, completion: this.#completion};
         }
@@ -116,11 +126,12 @@ class JobRun {
     /**
      * Even reading a thrown value can throw.
      * @param {unknown} error
+     * @param {import('./held-job.js').Cancellation} [cancellation]
      * @returns {Ending}
      */
-    #failure(error) {
+    #failure(error, cancellation) {
         try {
-            return failure(error, this.#held.cancellation);
+            return underPolicy(failure(error, cancellation), this, this.#receiver.log);
         } catch {
             return {outcome: 'failed', report: FAIL, error};
         }
@@ -185,7 +196,7 @@ class JobRun {
                 return this.storeFollowUps();
             }
             if (!isRetriable(error)) {
-                return failure(error);
+                return this.#failure(error);
             }
             this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
             throw error;

@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import {Cancellation, HeldJob, PendingReport, Renewal, State} from './held-job.js' */
+/** @import {Cancellation, HeldJob, PendingReport, Renewal, Run, State} from './held-job.js' */
 /** @import {Report} from './report.js' */
 const {randomBytes} = require('node:crypto');
 const {hostname} = require('node:os');
@@ -51,7 +51,7 @@ class Ledger {
 
     /**
      * @param {number} slots
-     * @param {(job: HeldJob) => AbortController} starter which must not call the handler before it returns
+     * @param {(job: HeldJob) => Run} starter which must not call the handler before it returns
      * @param {{warn: (message: string) => void}} log
      */
     constructor(slots, starter, log, clock = () => performance.now(), permit = PROCESS_PERMIT) {
@@ -189,6 +189,18 @@ class Ledger {
         }
     }
 
+    /**
+     * Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one.
+     * @param {HeldJob} job
+     */
+    isolate(job) {
+        const isGranted = !this.isClosing && (this.hasIsolatedJob || this.acquirePermit());
+        if (isGranted) {
+            this.#isolated = job;
+        }
+        return isGranted;
+    }
+
     /** @param {HeldJob} job */
     #releasePermit(job) {
         if (job === this.#isolated) {
@@ -207,7 +219,7 @@ class Ledger {
     #start(job) {
         job.cancellation = undefined;
         job.startedAt = this.#clock();
-        job.controller = this.#starter(job);
+        job.run = this.#starter(job);
         job.state = 'running';
     }
 
@@ -259,15 +271,14 @@ class Ledger {
             return;
         }
         job.cancellation = cause;
-        job.controller?.abort();
+        job.run?.controller.abort();
         this.#log.warn(`the handler of ${job} is canceled, because ${EXPLANATIONS[cause]}`);
     }
 
-    /** @param {number} timeLimit */
-    enforce(timeLimit) {
+    enforceTimeLimits() {
         const now = this.#clock();
         for (const job of this.#held.values()) {
-            const excess = now - job.startedAt - timeLimit;
+            const excess = now - job.startedAt - (job.run?.timeLimit ?? Infinity);
             if (!job.isInHandler || excess < 0) {
                 continue;
             }
@@ -322,6 +333,11 @@ class Ledger {
             reports.push({job, consumer: job.reportsAs, report});
         }
         return reports;
+    }
+
+    /** @param {HeldJob} job @param {Report} report */
+    replaceReport(job, report) {
+        job.report = report;
     }
 
     /** @param {HeldJob[]} jobs */

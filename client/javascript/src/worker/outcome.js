@@ -3,8 +3,9 @@
 'use strict';
 
 const {Postpone, Reject, Retry} = require('../errors.js');
+const {isUnreadable} = require('../job.js');
 const {reasonOf} = require('./reasons.js');
-const {RELEASE} = require('./report.js');
+const {LONGEST_DELAY_MS, RELEASE} = require('./report.js');
 
 /**
  * @typedef {object} Ending
@@ -12,8 +13,6 @@ const {RELEASE} = require('./report.js');
  * @property {import('./report.js').Report} [report]
  * @property {unknown} [error]
  */
-
-const LONGEST_DELAY_MS = 366 * 86_400_000;
 
 /** @param {Postpone | Retry} error */
 const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
@@ -39,4 +38,41 @@ function failure(error, cancellation) {
     return {error, outcome: 'failed', report: {kind: 'fail', reason: prefix + reasonOf(error)}};
 }
 
+/**
+ * Applies the attempt's retry policy. A job that this worker can't read keeps the queue's, so that a newer one can get it.
+ * @param {Ending} ending
+ * @param {{job: import('../../api.js').Job, context: import('../job.js').HandlerContext}} run
+ * @param {import('../log.js').Log} log
+ * @returns {Ending}
+ */
+function underPolicy(ending, {job, context}, log) {
+    const {error, report} = ending;
+    const {retry, queueAttempts} = context;
+    if (!retry || report?.kind !== 'fail' || isUnreadable(job, error)) {
+        return ending;
+    }
+    /** @type {typeof report} */
+    const rejection = {kind: 'reject', reason: report.reason};
+    if (retry.rejects(error)) {
+        return {error, outcome: 'rejected', report: rejection};
+    }
+    /** @param {number} attempt @param {number} random */
+    const forAttempt = (attempt, random) => {
+        if (retry.isExhausted(attempt)) {
+            return rejection;
+        }
+        if (report.delayMs !== undefined || attempt >= queueAttempts) {
+            return report;
+        }
+        try {
+            return {...report, delayMs: retry.delayAfter(attempt, error, random)};
+        } catch (thrown) {
+            log.failure('warn', `could not get the retry delay of ${job}, so the queue's backoff applies`, thrown);
+            return report;
+        }
+    };
+    return {...ending, report: {...report, forAttempt}};
+}
+
 exports.failure = failure;
+exports.underPolicy = underPolicy;

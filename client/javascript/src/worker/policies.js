@@ -9,6 +9,12 @@ const {LEVEL_0_8, REFRESH_MS} = require('../queues/setup.js');
 const RENEWAL_MS = 1000;
 const RENEWALS_PER_TIMEOUT = 3;
 
+/** @param {Policy} policy @param {number} attempt */
+function timeoutOf({timeout, backoff}, attempt) {
+    const doubled = timeout * 2 ** (attempt - 1);
+    return Math.max(timeout, Math.min(doubled, backoff));
+}
+
 class Policies {
     group = '';
     haveLimits = false;
@@ -18,9 +24,15 @@ class Policies {
     #readAt = -Infinity;
     #setup;
     #queues;
+    #beforeFirstRead;
 
-    /** @param {Setup} setup @param {import('../../api.js').Queue[]} queues */
-    constructor(setup, queues) {
+    /**
+     * @param {Pick<Setup, 'policy' | 'knownLevel'>} setup
+     * @param {{name: string, group?: string}[]} queues
+     * @param {(policies: Policy[]) => Promise<void>} [beforeFirstRead] is repeated until it succeeds
+     */
+    constructor(setup, queues, beforeFirstRead) {
+        this.#beforeFirstRead = beforeFirstRead;
         this.#setup = setup;
         this.#queues = queues;
         this.queues = [...new Set(queues.map(queue => queue.name))];
@@ -44,12 +56,13 @@ class Policies {
      * @param {import('./held-job.js').HeldJob} job
      */
     expiry(job) {
-        const {isLimited, timeout, backoff} = this.of(job.queue);
-        if (!isLimited) {
-            return Infinity;
-        }
-        const doubled = timeout * 2 ** (job.attempt - 1);
-        return Math.max(timeout, Math.min(doubled, backoff));
+        const policy = this.of(job.queue);
+        return policy.isLimited ? timeoutOf(policy, job.attempt) : Infinity;
+    }
+
+    /** Makes the next refresh ask the cluster. */
+    invalidate() {
+        this.#readAt = -Infinity;
     }
 
     async refresh() {
@@ -63,6 +76,9 @@ class Policies {
             const names = this.queues.join(', ');
             throw new JobsError(`the groups of ${names} have different names; start a worker for each name`);
         }
+        if (!this.areKnown) {
+            await this.#beforeFirstRead?.(policies);
+        }
         const shortestTimeout = Math.min(...policies.map(policy => policy.timeout));
         this.renewalInterval = Math.min(RENEWAL_MS, shortestTimeout / RENEWALS_PER_TIMEOUT);
         this.group = policies[0].group;
@@ -73,3 +89,4 @@ class Policies {
 }
 
 exports.Policies = Policies;
+exports.timeoutOf = timeoutOf;

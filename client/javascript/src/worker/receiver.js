@@ -26,7 +26,7 @@ class Receiver {
      * @param {import('./policies.js').Policies} policies
      * @param {import('../connection/settings.js').Settings} settings
      * @param {{rotate: boolean} & import('./watchdog.js').Limits} options
-     * @param {(error: Error) => void} onFailure gets each error that is not an outage
+     * @param {(error: Error) => void} [onFailure] gets each error that is not an outage; without it, all are retried
      */
     constructor(ledger, policies, settings, options, onFailure) {
         this.name = `the worker of [${policies.queues.join(', ')}]`;
@@ -54,6 +54,10 @@ class Receiver {
                 throw error;
             }
         }
+        this.startLoops();
+    }
+
+    startLoops() {
         void this.#readUntilClosing();
         void this.#repeat(new Reporter(this.link, this.ledger, this.policies));
         void this.#repeat(new Renewer(this.link, this.ledger, this.policies));
@@ -84,7 +88,11 @@ class Receiver {
                 if (this.hasEnded) {
                     return;
                 }
-                if (isRetriable(error)) {
+                if (!this.#onFailure) {
+                    // The next refresh creates a deleted group again.
+                    this.policies.invalidate();
+                }
+                if (isRetriable(error) || !this.#onFailure) {
                     answersAtFailure = this.#answers();
                     this.outages.onFailure(loop, error);
                 } else {

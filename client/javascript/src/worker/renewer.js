@@ -53,8 +53,7 @@ class Renewer {
      * @param {HeldJob} job
      */
     async #learnAttempt(job) {
-        const [row] = await this.#link.call('XPENDING', job.queue, this.#policies.group, job.id, job.id, 1);
-        job.attempt = row ? Math.max(1, row[3]) : 1;
+        job.attempt = Math.max(1, await job.readAttempt(this.#link, this.#policies.group));
     }
 
     /** @param {Renewal[]} batch */

@@ -9,7 +9,10 @@
  * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
  * @property {string} [reason]
  * @property {import('../tracked/completion.js').Completion} [completion] for the success of one tracked job
+ * @property {(attempt: number, random: number) => Report} [forAttempt] applies a retry policy once the attempt is known
  */
+
+const LONGEST_DELAY_MS = 366 * 86_400_000;
 
 /** @type {Report} */
 const COMPLETE = {kind: 'complete'};
@@ -48,5 +51,6 @@ function reportCommand(report, policy, consumer, ids) {
 
 exports.COMPLETE = COMPLETE;
 exports.FAIL = FAIL;
+exports.LONGEST_DELAY_MS = LONGEST_DELAY_MS;
 exports.RELEASE = RELEASE;
 exports.reportCommand = reportCommand;

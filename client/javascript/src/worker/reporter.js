@@ -21,6 +21,9 @@ const PIPELINE_BYTES = 256 * 1024;
  */
 const batchKey = ({job, consumer, report}) => report.completion ?? JSON.stringify([job.queue, consumer, report]);
 
+/** @param {PendingReport} pending */
+const needsAttempt = ({report}) => report.forAttempt !== undefined;
+
 class Reporter {
     #link;
     #ledger;
@@ -42,13 +45,52 @@ class Reporter {
             return;
         }
         try {
-            await this.#send([...Map.groupBy(reports, batchKey).values()]);
+            const decided = reports.some(needsAttempt) ? await this.#applyRetryPolicies(reports) : reports;
+            if (decided.length > 0) {
+                await this.#send([...Map.groupBy(decided, batchKey).values()]);
+            }
         } catch (error) {
             // If the table is full, only reading on can empty it.
             ledger.setUnconfirmedReports(error.kind !== 'full');
             throw error;
         }
         ledger.setUnconfirmedReports(false);
+    }
+
+    /**
+     * Returns the reports that may be sent afterwards. Asking here, and not in the run, keeps the worker from reading
+     * a failed job again after an outage.
+     * @param {PendingReport[]} reports
+     */
+    async #applyRetryPolicies(reports) {
+        const failures = reports.filter(needsAttempt);
+        const attempts = await Promise.all(failures.map(({job}) => this.#readAttempt(job)));
+        for (const [i, {job, report}] of failures.entries()) {
+            const {forAttempt, ...plain} = report;
+            const attempt = attempts[i];
+            if (attempt === 0) {
+                this.#ledger.onConfirmed([job]);
+            } else {
+                this.#ledger.replaceReport(job, attempt && forAttempt ? forAttempt(attempt, Math.random()) : plain);
+            }
+        }
+        const decided = this.#ledger.reports().filter(pending => !needsAttempt(pending));
+        return decided.slice(0, MAX_REPORTS);
+    }
+
+    /**
+     * Returns nothing after a refusal, which the report then meets too, without holding up the others.
+     * @param {PendingReport['job']} job
+     */
+    async #readAttempt(job) {
+        try {
+            return await job.readAttempt(this.#link, this.#policies.group);
+        } catch (error) {
+            if (isRetriable(error)) {
+                throw error;
+            }
+            return undefined;
+        }
     }
 
     /** @param {PendingReport[][]} batches */

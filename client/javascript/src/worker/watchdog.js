@@ -6,7 +6,7 @@ const {setTimeout: sleep} = require('node:timers/promises');
 const {JobsError} = require('../errors.js');
 const {TICK_MS} = require('./renewer.js');
 
-/** @typedef {{concurrency: number, timeLimit: number, failWhenHung: boolean, gracePeriod: number}} Limits */
+/** @typedef {{concurrency: number, failWhenHung: boolean, gracePeriod: number}} Limits */
 
 class Watchdog {
     hasGivenUp = false;
@@ -30,7 +30,7 @@ class Watchdog {
 
     async step() {
         await sleep(TICK_MS);
-        this.#ledger.enforce(this.#limits.timeLimit);
+        this.#ledger.enforceTimeLimits();
         if (this.#policies.haveLimits) {
             this.#expire();
         }

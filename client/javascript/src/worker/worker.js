@@ -4,17 +4,21 @@
 
 /** @import * as api from '../../api.js' */
 const {JobsError, kindOf} = require('../errors.js');
-const {checkOptions, millis, refuseExtra} = require('../fields.js');
-const {asFunction} = require('../job-router.js');
+const {DEAD_SUFFIX, refuseExtra} = require('../fields.js');
+const {unless} = require('../queues/setup.js');
+const {DeadJobRun} = require('./dead-job-run.js');
+const {DeadLetterGroups} = require('./dead-letter-groups.js');
+const {Dispatcher} = require('./dispatcher.js');
 const {callingRun, JobRun} = require('./job-run.js');
 const {Ledger} = require('./ledger.js');
 const {Policies} = require('./policies.js');
-const {Queue} = require('../queues/queue.js');
 const {Receiver} = require('./receiver.js');
+const {forDeadJobs, withDefaults} = require('./worker-options.js');
 
 /**
  * What a client shares with its workers.
  * @typedef {object} ClientParts
+ * @property {import('../connection/link.js').Link} link
  * @property {import('../queues/setup.js').Setup} setup
  * @property {import('../producer/warnings.js').Warnings} warnings
  * @property {import('../middleware.js').MiddlewareChain} middleware
@@ -26,47 +30,16 @@ const CLOSING_END_MS = 4500;
 /** A handler whose `close` has resolved late gets this long to end, and the receiver as long to finish. */
 const LAST_STEP_MS = 1250;
 
-const DEFAULT_GRACE_MS = 20_000;
-
-/**
- * Checks the arguments of a client's method `worker`.
- * @param {api.Queue | readonly api.Queue[]} queues
- * @param {api.WorkerOptions} options
- * @param {unknown[]} extra
- */
-function checkedQueues(queues, options, extra) {
-    if (typeof options !== 'object') {
-        throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
-    }
-    refuseExtra(extra, 'pass the handler to start or run');
-    const all = [queues].flat();
-    if (!all.length || !all.every(queue => queue instanceof Queue)) {
-        throw new TypeError('a worker needs one or more results of queue() or await declare()');
-    }
-    return all;
-}
-
-/** @param {api.WorkerOptions} options */
-function withDefaults(options) {
-    checkOptions(options, 'concurrency rotate timeLimit failWhenHung gracePeriod onResult');
-    const {concurrency = 1, rotate = false, timeLimit = Infinity, failWhenHung = false, onResult} = options;
-    const {gracePeriod = DEFAULT_GRACE_MS} = options;
-    if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > 10_000 || millis(timeLimit) === 0) {
-        throw new RangeError('the concurrency must be a number from 1 to 10,000, and a time limit must be positive');
-    }
-    if (failWhenHung && timeLimit === Infinity) {
-        throw new RangeError('failWhenHung needs a time limit');
-    }
-    return {concurrency, rotate, timeLimit, failWhenHung, gracePeriod: millis(gracePeriod), onResult};
-}
-
 /** @implements {api.Worker} */
 class Worker {
     /** @type {PromiseWithResolvers<void>} */
     #end = Promise.withResolvers();
     ended = this.#end.promise;
-    /** @type {api.Handler | undefined} */
-    #handler;
+    /** @type {Dispatcher | undefined} */
+    #dispatcher;
+    /** The second worker, which calls onDead. @type {Worker | undefined} */
+    #deadJobWorker;
+    #deadLetterGroups;
     /** @type {Error | undefined} */
     #failure;
     #graceEnd = Infinity;
@@ -79,47 +52,53 @@ class Worker {
     #receiver;
 
     /**
-     * @param {api.Queue[]} queues
+     * @param {{name: string, group?: string}[]} queues
      * @param {api.WorkerOptions} options
-     * @param {import('../connection/settings.js').Settings} settings
      * @param {ClientParts} client
+     * @param {DeadLetterGroups} [deadLetterGroups] if it is the worker that calls onDead, which no refusal ends
      */
-    constructor(queues, options, settings, client) {
+    constructor(queues, options, client, deadLetterGroups) {
+        const {settings} = client.link;
+        this.#deadLetterGroups = deadLetterGroups;
         this.#client = client;
         this.#options = withDefaults(options);
         this.#ledger = new Ledger(this.#options.concurrency, held => this.#startRun(held), settings.log);
-        const policies = new Policies(client.setup, queues);
-        this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, error => this.#fail(error));
+        const policies = new Policies(deadLetterGroups ?? client.setup, queues, all => this.#beforeFirstRead(all));
+        const onFailure = deadLetterGroups ? undefined : this.#fail.bind(this);
+        this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, onFailure);
     }
 
     get gracePeriod() {
         return this.#options.gracePeriod;
     }
 
+    /** @returns {api.Worker['state']} */
     get state() {
         if (this.#failure) {
             return 'failed';
         }
-        if (this.#ledger.isClosing || !this.#handler) {
+        if (this.#ledger.isClosing || !this.#dispatcher) {
             return 'stopped';
         }
-        if (this.#ledger.has('hung')) {
+        if (this.#ledger.has('hung') || this.#deadJobWorker?.state === 'unhealthy') {
             return 'unhealthy';
         }
         return this.problem ? 'waiting' : 'running';
     }
 
+    /** @returns {string | undefined} */
     get problem() {
-        return this.#failure?.message ?? this.#receiver.outages.cause ?? this.#receiver.deferredRuns.problem;
+        const {outages, deferredRuns} = this.#receiver;
+        return this.#failure?.message ?? outages.cause ?? deferredRuns.problem ?? this.#deadJobWorker?.problem;
     }
 
     /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
     async start(handler, ...extra) {
         refuseExtra(extra, 'pass the options to worker');
-        if (this.#handler) {
+        if (this.#dispatcher) {
             throw new TypeError('a worker can be started only once');
         }
-        this.#handler = this.#client.middleware.wrap(asFunction(handler).bind(this));
+        this.#setHandler(handler, this);
         try {
             await this.#receiver.start();
         } catch (error) {
@@ -127,6 +106,39 @@ class Worker {
             throw error;
         }
         return this;
+    }
+
+    /** @param {api.Handler | api.JobRouter} handler @param {Worker} owner which the handler gets as `this` */
+    #setHandler(handler, owner) {
+        /** @param {api.Handler} inner */
+        const wrap = inner => this.#client.middleware.wrap(inner.bind(owner));
+        const dispatcher = new Dispatcher(handler, this.#options.handlerOptions, wrap, this.#receiver.log);
+        if (this.#options.failWhenHung) {
+            dispatcher.requireTimeLimit();
+        }
+        this.#dispatcher = dispatcher;
+    }
+
+    /** @param {import('../queues/setup.js').Policy[]} policies */
+    async #beforeFirstRead(policies) {
+        policies.forEach(policy => this.#dispatcher?.checkAttempts(policy));
+        if (this.#options.onDead) {
+            await this.#startDeadJobWorker(this.#options.onDead, policies[0].group);
+        }
+    }
+
+    /** @param {api.Handler | api.JobRouter} onDead @param {string} group */
+    async #startDeadJobWorker(onDead, group) {
+        const {setup, link} = this.#client;
+        const groups = new DeadLetterGroups(setup, link, group);
+        const streams = this.#receiver.policies.queues.map(queue => ({name: queue + DEAD_SUFFIX}));
+        // If the cluster is too full for a new group, only running jobs can empty it.
+        await Promise.all(streams.map(({name}) => unless('full', groups.policy(name))));
+        if (!this.#ledger.isClosing) {
+            this.#deadJobWorker = new Worker(streams, forDeadJobs(this.#options), this.#client, groups);
+            this.#deadJobWorker.#setHandler(onDead, this);
+            this.#deadJobWorker.#receiver.startLoops();
+        }
     }
 
     /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
@@ -159,12 +171,14 @@ class Worker {
         const ledger = this.#ledger;
         const others = () => ledger.select(job => this.#holdsUpClosing(job) && !job.isHandlerClosing);
         const haveEnded = () => this.#receiver.isIdle && others().length === 0;
-        await ledger.changed.wait(haveEnded, this.#graceEnd + HANDLERS_END_MS - performance.now());
+        const own = ledger.changed.wait(haveEnded, this.#graceEnd + HANDLERS_END_MS - performance.now());
+        await Promise.all([own, this.#deadJobWorker?.awaitOtherJobs()]);
     }
 
     stop() {
         if (!this.#ledger.isClosing) {
             this.#ledger.close();
+            void this.#deadJobWorker?.stop();
             void this.#drain();
         }
         return this.ended;
@@ -172,10 +186,12 @@ class Worker {
 
     /** @param {import('./held-job.js').HeldJob} held */
     #startRun(held) {
-        const handler = /** @type {api.Handler} */ (this.#handler);
-        const run = new JobRun(held, this.#receiver, this.#options.onResult, this.#client);
-        queueMicrotask(() => run.run(handler));
-        return run.context.controller;
+        const dispatcher = /** @type {Dispatcher} */ (this.#dispatcher);
+        const run = this.#deadLetterGroups
+            ? new DeadJobRun(held, this.#receiver, this.#client, this.#deadLetterGroups.jobGroup)
+            : new JobRun(held, this.#receiver, this.#options.onResult, this.#client);
+        queueMicrotask(() => run.run(dispatcher));
+        return run.context;
     }
 
     /** @param {Error} error */
@@ -205,6 +221,7 @@ class Worker {
         await ledger.changed.wait(isIdle, this.#graceEnd + HANDLERS_END_MS - performance.now());
         await this.#awaitClosingHandlers();
         await this.#receiver.finish(Math.max(this.#graceEnd + CLOSING_END_MS, performance.now() + LAST_STEP_MS));
+        await this.#deadJobWorker?.ended;
         this.#end.resolve();
     }
 
@@ -217,9 +234,6 @@ class Worker {
     }
 }
 
-exports.checkedQueues = checkedQueues;
 exports.CLOSING_END_MS = CLOSING_END_MS;
-exports.DEFAULT_GRACE_MS = DEFAULT_GRACE_MS;
 exports.HANDLERS_END_MS = HANDLERS_END_MS;
-exports.withDefaults = withDefaults;
 exports.Worker = Worker;

@@ -1,0 +1,66 @@
+// One call of a handler for a job of the test client.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+const {HandlerContext, Job} = require('../job.js');
+
+class RecordedRun {
+    #entry;
+    #backend;
+    #store;
+
+    /**
+     * @param {import('./recording-backend.js').Entry} entry
+     * @param {import('./recording-backend.js').RecordingBackend} backend
+     * @param {import('../middleware.js').MiddlewareChain} middleware
+     * @param {{attempt?: number, death?: api.Death}} details
+     */
+    constructor(entry, backend, middleware, {attempt = 1, death} = {}) {
+        this.#entry = entry;
+        this.#backend = backend;
+        this.#store = backend.store(entry.queue);
+        this.context = new HandlerContext(middleware);
+        this.context.death = death;
+        const id = entry.jobId ?? death?.id ?? entry.id;
+        this.job = new Job(entry.queue, id, entry.stored, async () => attempt, this.context);
+        if (!death) {
+            this.#store.start(entry, this.context, attempt);
+        }
+    }
+
+    /** It is false if the job has ended, or was canceled during its run. */
+    get isRunning() {
+        return this.#entry.state === 'running';
+    }
+
+    /**
+     * Stores the follow-ups and ends the job, unless the handler fails.
+     * @param {api.Handler} handler
+     */
+    async call(handler) {
+        const {context} = this;
+        try {
+            // After a direct call, a store that the handler enters would apply to the test and to the next job.
+            await Promise.resolve(this.job).then(handler);
+        } finally {
+            context.hasEnded = true;
+        }
+        await context.followUps.awaitMiddleware();
+        if (this.isRunning || context.death) {
+            context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
+        }
+        if (this.isRunning) {
+            this.#store.end(this.#entry, 'done');
+        }
+    }
+
+    /** @param {string} [reason] */
+    die(reason) {
+        if (this.isRunning) {
+            this.#store.end(this.#entry, 'dead', reason);
+        }
+    }
+}
+
+exports.RecordedRun = RecordedRun;

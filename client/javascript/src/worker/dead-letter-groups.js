@@ -1,0 +1,94 @@
+// Creates and checks the consumer groups in which onDead reads dead letters. They neither trim nor copy a letter.
+
+'use strict';
+
+/** @import {Policy, Setup} from '../queues/setup.js' */
+const {hasCode, JobsError} = require('../errors.js');
+const {asMap, DEAD_SUFFIX} = require('../fields.js');
+const {DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS} = require('../queues/queue-options.js');
+const {unless} = require('../queues/setup.js');
+
+/** A letter is given up after so many calls, because each may crash the process with its other jobs. */
+const MAX_CALLS = 10;
+
+/** It stands in for the Setup of the worker that calls onDead. */
+class DeadLetterGroups {
+    /** A group without MAXDELIVER has no isolated messages to ask for. */
+    knownLevel = 0;
+    #setup;
+    #link;
+    #group;
+    /** The streams whose group has existed. */
+    #known = new Set();
+
+    /** @param {Setup} setup @param {import('../connection/link.js').Link} link @param {string} jobGroup */
+    constructor(setup, link, jobGroup) {
+        this.jobGroup = jobGroup;
+        this.#setup = setup;
+        this.#link = link;
+        this.#group = `on-dead:${jobGroup}`;
+    }
+
+    /** @param {string} stream @returns {Promise<Policy>} */
+    async policy(stream) {
+        const source = await this.#setup.policy(stream.slice(0, -DEAD_SUFFIX.length), this.jobGroup);
+        if (source.deadLetters !== stream) {
+            const actual = `the queue '${source.queue}' sends them to '${source.deadLetters}'`;
+            throw new JobsError(`onDead needs the dead letters in '${stream}', but ${actual}`);
+        }
+        const command = `queue create ${source.queue} --group ${source.group} --on-dead`;
+        const timeout = await this.#prepare(stream, source).catch(cause => {
+            const rights = `onDead needs consume on ${stream}; to create its group, grant manage, or run: ${command}`;
+            throw hasCode(cause, 'NOPERM') ? new JobsError(`${cause.message}; ${rights}`, {cause}) : cause;
+        });
+        if (!timeout) {
+            throw new JobsError(`the group '${this.#group}' of '${stream}' lacks REDELIVER; run: ${command}`);
+        }
+        this.#known.add(stream);
+        return {queue: stream, group: this.#group, timeout, backoff: 0, isLimited: false, attempts: MAX_CALLS};
+    }
+
+    /**
+     * Returns the group's timeout.
+     * @param {string} stream
+     * @param {Policy} source
+     */
+    async #prepare(stream, source) {
+        const [settings, policy] = await Promise.all([
+            unless('missing', this.#link.call('XINFO', 'CONFIG', stream)),
+            unless('missing', this.#link.call('XINFO', 'CONFIG', stream, this.#group)),
+            // No message has this ID, so this only checks the right to consume.
+            this.#link.call('XACK', stream, this.#group, '0-0'),
+        ]);
+        if ('trimacked' in asMap(settings)) {
+            const remedy = `run: xcfgset ${stream} trimacked off`;
+            throw new JobsError(`the stream '${stream}' has TRIMACKED, so onDead would delete its letters; ${remedy}`);
+        }
+        if (policy) {
+            return Number(asMap(policy).redeliver);
+        }
+        const timeout = Math.min(DEFAULT_TIMEOUT_MS, source.timeout);
+        await this.#create(stream, timeout);
+        return timeout;
+    }
+
+    /** @param {string} stream @param {number} timeout */
+    async #create(stream, timeout) {
+        // The first start skips older letters. If the stream was deleted since then, all of its letters are new.
+        const start = this.#known.has(stream) ? 0 : '$';
+        try {
+            await this.#link.transaction([
+                ['XGROUP', 'CREATE', stream, this.#group, start, 'MKSTREAM'],
+                ['XGROUP', 'POLICY', stream, this.#group, 'REDELIVER', timeout, 'BACKOFF', DEFAULT_BACKOFF_MS],
+                ['XREQUIRE', stream],
+            ]);
+        } catch (error) {
+            if (!hasCode(error, 'BUSYGROUP')) {
+                throw error;
+            }
+        }
+    }
+}
+
+exports.DeadLetterGroups = DeadLetterGroups;
+exports.MAX_CALLS = MAX_CALLS;

@@ -1,0 +1,156 @@
+// A worker of the test client. It runs jobs only when a test asks, and skips the delays between their attempts.
+
+'use strict';
+
+/** @import * as api from '../../api.js' */
+/** @import {Entry} from '../queues/recording-backend.js' */
+/** @import {Ending} from './outcome.js' */
+const {refuseExtra} = require('../fields.js');
+const {contextOf} = require('../job.js');
+const {RecordedRun} = require('../queues/recorded-run.js');
+const {MAX_CALLS} = require('./dead-letter-groups.js');
+const {Dispatcher} = require('./dispatcher.js');
+const {failure, underPolicy} = require('./outcome.js');
+const {timeoutOf} = require('./policies.js');
+const {forDeadJobs, withDefaults} = require('./worker-options.js');
+
+const MAX_RUNS = 10_000;
+
+/** @implements {api.Worker} */
+class TestWorker {
+    /** @type {api.Worker['state']} */
+    state = 'stopped';
+    problem = undefined;
+    /** @type {PromiseWithResolvers<void>} */
+    #end = Promise.withResolvers();
+    /** @type {Dispatcher | undefined} */
+    #dispatcher;
+    #deadJobDispatcher;
+    #options;
+    #backend;
+    #middleware;
+    #log;
+
+    /**
+     * @param {string[]} queues
+     * @param {api.WorkerOptions} options
+     * @param {import('../queues/recording-backend.js').RecordingBackend} backend
+     * @param {import('../middleware.js').MiddlewareChain} middleware
+     * @param {import('../log.js').Log} log
+     */
+    constructor(queues, options, backend, middleware, log) {
+        this.queues = queues;
+        this.#options = withDefaults(options);
+        this.#backend = backend;
+        this.#middleware = middleware;
+        this.#log = log;
+        const {onDead} = this.#options;
+        if (onDead) {
+            const {handlerOptions} = withDefaults(forDeadJobs(this.#options));
+            this.#deadJobDispatcher = new Dispatcher(onDead, handlerOptions, inner => middleware.wrap(inner), log);
+        }
+    }
+
+    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
+    async start(handler, ...extra) {
+        refuseExtra(extra, 'pass the options to worker');
+        /** @param {api.Handler} inner */
+        const wrap = inner => this.#middleware.wrap(job => this.#callHandler(inner, job));
+        const dispatcher = new Dispatcher(handler, this.#options.handlerOptions, wrap, this.#log);
+        if (this.#options.failWhenHung) {
+            dispatcher.requireTimeLimit();
+        }
+        this.queues.forEach(queue => dispatcher.checkAttempts(this.#backend.policy(queue)));
+        this.#dispatcher = dispatcher;
+        this.state = 'running';
+        return this;
+    }
+
+    /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
+    async run(handler, ...extra) {
+        await this.start(handler, ...extra);
+        await this.#end.promise;
+    }
+
+    async close() {
+        this.state = 'stopped';
+        this.#end.resolve();
+    }
+
+    /** @param {Entry} entry @param {api.RecordedAttempt[]} attempts to which it adds this job's */
+    async runToEnd(entry, attempts) {
+        entry.isCounted = true;
+        let number = 1;
+        for (let runs = 0; runs < MAX_RUNS; runs++) {
+            const attempt = await this.#runAttempt(entry, number);
+            attempts.push(attempt);
+            if (attempt.delay === undefined || entry.state !== 'running') {
+                return;
+            }
+            if (attempt.outcome === 'failed') {
+                number++;
+            }
+        }
+        throw new Error(`a job of '${entry.queue}' has run ${MAX_RUNS} times; check whether it is always postponed`);
+    }
+
+    /** @param {Entry} entry @param {number} attempt @returns {Promise<api.RecordedAttempt>} */
+    async #runAttempt(entry, attempt) {
+        const {queue, id} = entry;
+        const policy = this.#backend.policy(queue);
+        const run = new RecordedRun(entry, this.#backend, this.#middleware, {attempt});
+        const {job, context} = run;
+        const startedAt = performance.now();
+        const {outcome, error, report: undecided} = await this.#endingOf(run);
+        const report = undecided?.forAttempt?.(attempt, 0) ?? undecided;
+        await this.#options.onResult?.({job, outcome, duration: performance.now() - startedAt, error});
+        let delay;
+        if (report?.kind === 'reject' || (report?.kind === 'fail' && attempt >= policy.attempts)) {
+            run.die(report.reason);
+            await this.#callOnDead(entry, {queue, id, attempts: attempt, reason: report.reason});
+        } else if (report) {
+            delay = report.delayMs ?? timeoutOf(policy, attempt);
+        }
+        const timeLimit = context.timeLimit === Infinity ? undefined : context.timeLimit;
+        return {job, attempt, outcome, error, delay, timeLimit};
+    }
+
+    /** @param {RecordedRun} run @returns {Promise<Ending>} */
+    async #endingOf(run) {
+        try {
+            await run.call(job => this.#dispatcher?.call(job, run.context, this.#backend.policy(job.queue)));
+            return {outcome: 'done'};
+        } catch (error) {
+            const timeout = run.job.signal.aborted ? 'time-limit' : undefined;
+            return underPolicy(failure(error, run.isRunning ? timeout : 'lost'), run, this.#log);
+        }
+    }
+
+    /**
+     * A planned timeout follows the call, because a handler that listens to its signal would miss an earlier one.
+     * @param {api.Handler} handler
+     * @param {api.Job} job
+     */
+    #callHandler(handler, job) {
+        try {
+            return handler.call(this, job);
+        } finally {
+            if (this.#backend.plannedTimeouts > 0) {
+                this.#backend.plannedTimeouts--;
+                contextOf(job)?.controller.abort();
+            }
+        }
+    }
+
+    /** @param {Entry} entry @param {api.Death} death */
+    async #callOnDead(entry, death) {
+        const dispatcher = this.#deadJobDispatcher;
+        const run = new RecordedRun(entry, this.#backend, this.#middleware, {death});
+        if (dispatcher?.hasHandlerFor(run.job)) {
+            const policy = {...this.#backend.policy(entry.queue), attempts: MAX_CALLS, deadLetters: undefined};
+            await run.call(job => dispatcher.call(job, run.context, policy));
+        }
+    }
+}
+
+exports.TestWorker = TestWorker;

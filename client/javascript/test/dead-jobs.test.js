@@ -1,0 +1,136 @@
+'use strict';
+
+/** @import * as api from '../api.js' */
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {JobRouter, JobsError} = require('../src/index.js');
+const {DEAD_GROUP, fail, IMPORT, REPORTS, retrying, TYPED} = require('../test-support/retries.js');
+const {delivery, LOST_REPLY, until, wait} = require('../test-support/scripted-link.js');
+
+const ACKNOWLEDGED = 'XACK mail:dead on-dead:workers 1-0';
+const DEAD_READ = 'XREADGROUP GROUP on-dead';
+const NO_GROUP = new JobsError('NOGROUP no');
+const NO_RIGHT = new JobsError('NOPERM no');
+
+for (const id of ['7-0', '9:k']) {
+    test(`onDead gets the job ${id} as its handler had it, and only acknowledges the letter`, async t => {
+        const {link, newWorker, deliverLetter, outcomes} = retrying(t);
+        deliverLetter(id === '9:k' ? ['job-serial', '9', 'job-key', 'k', ...TYPED] : TYPED);
+        const onDead = t.mock.fn((/** @type {api.DeadJob} */ job) => {
+            job.setProgress(1);
+            job.setResult(1);
+        });
+        await newWorker({onDead}).start(fail);
+        assert.equal(await link.waitFor(REPORTS), ACKNOWLEDGED);
+        const [job] = onDead.mock.calls[0].arguments;
+        assert.deepEqual([job.queue, job.id, ...Object.keys(job.fields)], ['mail', id, 'job-type', 'data']);
+        assert.deepEqual(job.death, {queue: 'mail', id: '7-0', attempts: 3, reason: 'boom'});
+        assert.deepEqual(outcomes, []);
+    });
+}
+
+for (const origin of ['import other workers', 'import mail others', 'export mail workers']) {
+    test(`a letter of ${origin} is skipped, also by middleware`, async t => {
+        const [type, stream, group] = origin.split(' ');
+        const {link, newWorker, deliverLetter} = retrying(t, {run: fail});
+        deliverLetter(['job-type', type], stream, group);
+        await newWorker({onDead: new JobRouter().on(IMPORT, fail)}).start(fail);
+        assert.equal(await link.waitFor(REPORTS), ACKNOWLEDGED);
+    });
+}
+
+test('a call stores its follow-ups with the acknowledgment of the letter', async t => {
+    const {link, newWorker, deliverLetter} = retrying(t);
+    deliverLetter();
+    await newWorker({onDead: job => job.followUp('mail', {})}).start(fail);
+    assert.match(await link.waitFor(REPORTS), /^MULTI XACK mail:dead on-dead:workers IFOWNER c. 1-0; XADD mail /);
+});
+
+test("the tenth call is logged when it exceeds the worker's time limit", async t => {
+    const {link, newWorker, deliverLetter, setAttempt, logged} = retrying(t);
+    setAttempt(10);
+    deliverLetter();
+    await newWorker({onDead: wait, timeLimit: 1}).start(fail);
+    assert.equal(await link.waitFor(REPORTS), ACKNOWLEDGED);
+    assert.match(logged.join(), /given up dead job 7-0 of 'mail', and the letter 1-0 stays/);
+});
+
+test('closing gives even the tenth call back', async t => {
+    const {link, newWorker, deliverLetter, setAttempt} = retrying(t);
+    setAttempt(10);
+    deliverLetter();
+    const onDead = t.mock.fn(wait);
+    const worker = await newWorker({onDead, gracePeriod: 200}).start(fail);
+    await until(() => onDead.mock.callCount() > 0);
+    await worker.close();
+    assert.match(link.requests(REPORTS).join(), /^XNACK mail:dead on-dead:workers SILENT IFOWNER/);
+});
+
+for (const call of [1, 2]) {
+    test(`call ${call} ${call === 1 ? 'runs' : 'does not run'} beside an isolated job`, async t => {
+        const {link, newWorker, deliverLetter, setAttempt} = retrying(t);
+        link.always('LEVEL', [10]);
+        link.once('XREADGROUP .* ISOLATED', delivery('mail', '2-0'));
+        await newWorker({onDead() {}}).start(wait);
+        await link.waitFor('XCLAIM');
+        setAttempt(call);
+        deliverLetter();
+        assert.match(await link.waitFor(REPORTS), call === 1 ? /^XACK/ : /SILENT DELAY 1000/);
+    });
+}
+
+test('the group exists before the first job is read, also after an outage', async t => {
+    const {link, newWorker} = retrying(t);
+    link.always(DEAD_GROUP, NO_GROUP);
+    link.always('MULTI', LOST_REPLY);
+    await newWorker({onDead: fail}).start(fail);
+    await link.waitForMore('MULTI', 2);
+    assert.deepEqual(link.requests('XREADGROUP'), []);
+    assert.match(
+        link.requests('MULTI')[2],
+        /CREATE mail:dead on-dead:workers \$ .* REDELIVER 150 BACKOFF 600000; XREQ/,
+    );
+    link.always('MULTI', new JobsError('BUSYGROUP exists'));
+    await link.waitFor(DEAD_READ);
+});
+
+test('a cluster that is too full for the group still has its jobs run', async t => {
+    const {link, newWorker, deliver} = retrying(t);
+    link.always(DEAD_GROUP, NO_GROUP);
+    link.always('MULTI', new JobsError('OOM full'));
+    deliver();
+    const worker = await newWorker({onDead: fail}).start(() => {});
+    assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
+    await until(() => worker.problem === 'OOM full');
+});
+
+/** @type {[string, unknown, RegExp][]} */
+const REFUSALS = [
+    ['XINFO CONFIG mail:dead$', ['trimacked', 0], /xcfgset mail:dead trimacked off/],
+    ['XINFO CONFIG mail workers', ['redeliver', 1, 'maxdeliver', 1, 'deadletter', 'all'], /sends them to 'all'/],
+    [DEAD_GROUP, ['redeliver', 0], /lacks REDELIVER.*queue create mail --group workers --on-dead/],
+    ['XACK mail:dead', NO_RIGHT, /needs consume on mail:dead/],
+];
+for (const [request, reply, message] of REFUSALS) {
+    test(`the start fails with ${message}`, async t => {
+        const {link, newWorker} = retrying(t);
+        link.always(DEAD_GROUP, NO_GROUP);
+        link.always(request, reply);
+        await assert.rejects(newWorker({onDead: fail}).start(fail), message);
+        assert.deepEqual(link.requests('MULTI|XREADGROUP'), []);
+    });
+}
+
+test('a later refusal is only a problem, and a deleted group is created again at 0', async t => {
+    const {link, newWorker, deliver} = retrying(t);
+    const worker = await newWorker({onDead: fail}).start(() => {});
+    await link.waitFor(DEAD_READ);
+    link.always(DEAD_GROUP, NO_GROUP);
+    link.always('MULTI', NO_RIGHT);
+    link.once(DEAD_READ, NO_GROUP);
+    await until(() => /--on-dead/.test(String(worker.problem)));
+    deliver();
+    assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
+    assert.equal(worker.state, 'waiting');
+    assert.match(link.requests('MULTI')[0], /on-dead:workers 0 MKSTREAM/);
+});
