@@ -32,6 +32,8 @@ class Scenario:
                 return [each.job.id + self.at(each.consumer) for each in self.ledger.renewals()]
             case ["permit"]:
                 return ["taken" if self.permit.lock.locked() else "free"]
+            case ["take-permit", job_id]:
+                return [str(self.ledger.isolate(self.held(job_id))).lower()]
             case ["blocked"]:
                 return list(self.ledger.blocked_queues())
             case ["starts"]:
@@ -77,7 +79,7 @@ class Scenario:
                 ledger.retire(self.names[int(number) - 1])
             case ["pass", seconds]:
                 self.now += int(seconds)
-                ledger.enforce(60)
+                ledger.enforce_time_limits()
             case ["close"]:
                 ledger.close()
             case ["cancel-all"]:
@@ -87,6 +89,7 @@ class Scenario:
 
     def start(self, held: HeldJob) -> Job:
         self.runs.append(Job(held.queue, held.id, {}, lambda: 1))
+        self.runs[-1]._time_limit = 60
         return self.runs[-1]
 
     def held(self, job_id: str) -> HeldJob:

@@ -1,8 +1,8 @@
 import unittest
 
-from quorumlog import Reject
+from quorumlog import Job, Reject
+from quorumlog._worker.outcome import failure
 from quorumlog._worker.report import Report
-from quorumlog._worker.run import _failure
 
 
 class Unprintable(Reject):
@@ -22,7 +22,7 @@ def caused(error: Exception, cause: Exception) -> Exception:
 
 
 def reason_of(error: Exception) -> bytes:
-    report = _failure(error, None)[1]
+    report = failure(Job.of({}), error, None)[1]
     assert report
     assert report.reason is not None
     return report.reason.encode()
@@ -43,5 +43,5 @@ class ReasonTest(unittest.TestCase):
         self.assertEqual(b"ValueError: loop", reason_of(caused(error, error)))
 
     def test_missing_message_does_not_change_the_outcome(self) -> None:
-        self.assertEqual(("rejected", Report("reject", reason="Unprintable")), _failure(Unprintable(), None))
+        self.assertEqual(("rejected", Report("reject", reason="Unprintable")), failure(Job.of({}), Unprintable(), None))
         self.assertEqual(b"Reject; caused by TimeoutError", reason_of(caused(Reject(), TimeoutError())))

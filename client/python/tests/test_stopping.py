@@ -15,7 +15,7 @@ class StoppingTest(ScriptedTest):
         self.assertEqual([RELEASED], self.reports_of(wait))
 
     def test_expiry_is_the_timeout_of_the_attempt(self) -> None:
-        limited = Policy("mail", "workers", 1, 5, True)
+        limited = Policy("mail", "workers", 1, 5, True, 5, "mail:dead")
         self.assertEqual([1, 1, 2, 4, 5], [limited.expiry(attempt) for attempt in (0, 1, 2, 3, 5000)])
 
     def test_without_a_limit_an_outage_cancels_nothing(self) -> None:
@@ -41,4 +41,4 @@ class StoppingTest(ScriptedTest):
                 self.assertTrue(result.result())
 
     def test_fail_when_hung_needs_a_time_limit(self) -> None:
-        self.assertRaises(ValueError, self.worker, fail_when_hung=True)
+        self.assertRaises(ValueError, self.worker(fail_when_hung=True).start, wait)

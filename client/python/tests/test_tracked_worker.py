@@ -117,7 +117,7 @@ class ProgressTest(TrackedTest):
         super().setUp()
         self.job = Job("mail", "1-0", {"job-key": b"k"}, lambda: 1, "7")
         self.ledger = Ledger(1, lambda held: self.job)
-        self.reporter = ProgressReporter(self.link, self.ledger, Policies([self.mail]))
+        self.reporter = ProgressReporter(self.link, self.ledger, Policies(self.mail._setup, {"mail": None}))
         self.deliver()
         self.job.set_progress(1)
 

@@ -10,6 +10,7 @@ of seconds. The library logs to the logger "quorumlog".
 """
 
 from ._counts import JobCounts
+from ._death import Death
 from ._errors import (
     Canceled,
     ErrorKind,
@@ -23,12 +24,13 @@ from ._errors import (
     WaitTimeout,
 )
 from ._fields import as_json
-from ._job import Job, JobResult, ScheduledJob
+from ._job import DeadJob, Job, JobResult, ScheduledJob
 from ._job_type import JobType
 from ._jobs import Jobs
 from ._middleware import Middleware, OutgoingJob
 from ._producer.outbox import Outbox
 from ._queues.queue import Queue
+from ._retry_policy import RetryPolicy
 from ._router import JobRouter
 from ._tracked.bulk_actions import BulkResult
 from ._tracked.job_handle import JobHandle
@@ -40,6 +42,8 @@ from ._worker.worker import Worker
 __all__ = [
     "BulkResult",
     "Canceled",
+    "DeadJob",
+    "Death",
     "ErrorKind",
     "Job",
     "JobCounts",
@@ -60,6 +64,7 @@ __all__ = [
     "Queue",
     "Reject",
     "Retry",
+    "RetryPolicy",
     "ScheduledJob",
     "SendError",
     "Submission",

@@ -17,6 +17,7 @@ TIME = "job-at"
 KEY = "job-key"
 TYPE = "job-type"
 UNSET = "job-unset"
+DEAD_SUFFIX = ":dead"
 
 
 def as_json(payload: object) -> dict[str, str]:

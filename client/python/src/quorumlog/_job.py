@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import math
 import os
 import re
 import threading
@@ -9,14 +10,20 @@ from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from ._awaitables import in_own_thread
+from ._death import Death
 from ._errors import Canceled
 from ._fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
 from ._middleware import Chain
+from ._retry_policy import RetryPolicy
 from ._tracked.job_output import JobOutput, encode_json
 from ._worker.follow_ups import FollowUps
+from ._worker.reasons import is_caused_by
+
+if TYPE_CHECKING:
+    from ._worker.handler_options import HandlerOptions
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
 Handler = Callable[["Job"], object]
@@ -50,6 +57,15 @@ class Job:
     result: Any = None
     progress: Any = None
 
+    death: Death | None = None  # Only a job in on_dead has it.
+
+    # The dispatcher sets these.
+    _retry: RetryPolicy | None = None
+    _time_limit = math.inf
+    _queue_attempts = math.inf
+    _chosen_options: "HandlerOptions | None" = None
+    _on_route: "Callable[[Job, HandlerOptions], None] | None" = None
+
     def __init__(
         self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int], serial: str | None = None
     ) -> None:
@@ -72,9 +88,19 @@ class Job:
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 
     @staticmethod
-    def of(fields: Fields, attempt: int = 1) -> "Job":
+    def of(fields: Fields, attempt: int = 1, *, is_last_attempt: bool = False) -> "Job":
         """Returns a job with which a test can call a handler without a cluster."""
-        return Job("test", "0-1", encode(fields), lambda: attempt)
+        job = Job("test", "0-1", encode(fields), lambda: attempt)
+        if is_last_attempt:
+            job._queue_attempts = attempt
+        return job
+
+    @staticmethod
+    def dead(
+        fields: Fields, *, queue: str = "test", id: str = "0-1", attempts: int = 1, reason: str | None = None
+    ) -> "DeadJob":
+        """Returns a job with which a test can call on_dead."""
+        return DeadJob(Death(queue, id, attempts, reason), encode(fields), lambda: 1, None)
 
     def text(self, field: str) -> str:
         """Returns a field as UTF-8."""
@@ -105,6 +131,19 @@ class Job:
     async def aattempt(self) -> int:
         """Like `attempt`, but it does not block the event loop."""
         return await in_own_thread(self._attempt)
+
+    def is_last_attempt(self) -> bool:
+        """Asks the cluster whether a failure now would be final, by the retry policy or by the queue's attempts."""
+        attempt = self.attempt()
+        return attempt >= self._queue_attempts or (self._retry is not None and self._retry._is_exhausted(attempt))
+
+    async def ais_last_attempt(self) -> bool:
+        """Like `is_last_attempt`, but it does not block the event loop."""
+        return await in_own_thread(self.is_last_attempt)
+
+    def _is_unreadable(self, error: BaseException) -> bool:
+        """Whether the attempt has failed because the job's type or payload does not fit this worker."""
+        return self._is_unhandled or (self._json_error is not None and is_caused_by(error, self._json_error))
 
     def sleep(self, duration: Duration = 0) -> None:
         """Waits, and raises Canceled once the run is canceled. A long handler should call this now and then."""
@@ -156,6 +195,20 @@ class Job:
 
     def __repr__(self) -> str:
         return f"job {self.id} of {self.queue!r}"
+
+
+class DeadJob(Job):
+    """What on_dead gets: the job as its handler had it, and its `death`. Its attempts are the calls of on_dead."""
+
+    death: Death
+
+    def __init__(self, death: Death, stored: dict[str, bytes], attempt: Callable[[], int], serial: str | None) -> None:
+        super().__init__(death.queue, death.id, stored, attempt, serial)
+        self.death = death
+        self._output = None
+
+    def __repr__(self) -> str:
+        return "dead " + super().__repr__()
 
 
 @dataclass(frozen=True)

@@ -6,19 +6,21 @@ import threading
 import time
 import weakref
 from collections.abc import Callable, Sequence
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from ._awaitables import awaitable, in_own_thread
 from ._connection.link import Link
 from ._connection.settings import Settings
 from ._fields import Duration, millis, seconds
-from ._job import JobResult
+from ._job import DeadJob, Handler, JobResult, check_handler
 from ._middleware import Chain, Middleware
 from ._producer.producer import Producer
 from ._queues.queue import Queue
-from ._queues.setup import Options, Setup, check_tracking
+from ._queues.setup import Options, Setup, check_tracking, warn_of_mistakes
 from ._tracked.job_poller import JobPoller
+from ._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
 from ._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
+from ._worker.worker_options import WorkerOptions
 
 _Self = TypeVar("_Self", bound="Jobs")
 
@@ -31,8 +33,6 @@ class Jobs:
 
     The middleware wraps each send and each run, and the first one is outermost.
     """
-
-    _worker_class = Worker
 
     def __init__(
         self,
@@ -76,10 +76,10 @@ class Jobs:
     ) -> Queue:
         """Creates what a queue lacks. Except for `tracked`, it never changes what exists, and logs a difference.
 
-        A job that fails or whose worker dies is retried after the timeout, by default 30 seconds, which doubles up to
-        the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead letter. `max_in_flight` and
-        `rate`, a number of jobs and a span, limit all workers together. Jobs with the same value in the field
-        `order_by` run one at a time, and in order.
+        A job whose worker dies, or that fails without a RetryPolicy, is retried after the timeout, by default 30
+        seconds, which doubles up to the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead
+        letter. `max_in_flight` and `rate`, a number of jobs and a span, limit all workers together. Jobs with the same
+        value in the field `order_by` run one at a time, and in order.
 
         A `max_in_flight` of 1 means strict order, so a failed or postponed job stops the queue until its next run. With
         `strict_order=False`, which needs feature level 10, later jobs overtake it.
@@ -105,6 +105,7 @@ class Jobs:
         }
         options = {option: value for option, value in given.items() if value is not None}
         check_tracking(options)
+        warn_of_mistakes(name, options)
         if lazy:
             self._declare_later(name, group, options)
         else:
@@ -132,28 +133,48 @@ class Jobs:
         *queues: Queue,
         concurrency: int = 1,
         rotate: bool = False,
-        time_limit: Duration | None = None,
+        retry: RetryOption = None,
+        time_limit: TimeLimitOption = None,
         fail_when_hung: bool = False,
         grace_period: Duration = DEFAULT_GRACE_PERIOD,
         on_result: Callable[[JobResult], object] = lambda result: None,
+        on_dead: Callable[[DeadJob], object] | None = None,
     ) -> Worker:
         """Prepares a worker. Earlier queues have priority, unless `rotate` makes them take turns.
 
         A handler is canceled after the time limit, and when closing has waited for the grace period. `on_result` hears
         of each run's end, in the handler's thread, unless the job's follow-ups had to wait.
 
+        `retry` and `time_limit` may be functions of the job, which are called once per attempt, and must not be async.
+        They apply unless the job's route has its own.
+
+        `on_dead` is called at least once, on one of the queue's workers, for each job that dies, also by a crash. The
+        dead letter stays. After ten failed calls, the worker logs the job and gives it up. The time limit of a call
+        defaults to five minutes.
+
         With `fail_when_hung`, the worker fails once handlers that ignore their time limit have held every slot for a
         further grace period. `run` then raises, so that the process can exit and be restarted.
         """
-        limit = None if time_limit is None else seconds(time_limit)
-        if not queues or not 1 <= concurrency <= 10_000 or (limit is not None and limit <= 0):
-            raise ValueError("a worker needs a queue, a concurrency from 1 to 10,000, and no time limit below 0")
-        if fail_when_hung and limit is None:
-            raise ValueError("fail_when_hung needs a time limit")
-        grace = max(0, seconds(grace_period))
-        worker = self._worker_class(queues, concurrency, rotate, limit, grace, on_result, fail_when_hung)
+        if not queues or not 1 <= concurrency <= 10_000:
+            raise ValueError("a worker needs a queue, and a concurrency from 1 to 10,000")
+        if on_dead is not None and not callable(on_dead):
+            raise TypeError(f"on_dead needs a function or a JobRouter, not {type(on_dead)}")
+        check_handler(on_dead)
+        options = WorkerOptions(
+            handler_options=HandlerOptions(retry, time_limit, "the worker"),
+            grace_period=max(0, seconds(grace_period)),
+            rotates=rotate,
+            concurrency=concurrency,
+            fails_when_hung=fail_when_hung,
+            listener=on_result,
+            on_dead=cast(Handler | None, on_dead),
+        )
+        worker = self._new_worker(queues, options)
         self._workers.add(worker)
         return worker
+
+    def _new_worker(self, queues: Sequence[Queue], options: WorkerOptions) -> Worker:
+        return Worker(queues, options)
 
     def close(self) -> None:
         """Closes its workers, ends all waits for jobs, waits for the sends in flight, and closes its connections.

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Generic
 from ._connection.link import T
 from ._errors import Postpone, Reject, Retry
 from ._fields import Fields, Value, encode
-from ._worker.reasons import is_caused_by
 
 if TYPE_CHECKING:
     from ._job import Handler, Job
@@ -96,7 +95,7 @@ class Chain:
         call.run([partial(each.run, job) for each in self._middleware])
         if call.error is None:
             return
-        if job.canceled.is_set() or job._is_unhandled or is_caused_by(call.error, job._json_error):
+        if job.canceled.is_set() or job._is_unreadable(call.error):
             raise call.error
 
 

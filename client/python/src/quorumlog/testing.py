@@ -9,10 +9,9 @@ jobs.drain("mail", send_mail)
 import asyncio
 import json
 import math
-import os
 import threading
 from collections import defaultdict, deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from contextvars import copy_context
 from datetime import datetime, timedelta, timezone
@@ -29,7 +28,7 @@ from ._middleware import Middleware
 from ._producer.outbox_row import Row
 from ._queues.queue import Queue
 from ._queues.recording import RecordedJob, is_scheduled, parse_time
-from ._queues.setup import Options, Overlap, check_options
+from ._queues.setup import Options, Overlap, Policy, check_options, declared_policy
 from ._tracked.job_record import CANCELABLE, JobState
 from ._tracked.job_store import CHANGED
 from ._tracked.memory_store import MemoryStore
@@ -37,22 +36,15 @@ from ._tracked.reference import Reference
 from ._tracked.remedies import not_tracked
 from ._tracked.submission import NewTrackedJob
 from ._tracked.tracked_recording import TrackedRecording
-from ._worker.event_loop import HandlerCaller
+from ._worker.event_loop import HandlerCaller, running_loop
+from ._worker.fake_worker import FakeWorker, RecordedAttempt
 from ._worker.reasons import describe, with_details
 from ._worker.worker import Worker
+from ._worker.worker_options import WorkerOptions
 
-__all__ = ["FakeJobs", "RecordedJob"]
+__all__ = ["FakeJobs", "RecordedAttempt", "RecordedJob"]
 
 _MAX_ADDED_RUNS = 100_000
-
-
-class _IdleWorker(Worker):
-    def _launch(self, handler: Handler) -> None:
-        self._pid = os.getpid()
-
-    def stop(self) -> None:
-        super().stop()
-        self._receiver.ended.set()
 
 
 class _NoLink(Link):
@@ -67,16 +59,14 @@ class _NoLink(Link):
 
 
 class FakeJobs(Jobs):
-    """A client that records jobs instead of sending them. It is thread-safe, and its workers run nothing.
+    """A client that records jobs instead of sending them. It is thread-safe. Its workers run only in `run_worker`.
 
     It refuses what the library refuses, but not what only a cluster would, such as a wrong cron rule. Every queue
-    exists, and has no limits or retries. Tracked jobs need `declare` with `tracked`. A wait runs no job, and times out
+    exists, and has no limits. Tracked jobs need `declare` with `tracked`. A wait runs no job, and times out
     within a second.
 
     Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
     """
-
-    _worker_class = _IdleWorker
 
     def __init__(self, *, middleware: Sequence[Middleware] = ()) -> None:
         self._assemble(_NoLink(), middleware)
@@ -86,6 +76,9 @@ class FakeJobs(Jobs):
         self._ordered_queues: set[str] = set()
         self._failures: deque[ErrorKind] = deque()
         self._skipped_time = timedelta()
+        self._planned_timeouts = 0
+        self._policies: dict[str, Policy] = {}
+        self._started_workers: defaultdict[str, list[FakeWorker]] = defaultdict(list)
 
     def queue(self, name: str, group: str | None = None) -> Queue:
         return _FakeQueue(name, group, self)
@@ -115,14 +108,52 @@ class FakeJobs(Jobs):
         loop = asyncio.get_running_loop()
         return await in_own_thread(lambda: self._drain(queue, handler, until, loop))
 
+    def run_worker(self, queue: Queue | str, until: datetime | Duration = 0) -> list[RecordedAttempt]:
+        """Runs the same jobs as `drain`, but with the handler and the options of the queue's started worker.
+
+        It retries a failed job at once, and passes a dead one to on_dead. An error of on_dead or on_result is raised.
+        """
+        name = queue if isinstance(queue, str) else queue.name
+        worker = next((each for each in reversed(self._started_workers[name]) if each.state == "running"), None)
+        if worker is None:
+            raise RuntimeError(f"no worker of {name!r} is running; start one with this test client first")
+        if worker._loop is not None and worker._loop is running_loop():
+            raise RuntimeError("run_worker would block the event loop that the handlers need; await arun_worker")
+        attempts: list[RecordedAttempt] = []
+        self._run_due(name, until, lambda job: worker._run_to_end(job, attempts))
+        return attempts
+
+    async def arun_worker(self, queue: Queue | str, until: datetime | Duration = 0) -> list[RecordedAttempt]:
+        """Like `run_worker`, but the event loop keeps running, which a worker from `astart` needs."""
+        return await in_own_thread(lambda: self.run_worker(queue, until))
+
+    def time_out_next_attempt(self) -> None:
+        """Cancels one more attempt in `run_worker` as soon as it starts, as its time limit would."""
+        with self._lock:
+            self._planned_timeouts += 1
+
     def clear(self) -> None:
         """Forgets all jobs, deduplication IDs, pauses and planned failures. Tracked queues stay tracked."""
         with self._lock:
             self._recordings.clear()
             self._failures.clear()
+            self._planned_timeouts = 0
+
+    def _take_planned_timeout(self) -> bool:
+        with self._lock:
+            is_planned = self._planned_timeouts > 0
+            self._planned_timeouts = max(0, self._planned_timeouts - 1)
+            return is_planned
+
+    def _new_worker(self, queues: Sequence[Queue], options: WorkerOptions) -> Worker:
+        return FakeWorker(queues, options, self)
+
+    def _policy(self, queue: str) -> Policy:
+        return self._policies.get(queue) or declared_policy(queue, None, {})
 
     def _declare(self, name: str, group: str | None, options: Options) -> None:
         check_options(options)
+        self._policies.setdefault(name, declared_policy(name, group, options))
         if "tracked" in options:
             self._tracked_queues.add(name)
         if "orderby" in options or (options.get("maxpending") == 1 and "unordered" not in options):
@@ -170,13 +201,20 @@ class FakeJobs(Jobs):
     ) -> int:
         check_handler(handler)
         caller = HandlerCaller(handler, loop)
+        return self._run_due(queue, until, lambda job: self._run(job, caller.call))
+
+    def _run_due(self, queue: Queue | str, until: datetime | Duration, run: Callable[[Job], None]) -> int:
+        """Returns the number of jobs."""
         end = parse_time(time_text(until), self._now())
         most = len(self.recorded(queue)) + _MAX_ADDED_RUNS
         for count in range(most + 1):
             job = self._take(queue, end)
             if job is None:
                 return count
-            self._run(job, caller.call)
+            try:
+                run(job)
+            finally:
+                self._skipped_time = timedelta()
         raise RuntimeError(
             f"the drained jobs have added {_MAX_ADDED_RUNS} more; check whether a job always adds itself"
         )
@@ -202,7 +240,6 @@ class FakeJobs(Jobs):
             self._finish(job)
         finally:
             job._has_ended = True
-            self._skipped_time = timedelta()
 
     def _fail(self, job: Job, error: BaseException) -> None:
         with self._lock:
@@ -236,7 +273,7 @@ class _FakeQueue(Queue):
         return JobCounts(scheduled=scheduled, ready=len(recorded) - scheduled, running=running, dead=dead)
 
     def _count(self, state: JobState) -> int:
-        if self.name not in self._client._tracked_queues:
+        if state == "running" and self.name not in self._client._tracked_queues:
             return 0
         with self._client._lock:
             return len(self._client._recording(self).select([state], self._client._now()))

@@ -9,12 +9,14 @@ from typing import Any, Literal
 
 from .._connection.link import Link, T, log
 from .._errors import ErrorKind, JobsError, has_code
-from .._fields import KEY, TIME, Command, as_map, scheduled_stream
+from .._fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .._tracked.remedies import OLD_CLUSTER
 from .key_cancellation import KeyCancellation
 from .read_ahead import ReadAhead
 
 REFRESH = 60
+DEFAULT_TIMEOUT_MS = 30_000
+DEFAULT_BACKOFF_MS = 600_000
 LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
 _TRACKING_LEVEL = 11
@@ -35,11 +37,14 @@ class Policy:
     timeout: float
     backoff: float
     is_limited: bool  # It has ORDERBY or MAXPENDING.
+    attempts: int
+    dead_letters: str | None  # The stream for them, which only a group of on_dead lacks.
 
     def expiry(self, attempt: int) -> float:
         """Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout."""
-        if not self.is_limited:
-            return math.inf
+        return self.timeout_of(attempt) if self.is_limited else math.inf
+
+    def timeout_of(self, attempt: int) -> float:
         doubled = math.ldexp(self.timeout, min(attempt, 64) - 1)
         return max(self.timeout, min(doubled, self.backoff))
 
@@ -89,14 +94,57 @@ def check_tracking(options: Options) -> None:
         raise JobsError("keep_results needs a positive duration")
 
 
+def _with_defaults(options: Options) -> Options:
+    timeout = int(options.get("redeliver", DEFAULT_TIMEOUT_MS))
+    return {"redeliver": timeout, "backoff": max(DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
+
+
+def _policy(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
+    return Policy(
+        queue,
+        group,
+        timeout=config["redeliver"] / 1000,
+        backoff=config.get("backoff", 0) / 1000,
+        is_limited="maxpending" in config,
+        attempts=int(config["maxdeliver"]),
+        dead_letters=_text(config.get("deadletter", b"")),
+    )
+
+
+def declared_policy(queue: str, group: str | None, options: Options) -> Policy:
+    """Returns the policy of a new group with these options."""
+    return _policy(queue, group or "workers", {**_with_defaults(options), "deadletter": queue + DEAD_SUFFIX})
+
+
+def _backoff_mistake(queue: str, options: Options) -> str | None:
+    """Explains a backoff that was probably meant as the first delay."""
+    policy = _with_defaults(options)
+    timeout, backoff = int(policy["redeliver"]), int(policy["backoff"])
+    if backoff >= timeout:
+        return None
+    return (
+        f"the queue {queue!r} can't be created with a backoff of {backoff} ms, which is below its timeout of"
+        f" {timeout} ms; backoff is the longest delay, so set the first one in the retry policy of a worker or a route"
+    )
+
+
+def warn_of_mistakes(queue: str, options: Options) -> None:
+    """These are no errors, because such a declaration works if the queue exists."""
+    if mistake := _backoff_mistake(queue, options):
+        log.warning("%s", mistake)
+    if queue.endswith(DEAD_SUFFIX):
+        log.warning("a worker of %r can delete the dead letters that it handles; use the option on_dead instead", queue)
+
+
 def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     check_options(options)
-    timeout = int(options.get("redeliver", 30_000))
-    policy = {"redeliver": timeout, "backoff": max(600_000, timeout), "maxdeliver": 5, **options}
+    if mistake := _backoff_mistake(queue, options):
+        raise JobsError(mistake)
+    policy = _with_defaults(options)
     words = [word for option in policy.items() if option[0] not in _OUTSIDE_POLICY for word in option]
     commands: list[Command] = [
         ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
-        ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + ":dead"],
+        ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + DEAD_SUFFIX],
     ]
     if "rate" in options:
         commands.append(["XGROUP", "RATE", queue, group, options["rate"], options["rate-ms"]])
@@ -192,7 +240,7 @@ class Setup:
         if not policy["redeliver"] or not policy["maxdeliver"]:
             remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
             raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
-        return Policy(queue, group, policy["redeliver"] / 1000, policy.get("backoff", 0) / 1000, "maxpending" in policy)
+        return _policy(queue, group, policy)
 
     def declare_later(self, queue: str, group: str | None, options: Options) -> None:
         check_options(options)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal
 
+from .._death import split_dead_letter
 from .._fields import KEY, TYPE, as_map, split_serial
 from .._job import utc
 from .reference import Reference
@@ -17,7 +18,6 @@ CANCELABLE: tuple[JobState, ...] = ("scheduled", "ready", "retrying")  # Other s
 RETRIABLE: tuple[JobState, ...] = ("scheduled", "retrying", "dead")
 
 DEAD_REASON = "dead-letter-reason"
-_DEAD_ORIGIN = ("dead-letter-stream", "dead-letter-id", "dead-letter-group")
 _FIELD_PREFIX = "field:"
 
 
@@ -78,9 +78,9 @@ def _read_message(record: JobRecord, words: Sequence[bytes]) -> None:
     if record.state in ("done", "canceled"):
         _read_outcome(record, message)
     elif record.state == "dead":
-        record.error = _text(message.pop(DEAD_REASON, None))
-        record.attempts = int(message.pop("dead-letter-deliveries", 0))
-        record.stored = {name: value for name, value in message.items() if name not in _DEAD_ORIGIN}
+        death, _, record.stored = split_dead_letter(message)
+        record.error = death.reason
+        record.attempts = death.attempts
     else:
         record.stored = message
 

@@ -4,9 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from .._death import Death
 from .._errors import JobsError
 from .._fields import KEY, TIME, NewJob
-from .._job import Job, utc
+from .._job import DeadJob, Job, utc
 from .._queues.recording import RecordedJob, Recording, is_scheduled, to_recorded
 from .._worker.follow_ups import encoded_size
 from .job_record import UNFINISHED, JobRecord, JobState
@@ -104,10 +105,29 @@ class TrackedRecording(Recording):
         self._taken[number] = replace(_ready_record(number, job), state="running", attempts=1)
         return job
 
+    def is_running(self, job: Job) -> bool:
+        """It is False if the job was canceled or cleared during its run."""
+        return self._runs.get(self._numbers_by_reference.get(_reference(job), 0)) is job
+
+    def restart(self, job: Job, attempt: int) -> Job:
+        """Returns the next run of a running job."""
+        number = self._numbers_by_reference[_reference(job)]
+        self._taken[number] = replace(self._taken[number], attempts=attempt)
+        self._runs[number] = Job(job.queue, job.id, self._taken[number].stored, lambda: attempt, _serial(job))
+        return self._runs[number]
+
+    def end_as_dead(self, job: Job, now: datetime, reason: str | None) -> DeadJob | None:
+        if not self.is_running(job):
+            return None
+        number = self._numbers_by_reference[_reference(job)]
+        record = self._taken[number]
+        self.end_run(job, now, "dead", reason)
+        return DeadJob(Death(job.queue, f"0-{number}", record.attempts, reason), record.stored, lambda: 1, _serial(job))
+
     def end_run(self, job: Job, now: datetime, state: JobState, error: str | None = None) -> None:
-        number = self._numbers_by_reference.get(_reference(job), 0)
-        if self._runs.get(number) is not job:  # It was canceled or cleared during its run.
+        if not self.is_running(job):
             return
+        number = self._numbers_by_reference[_reference(job)]
         result = job._output.result if job._output else None
         self._end(replace(self._taken[number], error=error, result=result), state, now)
 
@@ -178,6 +198,10 @@ def _is_tracked(job: Job) -> bool:
 
 def _reference(job: Job) -> Reference:
     return Reference.parse(job.id.encode()) if _is_tracked(job) else Reference("queue", job.id.encode())
+
+
+def _serial(job: Job) -> str | None:
+    return _reference(job).prefix if _is_tracked(job) else None
 
 
 def _ready_record(number: int, job: Job) -> JobRecord:

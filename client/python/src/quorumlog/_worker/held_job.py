@@ -1,8 +1,9 @@
 """A job that a worker has received and not finished with. docs/internals/job-libraries.md explains its states."""
 
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from .._fields import Command
 from .._job import Job
 from .report import Report
 
@@ -44,8 +45,17 @@ class HeldJob:
     report: Report = field(init=False)
     reports_as: str = ""  # The consumer name under which the run has ended.
 
+    def attempt_command(self, group: str) -> Command:
+        """Asks for the number of its attempt, which a delivery does not tell."""
+        return ["XPENDING", self.queue, group, self.id, self.id, 1]
+
     def __repr__(self) -> str:
         return f"job {self.id} of {self.queue!r}"
+
+
+def parse_attempt(rows: Any) -> int:
+    """It is 0 if the job is no longer pending."""
+    return int(rows[0][3]) if rows else 0
 
 
 class PendingReport(NamedTuple):

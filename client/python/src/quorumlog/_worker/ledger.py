@@ -159,6 +159,14 @@ class Ledger:
             else:
                 self._isolated = job
 
+    def isolate(self, job: HeldJob) -> bool:
+        """Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one."""
+        with self._changed:
+            is_granted = not self.is_closing and (self.has_isolated_job() or self.acquire_permit())
+            if is_granted:
+                self._isolated = job
+            return is_granted
+
     def has_isolated_job(self) -> bool:
         return self._isolated is not None
 
@@ -213,10 +221,11 @@ class Ledger:
         job.run.canceled.set()
         log.warning("the handler of %s is canceled, because %s", job, EXPLANATIONS[cause])
 
-    def enforce(self, time_limit: float) -> None:
+    def enforce_time_limits(self) -> None:
         with self._changed:
+            now = self._clock()
             for job in self.in_state(*IN_HANDLER):
-                excess = self._clock() - job.started - time_limit
+                excess = now - job.started - job.run._time_limit
                 if excess >= 0:
                     self._cancel(job, "time-limit")
                     self._release_permit(job)

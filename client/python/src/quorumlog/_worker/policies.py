@@ -1,21 +1,23 @@
 """The policies of a worker's queues. One thread refreshes them, and all may read them."""
 
+import math
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping
 
 from .._errors import JobsError
-from .._queues.queue import Queue
-from .._queues.setup import LEVEL_0_8, REFRESH, Policy
+from .._queues.setup import LEVEL_0_8, REFRESH, Policy, Setup
+from .dead_letter_groups import DeadLetterGroups
 
 _RENEWALS_PER_TIMEOUT = 3
 
 
 class Policies:
-    def __init__(self, queues: Sequence[Queue]) -> None:
-        self._queues = {queue.name: queue for queue in queues}
-        self._setup = queues[0]._setup
-        self._read_at = 0.0
-        self.queues = list(self._queues)
+    def __init__(self, setup: Setup | DeadLetterGroups, groups_by_queue: Mapping[str, str | None]) -> None:
+        self._setup = setup
+        self._groups_by_queue = groups_by_queue
+        self._read_at = -math.inf
+        self.before_first_read: Callable[[list[Policy]], None] = lambda policies: None  # It is repeated if it raises.
+        self.queues = list(groups_by_queue)
         self.by_queue: dict[str, Policy] = {}
         self.group = ""
         self.renewal_interval = 1.0
@@ -25,13 +27,19 @@ class Policies:
     def isolates_jobs(self) -> bool:
         return self._setup.known_level >= LEVEL_0_8
 
+    def invalidate(self) -> None:
+        """Makes the next refresh ask the cluster."""
+        self._read_at = -math.inf
+
     def refresh(self) -> None:
-        if self.by_queue and time.monotonic() - self._read_at < REFRESH:
+        if time.monotonic() - self._read_at < REFRESH:
             return
         # The worker keeps its group if the stream gets another one.
-        policies = self._setup.policies({name: self.group or queue._group for name, queue in self._queues.items()})
+        policies = self._setup.policies({name: self.group or group for name, group in self._groups_by_queue.items()})
         if any(policy.group != policies[0].group for policy in policies):
             raise JobsError(f"the groups of {self.queues} have different names; start a worker for each name")
+        if not self.by_queue:
+            self.before_first_read(policies)
         shortest_timeout = min(policy.timeout for policy in policies)
         self.renewal_interval = min(1, shortest_timeout / _RENEWALS_PER_TIMEOUT)
         self.group = policies[0].group

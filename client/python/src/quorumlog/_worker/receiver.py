@@ -6,7 +6,9 @@ from collections.abc import Callable, Sequence
 
 from .._connection.link import back_off, log
 from .._errors import JobsError, is_retriable
+from .._fields import DEAD_SUFFIX
 from .._queues.queue import Queue
+from .dead_letter_groups import DeadLetterGroups
 from .fetcher import Fetcher
 from .ledger import Ledger
 from .outages import Outages
@@ -29,21 +31,26 @@ class Receiver:
         queues: Sequence[Queue],
         ledger: Ledger,
         rotates: bool,
-        time_limit: float | None = None,
         longest_hang: float | None = None,
+        dead_letter_groups: DeadLetterGroups | None = None,
     ) -> None:
+        """With those groups, it reads the dead letters of the queues, and no refusal ends it."""
+        self._retries_refusals = dead_letter_groups is not None
         self.link = queues[0]._link
         self.setup = queues[0]._setup
         self.warnings = queues[0]._producer.warnings
         self.ledger = ledger
-        self.policies = Policies(queues)
+        if dead_letter_groups is None:
+            self.policies = Policies(self.setup, {queue.name: queue._group for queue in queues})
+        else:
+            self.policies = Policies(dead_letter_groups, {queue.name + DEAD_SUFFIX: None for queue in queues})
         self.outages = Outages(repr(self))
         self.failure: BaseException | None = None
         self.ended = threading.Event()
         self.fetcher = Fetcher(self.link, ledger, self.policies, rotates)
         self._reporter = Reporter(self.link, ledger, self.policies)
         self._renewer = Renewer(self.link, ledger, self.policies)
-        self.watchdog = Watchdog(ledger, self.policies, time_limit, longest_hang)
+        self.watchdog = Watchdog(ledger, self.policies, longest_hang)
 
     def __repr__(self) -> str:
         return f"the worker of {self.policies.queues}"
@@ -51,7 +58,8 @@ class Receiver:
     def start(self) -> None:
         """Starts the reports and renewals. It raises a JobsError if the cluster answers, and a queue is not usable."""
         try:
-            self.policies.refresh()
+            if not self._retries_refusals:
+                self.policies.refresh()
         except JobsError as error:
             if not is_retriable(error):
                 raise
@@ -80,6 +88,9 @@ class Receiver:
     def _on_error(self, error: Exception) -> None:
         if is_retriable(error) or isinstance(error, MemoryError):
             self.outages.on_failure(error)
+        elif self._retries_refusals:
+            self.policies.invalidate()  # The next refresh creates a deleted group again.
+            self.outages.on_failure(error)
         elif self.failure is None and not self.ended.is_set():
             self.failure = error
             log.error("%s has failed: %s", self, describe(error), exc_info=error)
@@ -105,7 +116,7 @@ class Receiver:
                 return
             except Exception as error:
                 self._on_error(error)
-            if self.failure is not None:
-                return
+                if self.failure is not None or not is_retriable(error):
+                    return
             back_off(failures)
             failures += 1

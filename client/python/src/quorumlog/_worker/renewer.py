@@ -5,7 +5,7 @@ from collections import defaultdict
 
 from .._connection.link import Link, checked
 from .._fields import Command
-from .held_job import HeldJob, Renewal
+from .held_job import HeldJob, Renewal, parse_attempt
 from .ledger import Ledger
 from .policies import Policies
 
@@ -35,12 +35,9 @@ class Renewer:
         jobs = self._ledger.select(self._lacks_attempt)
         if not jobs:
             return
-        replies = self._link.pipeline(
-            [["XPENDING", job.queue, self._policies.group, job.id, job.id, 1] for job in jobs]
-        )
+        replies = self._link.pipeline([job.attempt_command(self._policies.group) for job in jobs])
         for job, reply in zip(jobs, replies, strict=True):
-            rows = checked(reply)
-            job.attempt = max(1, rows[0][3]) if rows else 1
+            job.attempt = max(1, parse_attempt(checked(reply)))
 
     def _lacks_attempt(self, job: HeldJob) -> bool:
         if job.state != "running" or job.attempt > 0:

@@ -1,6 +1,6 @@
 """What a worker tells the cluster about a job."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
 from .._connection.link import log
@@ -21,6 +21,14 @@ class Report(NamedTuple):
     reason: str | None = None
     is_tracked: bool = False  # Such a completion has a command to itself.
     result: bytes | int | None = None  # A number is the size of a dropped result.
+    for_attempt: "Callable[[int, float], Report] | None" = None  # It applies a retry policy once the attempt is known.
+
+    def at(self, attempt: int, random: float) -> "Report":
+        """Applies the retry policy, if there is one. The random number from 0 to 1 chooses the jitter."""
+        return self if self.for_attempt is None else self.for_attempt(attempt, random)
+
+    def is_final(self, attempt: int, most_attempts: int) -> bool:
+        return self.kind == "reject" or (self.kind == "fail" and attempt >= most_attempts)
 
     def command(self, policy: Policy, consumer: str, ids: Sequence[str]) -> Command:
         if self.kind == "complete":

@@ -1,11 +1,12 @@
 """Sends a worker's acknowledgments and failures in batches, and repeats them until they are confirmed."""
 
+import random
 from collections import defaultdict
 
 from .._connection.link import Link
 from .._errors import JobsError, has_code, is_retriable
 from .._fields import Command
-from .held_job import PendingReport
+from .held_job import PendingReport, parse_attempt
 from .ledger import Ledger
 from .policies import Policies
 
@@ -35,16 +36,35 @@ class Reporter:
         self._policies = policies
 
     def step(self) -> None:
-        batches = _next_batches(self._ledger.wait(self._ledger.reports, 1))
-        if not batches:
+        reports = self._ledger.wait(self._ledger.reports, 1)
+        if not reports:
             return
         try:
-            self._send(batches)
+            if batches := _next_batches(self._apply_retry_policies(reports)):
+                self._send(batches)
         except JobsError as error:
             # If the table is full, only reading on can empty it.
             self._ledger.set_unconfirmed_reports(error.kind != "full")
             raise
         self._ledger.set_unconfirmed_reports(False)
+
+    def _apply_retry_policies(self, reports: list[PendingReport]) -> list[PendingReport]:
+        """Returns the reports that may be sent afterwards.
+
+        Asking here, and not in the run, keeps the worker from reading a failed job again after an outage.
+        """
+        failures = [pending for pending in reports if pending.report.for_attempt]
+        if not failures:
+            return reports
+        replies = self._link.call_all([pending.job.attempt_command(self._policies.group) for pending in failures])
+        for (job, _, report), reply in zip(failures, replies, strict=True):
+            if isinstance(reply, JobsError):  # The report then meets this refusal too, without holding up the others.
+                self._ledger.replace_report(job, report._replace(for_attempt=None))
+            elif attempt := parse_attempt(reply):
+                self._ledger.replace_report(job, report.at(attempt, random.random()))
+            else:
+                self._ledger.on_confirmed([job])
+        return [pending for pending in self._ledger.reports() if not pending.report.for_attempt]
 
     def _send(self, batches: list[list[PendingReport]]) -> None:
         replies = self._link.pipeline([self._command(batch) for batch in batches])

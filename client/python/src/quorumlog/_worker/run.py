@@ -2,18 +2,17 @@
 
 import time
 from collections.abc import Callable
-from functools import partial
 
 from .._connection.link import back_off, log
-from .._errors import JobsError, Postpone, Reject, Retry, has_code, is_retriable
-from .._fields import millis
+from .._errors import JobsError, has_code, is_retriable
 from .._job import Job, JobResult, Outcome
-from .held_job import Cancellation, HeldJob
-from .reasons import describe, with_details
+from .dispatcher import Dispatcher
+from .held_job import Cancellation, HeldJob, parse_attempt
+from .outcome import failure
+from .reasons import describe
 from .receiver import Receiver
 from .report import COMPLETE, FAIL, RELEASE, Report
 
-_LONGEST_DELAY = 366 * 86_400
 _FATES: dict[Outcome, str] = {
     "done": "counts as done",
     "failed": "has used an attempt",
@@ -24,9 +23,10 @@ _FATES: dict[Outcome, str] = {
 
 
 class JobRun:
-    def __init__(self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object]) -> None:
-        # The job does not refer to this object, because a cycle would keep its fields in memory for longer.
-        self.job = Job(held.queue, held.id, held.fields, partial(_attempt, receiver, held.queue, held.id), held.serial)
+    def __init__(
+        self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object], dead_job: Job | None = None
+    ) -> None:
+        self.job = dead_job or Job(held.queue, held.id, held.fields, attempt_reader(receiver, held), held.serial)
         self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
         self._held = held
         self._receiver = receiver
@@ -39,11 +39,11 @@ class JobRun:
         self._duration = 0.0
         self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
 
-    def run(self, handler: Callable[[Job], object]) -> JobsError | None:
+    def run(self, dispatcher: Dispatcher) -> JobsError | None:
         """Returns the refusal if the run is deferred. Nothing that a handler raises gets past, not even SystemExit."""
         refusal = None
         try:
-            self._call_handler(handler)
+            self._call_handler(dispatcher)
             if self._error is not None:
                 self._fail(self._error, self._cancellation)
             elif self.job._follow_ups.jobs:
@@ -58,10 +58,13 @@ class JobRun:
                 self.end()
         return refusal
 
-    def _call_handler(self, handler: Callable[[Job], object]) -> None:
+    def _dispatch(self, dispatcher: Dispatcher) -> None:
+        dispatcher.call(self.job, self._receiver.policies.by_queue[self._held.queue])
+
+    def _call_handler(self, dispatcher: Dispatcher) -> None:
         started = time.monotonic()
         try:
-            handler(self.job)
+            self._dispatch(dispatcher)
         except BaseException as error:
             self._error = error
         self._duration = time.monotonic() - started
@@ -86,9 +89,7 @@ class JobRun:
 
     def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
         self._error = error
-        self._outcome, self._report = _failure(error, cancellation)
-        if self._report and self._report.reason:
-            self._report = self._report._replace(reason=with_details(self._report.reason, self.job._failure_details))
+        self._outcome, self._report = failure(self.job, error, cancellation)
         if self._outcome in ("failed", "rejected"):
             log.warning("%s has failed: %s", self.job, describe(error), exc_info=error)
 
@@ -155,25 +156,7 @@ class JobRun:
         self._report = None
 
 
-def _attempt(receiver: Receiver, queue: str, job_id: str) -> int:
-    found = receiver.link.ask("XPENDING", queue, receiver.policies.group, job_id, job_id, 1)
-    return int(found[0][3]) if found else 0
-
-
-def _failure(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
-    if cancellation == "lost":
-        return "lost", None
-    if isinstance(error, Postpone):
-        return "postponed", Report("release", _delay_ms(error))
-    if isinstance(error, Retry):
-        return "failed", Report("fail", _delay_ms(error), describe(error))
-    if isinstance(error, Reject):
-        return "rejected", Report("reject", reason=describe(error))
-    if cancellation in ("closing", "expired"):
-        return "postponed", RELEASE
-    prefix = "the time limit is over: " if cancellation else ""
-    return "failed", Report("fail", reason=prefix + describe(error))
-
-
-def _delay_ms(error: Postpone | Retry) -> int:
-    return millis(min(error.delay, _LONGEST_DELAY))
+def attempt_reader(receiver: Receiver, held: HeldJob) -> Callable[[], int]:
+    """The result does not refer to the held job, because a cycle would keep its fields in memory for longer."""
+    command = held.attempt_command(receiver.policies.group)
+    return lambda: parse_attempt(receiver.link.ask(*command))

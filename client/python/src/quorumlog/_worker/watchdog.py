@@ -9,14 +9,11 @@ from .renewer import TICK
 
 
 class Watchdog:
-    def __init__(
-        self, ledger: Ledger, policies: Policies, time_limit: float | None, longest_hang: float | None
-    ) -> None:
+    def __init__(self, ledger: Ledger, policies: Policies, longest_hang: float | None) -> None:
         """The worker fails if hung handlers hold all its slots for `longest_hang`."""
         self.has_given_up = False
         self._ledger = ledger
         self._policies = policies
-        self._time_limit = time_limit
         self._longest_hang = longest_hang
         self._ticked_at = time.monotonic()
         self._resumed_at = self._ticked_at
@@ -24,8 +21,7 @@ class Watchdog:
 
     def step(self) -> None:
         time.sleep(TICK)
-        if self._time_limit is not None:
-            self._ledger.enforce(self._time_limit)
+        self._ledger.enforce_time_limits()
         if self._policies.have_limits:
             self._expire()
         if self._longest_hang is not None:

@@ -13,15 +13,20 @@ from typing import Literal
 
 from .._awaitables import in_own_thread
 from .._errors import JobsError
-from .._job import Handler, Job, JobResult, check_handler
+from .._job import Handler, Job, check_handler
 from .._queues.queue import Queue
+from .._queues.setup import Policy, unless
 from .._tracked.progress_reporter import ProgressReporter
+from .dead_job_run import DeadJobRun
+from .dead_letter_groups import DeadLetterGroups
 from .deferred_runs import DeferredRuns
+from .dispatcher import Dispatcher
 from .event_loop import HandlerCaller, running_loop
 from .held_job import ACTIVE, HeldJob
 from .ledger import Ledger
 from .receiver import Receiver, spawn
 from .run import JobRun
+from .worker_options import WorkerOptions
 
 DEFAULT_GRACE_PERIOD = 20
 CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
@@ -43,22 +48,23 @@ class Worker:
     loop is that of the caller of `astart`, or else one that all workers share, and that lasts as long as the process.
     """
 
+    _dispatcher: Dispatcher  # It exists once the worker has started.
+
     def __init__(
-        self,
-        queues: Sequence[Queue],
-        concurrency: int,
-        rotates: bool,
-        time_limit: float | None,
-        grace_period: float,
-        listener: Callable[[JobResult], object],
-        fails_when_hung: bool = False,
+        self, queues: Sequence[Queue], options: WorkerOptions, dead_letter_groups: DeadLetterGroups | None = None
     ) -> None:
-        self._ledger = Ledger(concurrency, self._start_run)
-        self._receiver = Receiver(queues, self._ledger, rotates, time_limit, grace_period if fails_when_hung else None)
+        self._queues = queues
+        self._options = options
+        self._dead_letter_groups = dead_letter_groups  # Only the second worker, which calls on_dead, has them.
+        self._dead_job_worker: Worker | None = None
+        self._ledger = Ledger(options.concurrency, self._start_run)
+        longest_hang = options.grace_period if options.fails_when_hung else None
+        self._receiver = Receiver(queues, self._ledger, options.rotates, longest_hang, dead_letter_groups)
+        self._receiver.policies.before_first_read = self._before_first_read
         self._deferred_runs = DeferredRuns(self._ledger)
         self._progress = ProgressReporter(self._receiver.link, self._ledger, self._receiver.policies)
-        self._grace_period = grace_period
-        self._listener = listener
+        self._grace_period = options.grace_period
+        self._ended = threading.Event()
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
         self._pid: int | None = None  # A forked child does not have its threads.
         self._is_stopping = False
@@ -85,14 +91,37 @@ class Worker:
         if self._pid is not None:
             raise RuntimeError("a worker can be started only once")
         self._loop = loop
-        caller = HandlerCaller(handler, loop, self._on_loop_closed)
-        self._launch(partial(self._chain.run, handler=caller.call))
+        self._dispatcher = self._new_dispatcher(handler, self._options)
+        if self._options.fails_when_hung:
+            self._dispatcher.require_time_limit()
+        self._launch()
 
-    def _launch(self, handler: Handler) -> None:
+    def _new_dispatcher(self, handler: Handler, options: WorkerOptions) -> Dispatcher:
+        caller = HandlerCaller(handler, self._loop, self._on_loop_closed)
+        return Dispatcher(handler, options.handler_options, partial(self._chain.run, handler=caller.call))
+
+    def _before_first_read(self, policies: list[Policy]) -> None:
+        for policy in policies:
+            self._dispatcher.check_attempts(policy)
+        if self._options.on_dead is not None:
+            self._start_dead_job_worker(self._options.on_dead, policies[0].group)
+
+    def _start_dead_job_worker(self, on_dead: Handler, group: str) -> None:
+        groups = DeadLetterGroups(self._receiver.setup, self._receiver.link, group)
+        worker = Worker(self._queues, self._options.for_dead_jobs(), groups)
+        worker._dispatcher = self._new_dispatcher(on_dead, worker._options)
+        # If the cluster is too full for a new group, only running jobs can empty it.
+        unless("full", worker._receiver.policies.refresh)
+        worker._launch()
+        self._dead_job_worker = worker
+        if self._is_closing():
+            worker.stop()
+
+    def _launch(self) -> None:
         self._receiver.start()
         self._pid = os.getpid()
         for _ in range(self._ledger.slots):
-            spawn("job", lambda: self._serve(handler))
+            spawn("job", self._serve)
         spawn("follow-ups", self._serve_deferred_runs)
         spawn("progress", lambda: self._receiver.repeat(self._progress.step, self._receiver.ended.is_set))
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
@@ -120,7 +149,7 @@ class Worker:
         previous = {number: signal.signal(number, on_signal) for number in numbers}
         try:
             self.start(handler)
-            while not self._receiver.ended.wait(0.2):
+            while not self._ended.wait(0.2):
                 pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
         finally:
             self.close()
@@ -141,7 +170,7 @@ class Worker:
             return "failed"
         if self._is_closing() or self._pid != os.getpid():
             return "stopped"
-        if self._ledger.in_state("hung"):
+        if self._ledger.in_state("hung") or (self._dead_job_worker and self._dead_job_worker.state == "unhealthy"):
             return "unhealthy"
         return "waiting" if self.problem else "running"
 
@@ -151,7 +180,8 @@ class Worker:
         failure = self._receiver.failure
         if failure is not None:
             return str(failure)
-        return self._receiver.outages.cause() or self._deferred_runs.problem
+        own = self._receiver.outages.cause() or self._deferred_runs.problem
+        return own or (self._dead_job_worker.problem if self._dead_job_worker else None)
 
     def stop(self) -> None:
         """Begins to close it, and returns at once. A signal handler may call this."""
@@ -159,6 +189,8 @@ class Worker:
             self._is_stopping = True
             if self._pid == os.getpid():
                 self._ledger.close()
+            if self._dead_job_worker:
+                self._dead_job_worker.stop()
 
     def close(self) -> None:
         """Takes no further jobs, and waits for the running ones.
@@ -167,11 +199,11 @@ class Worker:
         even in an outage. In a handler, it does not wait.
         """
         self.stop()
-        if self._pid != os.getpid() or is_in_handler() or self._receiver.ended.is_set():
+        if self._pid != os.getpid() or is_in_handler() or self._ended.is_set():
             return
         if self._loop is not None and self._loop is running_loop():
             raise RuntimeError("close would block the event loop that the handlers need to finish; await aclose")
-        self._receiver.ended.wait()
+        self._ended.wait()
 
     async def aclose(self) -> None:
         """Like `close`, but the event loop keeps running, so that async handlers can finish."""
@@ -193,17 +225,20 @@ class Worker:
         return self._is_stopping or self._ledger.is_closing
 
     def _start_run(self, held: HeldJob) -> Job:
-        run = JobRun(held, self._receiver, self._listener)
+        if self._dead_letter_groups is None:
+            run = JobRun(held, self._receiver, self._options.listener)
+        else:
+            run = DeadJobRun(held, self._receiver, self._dead_letter_groups.job_group)
         if run.job._output is not None:
             run.job._output.on_first_progress = self._progress.wake
         self._runs.put(run)
         return run.job
 
-    def _serve(self, handler: Callable[[Job], object]) -> None:
+    def _serve(self) -> None:
         _runs_handlers.set(True)
         self._chain.prepare_thread()
         for run in iter(self._runs.get, None):
-            refusal = copy_context().run(run.run, handler)
+            refusal = copy_context().run(run.run, self._dispatcher)
             if refusal is not None:
                 self._deferred_runs.on_refused(run, refusal)
         self._runs.put(None)
@@ -221,6 +256,8 @@ class Worker:
         ledger = self._ledger
         while not self._is_closing():
             time.sleep(0.05)  # Waiting on the ledger would wake this thread for every job.
+        if self._dead_job_worker:
+            self._dead_job_worker.stop()  # A failure closes only the ledger.
         grace_end = time.monotonic() + self._grace_period
         ledger.wait(lambda: not ledger.select(self._holds_up_closing), self._grace_period)
         ledger.cancel_all()
@@ -228,3 +265,6 @@ class Worker:
         reader.join(max(0, grace_end + 4 - time.monotonic()))
         self._runs.put(None)
         self._receiver.finish(grace_end + CLOSING_END)
+        if self._dead_job_worker:
+            self._dead_job_worker._ended.wait(max(0, grace_end + CLOSING_END - time.monotonic()))
+        self._ended.set()

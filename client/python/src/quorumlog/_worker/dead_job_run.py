@@ -1,0 +1,51 @@
+"""Calls on_dead for one dead letter, or skips it."""
+
+import random
+from contextlib import suppress
+
+from .._connection.link import log
+from .._death import split_dead_letter
+from .._errors import JobsError, Postpone, Reject
+from .._fields import DEAD_SUFFIX
+from .._job import DeadJob
+from .dead_letter_groups import MAX_CALLS
+from .dispatcher import Dispatcher
+from .held_job import HeldJob
+from .reasons import describe
+from .receiver import Receiver
+from .report import COMPLETE
+from .run import JobRun, attempt_reader
+
+_PAUSE = 1
+
+
+class DeadJobRun(JobRun):
+    def __init__(self, held: HeldJob, receiver: Receiver, job_group: str) -> None:
+        death, group, stored = split_dead_letter(held.fields)
+        job = DeadJob(death, stored, attempt_reader(receiver, held), held.serial)
+        super().__init__(held, receiver, lambda result: None, job)
+        self._is_own = death.queue + DEAD_SUFFIX == held.queue and group == job_group
+        self._call = 0
+
+    def _dispatch(self, dispatcher: Dispatcher) -> None:
+        if not self._is_own or not dispatcher.has_handler_for(self.job):
+            return
+        with suppress(JobsError):
+            self._call = self.job.attempt()
+        if self._call > MAX_CALLS:
+            raise Reject(f"{MAX_CALLS} calls have failed or crashed")
+        # A repeated call may crash the process again, which must not cost an isolated job its last attempts.
+        may_call = self._call == 1 or (self._call > 1 and self._receiver.ledger.isolate(self._held))
+        if not may_call or self.job.canceled.is_set():
+            raise Postpone(_PAUSE)
+        super()._dispatch(dispatcher)
+
+    def end(self) -> None:
+        """It acknowledges a letter that it gives up, because in this group, a rejected one would stay pending."""
+        if self._report is not None and self._error is not None:
+            self._report = self._report.at(self._call, random.random())
+            if self._report.is_final(self._call, MAX_CALLS):
+                self._report = COMPLETE
+                message = "on_dead has given up %s, and the letter %s stays in %r: %s"
+                log.error(message, self.job, self._held.id, self._held.queue, describe(self._error))
+        super().end()

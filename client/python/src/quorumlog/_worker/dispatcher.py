@@ -1,0 +1,76 @@
+"""Chooses an attempt's retry policy and time limit, and then calls the middleware and the handler."""
+
+from collections.abc import Sequence
+from functools import partial
+
+from .._connection.link import log
+from .._job import Handler, Job
+from .._queues.setup import Policy
+from .._retry_policy import RetryPolicy
+from .._router import JobRouter
+from .handler_options import HandlerOptions
+
+
+class Dispatcher:
+    def __init__(self, handler: Handler, defaults: HandlerOptions, wrapped: Handler) -> None:
+        """The defaults are the worker's, and `wrapped` is the handler with its middleware."""
+        self._router = handler if isinstance(handler, JobRouter) else None
+        self._defaults = defaults
+        self._wrapped = wrapped
+        self._warnings: set[tuple[str, str]] = set()
+
+    def _all_options(self) -> list[HandlerOptions]:
+        routes = [] if self._router is None else self._router._all_routes()
+        return [self._defaults, *(route.options for route in routes)]
+
+    def require_time_limit(self) -> None:
+        if not any(options.has_time_limit for options in self._all_options()):
+            raise ValueError("fail_when_hung needs a time limit, on the worker or on a route")
+
+    def has_handler_for(self, job: Job) -> bool:
+        return self._router is None or self._router._route_of(job) is not None
+
+    def check_attempts(self, policy: Policy) -> None:
+        """Warns of the constant policies with more attempts than the queue allows."""
+        for options in self._all_options():
+            if options.constant_retry is not None:
+                self._check_ceiling(policy, options.owner, options.constant_retry)
+
+    def _check_ceiling(self, policy: Policy, owner: str, retry: RetryPolicy) -> None:
+        if (retry.attempts or 0) <= policy.attempts or (owner, policy.queue) in self._warnings:
+            return
+        self._warnings.add((owner, policy.queue))
+        if policy.dead_letters is None:
+            limit = f"on_dead is called at most {policy.attempts} times"
+        else:
+            command = f"queue create {policy.queue} --group {policy.group} --attempts {retry.attempts}"
+            limit = f"the queue {policy.queue!r} allows only {policy.attempts}; to raise that, run: {command}"
+        log.warning("the retry policy of %s has %s attempts, but %s", owner, retry.attempts, limit)
+
+    def call(self, job: Job, policy: Policy) -> None:
+        route = None if self._router is None else self._router._route_of(job)
+        job._queue_attempts = policy.attempts
+        job._on_route = partial(self._on_route, policy)
+        self._choose(job, policy, [self._defaults] if route is None else [route.options, self._defaults])
+        self._wrapped(job)
+
+    def _on_route(self, policy: Policy, job: Job, options: HandlerOptions) -> None:
+        """A router inside another handler shows its route only when the job reaches it."""
+        if options is not job._chosen_options:
+            self._choose(job, policy, [options])
+
+    def _choose(self, job: Job, policy: Policy, sources: Sequence[HandlerOptions]) -> None:
+        """Takes each option from the first source that has it."""
+        job._chosen_options = sources[0]
+        retry = None
+        time_limit = None
+        for source in sources:
+            try:
+                time_limit = time_limit or source.time_limit_of(job)
+                if retry is None and (retry := source.retry_of(job)):
+                    self._check_ceiling(policy, source.owner, retry)
+            except Exception as error:
+                job._is_unhandled = True
+                raise ValueError(f"could not get the retry policy or the time limit of {source.owner}") from error
+        job._retry = retry or job._retry
+        job._time_limit = time_limit or job._time_limit

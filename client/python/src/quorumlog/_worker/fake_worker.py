@@ -1,0 +1,121 @@
+"""A worker of the test client. It runs jobs only when a test asks, and skips the delays between their attempts."""
+
+import asyncio
+import math
+import os
+import time
+from collections.abc import Sequence
+from contextvars import copy_context
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from .._job import Job, JobResult, Outcome
+from .._queues.queue import Queue
+from .dead_letter_groups import MAX_CALLS
+from .held_job import Cancellation
+from .outcome import failure
+from .report import Report
+from .worker import Worker
+from .worker_options import WorkerOptions
+
+if TYPE_CHECKING:
+    from ..testing import FakeJobs
+
+_MAX_RUNS = 10_000
+
+
+@dataclass(frozen=True)
+class RecordedAttempt:
+    """One call of a handler in `FakeJobs.run_worker`.
+
+    `delay` is how many seconds the job would wait for its next run, without the jitter, and None if it has ended.
+    """
+
+    job: Job
+    attempt: int
+    outcome: Outcome
+    error: BaseException | None
+    delay: float | None
+    time_limit: float | None
+
+
+class FakeWorker(Worker):
+    def __init__(self, queues: Sequence[Queue], options: WorkerOptions, client: "FakeJobs") -> None:
+        super().__init__(queues, options)
+        self._client = client
+
+    def _launch(self) -> None:
+        self._pid = os.getpid()
+        for queue in self._queues:
+            self._dispatcher.check_attempts(self._client._policy(queue.name))
+            self._client._started_workers[queue.name].append(self)
+
+    def stop(self) -> None:
+        super().stop()
+        self._ended.set()
+
+    def _run_to_end(self, job: Job, attempts: list[RecordedAttempt]) -> None:
+        """Adds the job's attempts to the list."""
+        for _ in range(_MAX_RUNS):
+            attempt = self._run_attempt(job)
+            attempts.append(attempt)
+            if attempt.delay is None or not self._is_running(job):
+                return
+            number = attempt.attempt + 1 if attempt.outcome == "failed" else attempt.attempt
+            with self._client._lock:
+                job = self._client._recording(job.queue).restart(job, number)
+        raise RuntimeError(f"{job} has run {_MAX_RUNS} times; check whether it is always postponed")
+
+    def _run_attempt(self, job: Job) -> RecordedAttempt:
+        policy = self._client._policy(job.queue)
+        number = job.attempt()
+        started = time.monotonic()
+        error = self._call(job)
+        outcome: Outcome = "done"
+        report: Report | None = None
+        if error is None:
+            self._client._finish(job)
+        else:
+            outcome, report = failure(job, error, self._cancellation(job))
+        self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
+        delay = None
+        if report is not None:
+            report = report.at(number, 0)
+            if report.is_final(number, policy.attempts):
+                self._end_as_dead(job, report.reason)
+            else:
+                delay = policy.timeout_of(number) if report.delay_ms is None else report.delay_ms / 1000
+        time_limit = None if job._time_limit == math.inf else job._time_limit
+        return RecordedAttempt(job, number, outcome, error, delay, time_limit)
+
+    def _call(self, job: Job) -> BaseException | None:
+        if self._client._take_planned_timeout():
+            job.canceled.set()
+        try:
+            copy_context().run(self._dispatcher.call, job, self._client._policy(job.queue))
+        except (Exception, SystemExit, asyncio.CancelledError) as error:  # Ctrl-C and pytest.fail end the test.
+            return error
+        finally:
+            job._has_ended = True
+        return None
+
+    def _is_running(self, job: Job) -> bool:
+        with self._client._lock:
+            return self._client._recording(job.queue).is_running(job)
+
+    def _cancellation(self, job: Job) -> Cancellation | None:
+        if not self._is_running(job):
+            return "lost"
+        return "time-limit" if job.canceled.is_set() else None
+
+    def _end_as_dead(self, job: Job, reason: str | None) -> None:
+        with self._client._lock:
+            dead = self._client._recording(job.queue).end_as_dead(job, self._client._now(), reason)
+        if dead is None or self._options.on_dead is None:
+            return
+        dispatcher = self._new_dispatcher(self._options.on_dead, self._options.for_dead_jobs())
+        if dispatcher.has_handler_for(dead):
+            policy = replace(self._client._policy(job.queue), attempts=MAX_CALLS, dead_letters=None)
+            copy_context().run(dispatcher.call, dead, policy)
+            dead._has_ended = True
+            self._client._record(dead._follow_ups.jobs)

@@ -1,0 +1,58 @@
+"""Decides what a worker reports for a handler that has raised."""
+
+from functools import partial
+
+from .._connection.link import log
+from .._errors import Postpone, Reject, Retry
+from .._fields import millis
+from .._job import Job, Outcome
+from .._retry_policy import LONGEST_DELAY, RetryPolicy
+from .held_job import Cancellation
+from .reasons import describe, with_details
+from .report import RELEASE, Report
+
+
+def failure(job: Job, error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
+    if cancellation == "lost":
+        return "lost", None
+    outcome, report = _without_policy(error, cancellation)
+    if report.reason:
+        report = report._replace(reason=with_details(report.reason, job._failure_details))
+    # A job that this worker can't read keeps the queue's policy, so that a newer one can get it.
+    if job._retry is None or report.kind != "fail" or job._is_unreadable(error):
+        return outcome, report
+    if job._retry._rejects(error):
+        return "rejected", Report("reject", reason=report.reason)
+    return outcome, report._replace(for_attempt=partial(_under_policy, job._retry, job, error, report))
+
+
+def _without_policy(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report]:
+    if isinstance(error, Postpone):
+        return "postponed", Report("release", _delay_ms(error))
+    if isinstance(error, Retry):
+        return "failed", Report("fail", _delay_ms(error), describe(error))
+    if isinstance(error, Reject):
+        return "rejected", Report("reject", reason=describe(error))
+    if cancellation in ("closing", "expired"):
+        return "postponed", RELEASE
+    prefix = "the time limit is over: " if cancellation else ""
+    return "failed", Report("fail", reason=prefix + describe(error))
+
+
+def _delay_ms(error: Postpone | Retry) -> int:
+    return millis(min(error.delay, LONGEST_DELAY))
+
+
+def _under_policy(
+    retry: RetryPolicy, job: Job, error: BaseException, report: Report, attempt: int, random: float
+) -> Report:
+    if retry._is_exhausted(attempt):
+        return Report("reject", reason=report.reason)
+    if report.delay_ms is not None or attempt >= job._queue_attempts:
+        return report
+    try:
+        return report._replace(delay_ms=retry._delay_ms_after(attempt, error, random))
+    except BaseException as raised:
+        message = "could not get the retry delay of %s, so the queue's backoff applies: %s"
+        log.warning(message, job, describe(raised), exc_info=True)
+        return report
