@@ -31,8 +31,9 @@ final class Completion {
     }
 
     /** The owner is null if a late success should count. */
-    List<Object> command(final String group, final String messageId, final @Nullable String owner) {
-        final List<Object> words = new ArrayList<>(List.of(isTracked ? "XJOBDONE" : "XACK", job.queue(), group));
+    List<Object> command(final QueueSetup.Policy policy, final String messageId, final @Nullable String owner) {
+        final List<Object> words =
+                new ArrayList<>(List.of(isTracked ? "XJOBDONE" : "XACK", policy.queue(), policy.group()));
         final List<Object> ownerCheck = owner == null ? List.of() : List.of("IFOWNER", owner);
         if (!isTracked) {
             words.addAll(ownerCheck);

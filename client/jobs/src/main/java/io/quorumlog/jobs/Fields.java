@@ -18,6 +18,7 @@ final class Fields {
     static final String TYPE = "job-type";
     static final String DATA = "data";
     static final String REASON = "dead-letter-reason";
+    static final String DEAD_SUFFIX = ":dead";
 
     private static final String SERIAL = "job-serial";
     private static final Pattern SERIAL_VALUE = Pattern.compile("\\d+");

@@ -11,6 +11,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,19 @@ public final class Job {
 
     volatile Runnable onProgress = () -> {};
 
+    // The dispatcher sets these.
+    volatile @Nullable RetryRules retry;
+    volatile @Nullable Duration timeLimit;
+    volatile int queueAttempts = Integer.MAX_VALUE;
+    volatile @Nullable HandlerRules chosenRules;
+    volatile @Nullable Consumer<HandlerRules> onRoute;
+
     private final String queue;
     private final String id;
     private final Map<String, byte[]> stored;
     private final IntSupplier attempt;
     private final MiddlewareChain middleware;
+    private volatile @Nullable Death death;
     private volatile @Nullable String result;
     private volatile @Nullable String progress;
     private volatile boolean hasSkippedProgress;
@@ -70,6 +79,30 @@ public final class Job {
         return new Job("test", "0-1", Fields.encode(fields), () -> attempt);
     }
 
+    /** Returns the same with an answer for {@link #isLastAttempt}, which is otherwise false. */
+    public static Job of(final Map<String, ?> fields, final int attempt, final boolean isLastAttempt) {
+        final Job job = of(fields, attempt);
+        if (isLastAttempt) {
+            job.queueAttempts = attempt;
+        }
+        return job;
+    }
+
+    /** Returns a job with which a test can call the handler for {@link Worker.Builder#onDead}. */
+    public static Job dead(final Map<String, ?> fields, final Death death) {
+        return new Job(death.queue(), death.id(), Fields.encode(fields), () -> 1).asDead(death);
+    }
+
+    Job asDead(final Death details) {
+        death = details;
+        return this;
+    }
+
+    /** Returns how it has died, if it was passed to {@link Worker.Builder#onDead}. Its attempts are then the calls of that handler. */
+    public Optional<Death> death() {
+        return Optional.ofNullable(death);
+    }
+
     /** Returns the name of its queue. */
     public String queue() {
         return queue;
@@ -80,9 +113,9 @@ public final class Job {
         return id;
     }
 
-    /** Only a tracked job's ID has a colon. */
+    /** Only a tracked job's ID has a colon. A dead job stores no result or progress. */
     boolean isTracked() {
-        return id.indexOf(':') >= 0;
+        return id.indexOf(':') >= 0 && death == null;
     }
 
     /** Returns a copy of its fields. */
@@ -146,6 +179,13 @@ public final class Job {
     /** Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending. */
     public int attempt() {
         return attempt.getAsInt();
+    }
+
+    /** Asks the cluster whether a failure now would be final, by the retry policy or by the queue's attempts. */
+    public boolean isLastAttempt() {
+        final int number = attempt();
+        final RetryRules policy = retry;
+        return number >= queueAttempts || (policy != null && policy.isExhausted(number));
     }
 
     /**
@@ -236,6 +276,6 @@ public final class Job {
 
     @Override
     public String toString() {
-        return "job " + id + " of '" + queue + "'";
+        return (death == null ? "job " : "dead job ") + id + " of '" + queue + "'";
     }
 }

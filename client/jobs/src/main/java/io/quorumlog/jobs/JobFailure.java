@@ -3,7 +3,10 @@ package io.quorumlog.jobs;
 import java.time.Duration;
 import java.util.Objects;
 
-/** A handler throws this to choose what happens to its job. After any other exception, the queue's backoff applies. */
+/**
+ * A handler throws this to choose what happens to its job. After any other exception, its {@link RetryPolicy} or the queue's
+ * backoff applies.
+ */
 public final class JobFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

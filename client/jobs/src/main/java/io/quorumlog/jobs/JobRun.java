@@ -12,13 +12,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the handler for one job, and decides what the worker reports. Nothing that a handler throws gets past it. */
-final class JobRun implements Runnable {
-    private static final Duration LONGEST_DELAY = Duration.ofDays(366);
-
+sealed class JobRun implements Runnable permits DeadJobRun {
     final Job job;
+    final Worker worker;
+    final HeldJob held;
 
-    private final Worker worker;
-    private final HeldJob held;
     private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
     private HeldJob.@Nullable Cancellation cancellation;
@@ -33,15 +31,22 @@ final class JobRun implements Runnable {
     private @Nullable Report report = Report.FAIL;
 
     JobRun(final Worker worker, final HeldJob held) {
+        this(
+                worker,
+                held,
+                new Job(held.id.queue(), held.jobId, held.fields, () -> attempt(worker, held), worker.jobs.middleware));
+    }
+
+    JobRun(final Worker worker, final HeldJob held, final Job job) {
         this.worker = worker;
         this.held = held;
-        job = new Job(held.id.queue(), held.jobId, held.fields, this::attempt, worker.jobs.middleware);
+        this.job = job;
         if (job.isTracked()) {
             worker.progress.watch(held, job);
         }
     }
 
-    private int attempt() {
+    static int attempt(final Worker worker, final HeldJob held) {
         final Object[] command =
                 Attempts.command(held.id, worker.policies.group()).toArray();
         final Reply rows = worker.link.retry(() -> worker.link.call(command));
@@ -77,12 +82,16 @@ final class JobRun implements Runnable {
         return completion;
     }
 
+    void dispatch() throws Exception {
+        worker.dispatcher.call(job, worker.policies.of(held.id.queue()));
+    }
+
     private void callHandler() {
         worker.ledger.enterHandler(held);
         final long startNs = System.nanoTime();
         boolean hasReturnedInterrupted = false;
         try {
-            Warnings.callHandler(worker.handler, job);
+            dispatch();
             hasReturnedInterrupted = Thread.currentThread().isInterrupted();
         } catch (Throwable thrown) {
             error = thrown;
@@ -101,7 +110,7 @@ final class JobRun implements Runnable {
             if (cancellation != null) {
                 Log.warn("the canceled handler of " + job + " has ended, and the job " + fate());
             }
-            worker.listener.accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
+            worker.options.listener().accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
         } catch (Throwable thrown) {
             Log.failure(WARNING, "could not process the result of " + job, thrown);
         } finally {
@@ -121,28 +130,17 @@ final class JobRun implements Runnable {
 
     private void fail(final Throwable cause, final HeldJob.@Nullable Cancellation cancellation) {
         error = cause;
-        if (cancellation == HeldJob.Cancellation.LOST) {
-            outcome = Outcome.LOST;
-            report = null;
-        } else if (cause instanceof JobFailure chosen) {
-            outcome = chosen.outcome();
-            final long delayMs =
-                    Fields.millis(chosen.delay().compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : chosen.delay());
-            report = switch (outcome) {
-                case POSTPONED -> new Report(Report.Kind.RELEASE, delayMs, null);
-                case REJECTED -> new Report(Report.Kind.REJECT, null, Reasons.of(chosen));
-                default -> new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen));
-            };
-        } else if (cancellation == HeldJob.Cancellation.CLOSING || cancellation == HeldJob.Cancellation.EXPIRED) {
-            release();
-        } else {
-            outcome = Outcome.FAILED;
-            final String prefix = cancellation == null ? "" : "the time limit is over: ";
-            report = new Report(Report.Kind.FAIL, null, prefix + Reasons.of(cause));
-        }
+        final Ending ending = Ending.of(job, cause, cancellation);
+        final Report usual = ending.report();
+        outcome = ending.outcome();
+        report = usual == null ? null : reportOfFailure(usual, cause);
         if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
             Log.failure(WARNING, job + " has failed", cause);
         }
+    }
+
+    Report reportOfFailure(final Report usual, final Throwable cause) {
+        return usual;
     }
 
     void release() {
@@ -194,7 +192,7 @@ final class JobRun implements Runnable {
     void storeFollowUps() {
         final List<NewJob> followUps = job.followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
-        commands.add(completion().command(worker.policies.group(), held.id.id(), held.consumer));
+        commands.add(completion().command(worker.policies.of(held.id.queue()), held.id.id(), held.consumer));
         followUps.forEach(next -> commands.add(next.command()));
         boolean isSent = false;
         try {

@@ -200,6 +200,15 @@ final class Ledger {
         }
     }
 
+    /** Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one. */
+    synchronized boolean isolate(final HeldJob job) {
+        final boolean isGranted = !isClosing && (hasIsolatedJob() || acquirePermit());
+        if (isGranted) {
+            isolated = job;
+        }
+        return isGranted;
+    }
+
     synchronized boolean hasIsolatedJob() {
         return isolated != null;
     }
@@ -281,12 +290,13 @@ final class Ledger {
         Log.warn("the handler of " + job + " is canceled, because " + cause.explanation);
     }
 
-    synchronized void enforce(final Duration timeLimit) {
+    synchronized void enforceTimeLimits() {
         for (final HeldJob job : held.values()) {
-            final Duration excess = since(job.startedNs).minus(timeLimit);
-            if (!job.isInHandler() || excess.isNegative()) {
+            final Duration timeLimit = job.isInHandler() ? Objects.requireNonNull(job.run).timeLimit : null;
+            if (timeLimit == null || since(job.startedNs).compareTo(timeLimit) < 0) {
                 continue;
             }
+            final Duration excess = since(job.startedNs).minus(timeLimit);
             cancel(job, Cancellation.TIME_LIMIT);
             releasePermit(job);
             if (job.state == State.CANCELED && excess.compareTo(STOP_TIME) > 0) {
@@ -342,6 +352,11 @@ final class Ledger {
             }
         }
         return reports;
+    }
+
+    synchronized void replaceReport(final HeldJob job, final Report report) {
+        job.pendingReport =
+                new PendingReport(job, Objects.requireNonNull(job.pendingReport).consumer(), report);
     }
 
     synchronized void onConfirmed(final List<HeldJob> jobs) {

@@ -15,7 +15,7 @@ final class Outages {
         this.subject = subject;
     }
 
-    synchronized void onFailure(final JobsException error) {
+    synchronized void onFailure(final Throwable error) {
         if (causes.isEmpty()) {
             Log.warn(subject + " waits for the cluster: " + error.getMessage());
         }

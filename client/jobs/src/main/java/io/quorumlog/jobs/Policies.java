@@ -5,42 +5,71 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The policies of a worker's queues. One thread refreshes them, and all may read them. */
 final class Policies {
+    /** Provides the groups that a worker reads: those of its queues, or those of their dead letters. */
+    interface Source {
+        String streamOf(String queue);
+
+        /** Returns a policy for each queue. The group, if any, replaces those that the queues name. */
+        List<QueueSetup.Policy> policies(List<JobQueue> queues, @Nullable String group);
+
+        boolean isolatesJobs();
+    }
+
     private static final long RENEWAL_MS = 1000;
     private static final int RENEWALS_PER_TIMEOUT = 3;
 
-    private final QueueSetup setup;
+    private final Source source;
     private final List<JobQueue> queues;
+    private final Consumer<List<QueueSetup.Policy>> beforeFirstRead;
+    private volatile boolean isValid;
     private volatile Map<String, QueueSetup.Policy> byQueue = Map.of();
     private long readNs;
 
-    Policies(final QueueSetup setup, final List<JobQueue> queues) {
-        this.setup = setup;
+    /** If {@code beforeFirstRead} throws, the next refresh repeats it. */
+    Policies(
+            final Source source, final List<JobQueue> queues, final Consumer<List<QueueSetup.Policy>> beforeFirstRead) {
+        this.source = source;
+        this.beforeFirstRead = beforeFirstRead;
         this.queues = queues;
     }
 
     List<String> queues() {
-        return queues.stream().map(JobQueue::name).distinct().toList();
+        return queues.stream()
+                .map(queue -> source.streamOf(queue.name()))
+                .distinct()
+                .toList();
     }
 
     boolean areKnown() {
         return !byQueue.isEmpty();
     }
 
+    /** Makes the next refresh ask the cluster. */
+    void invalidate() {
+        isValid = false;
+    }
+
     void refresh() {
-        if (areKnown() && Link.since(readNs).compareTo(QueueSetup.REFRESH) < 0) {
+        if (isValid && Link.since(readNs).compareTo(QueueSetup.REFRESH) < 0) {
             return;
         }
         final Map<String, QueueSetup.Policy> next = new HashMap<>();
         // The worker keeps its group if the stream gets another one.
-        setup.policies(queues, areKnown() ? group() : null).forEach(policy -> next.put(policy.queue(), policy));
+        source.policies(queues, areKnown() ? group() : null).forEach(policy -> next.put(policy.queue(), policy));
         if (next.values().stream().map(QueueSetup.Policy::group).distinct().count() > 1) {
             throw new JobsException(
                     "the groups of " + queues() + " have different names; start a worker for each name");
         }
+        if (!areKnown()) {
+            beforeFirstRead.accept(List.copyOf(next.values()));
+        }
         byQueue = next;
+        isValid = true;
         readNs = System.nanoTime();
     }
 
@@ -57,7 +86,7 @@ final class Policies {
     }
 
     boolean isolatesJobs() {
-        return setup.knownLevel() >= QueueSetup.LEVEL_0_8;
+        return source.isolatesJobs();
     }
 
     Duration renewalInterval() {

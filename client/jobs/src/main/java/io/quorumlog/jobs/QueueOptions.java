@@ -3,12 +3,18 @@ package io.quorumlog.jobs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** How {@link Jobs#declare} creates a queue. It is immutable, and the defaults are those of the CLI's {@code queue create}. */
 public final class QueueOptions {
     static final String TRACKED = "tracked";
     static final String KEEP_RESULTS = "jobs-maxage";
+    static final long DEFAULT_TIMEOUT_MS = 30_000;
+    static final long DEFAULT_BACKOFF_MS = 600_000;
+
+    private static final int DEFAULT_ATTEMPTS = 5;
 
     /** The values that were given, under the names that the cluster reports them with. */
     final Map<String, String> values;
@@ -30,7 +36,10 @@ public final class QueueOptions {
         return with("group", name);
     }
 
-    /** Sets how soon a job is retried if it fails or its worker dies, by default after 30 seconds. A job may run for longer. */
+    /**
+     * Sets how soon a job is retried if its worker dies, or if it fails without a {@link RetryPolicy}, by default after 30 seconds. A job
+     * may run for longer.
+     */
     public QueueOptions timeout(final Duration timeout) {
         return positive("redeliver", "timeout", timeout.toMillis());
     }
@@ -117,6 +126,43 @@ public final class QueueOptions {
         if (values.containsKey("unordered") && (!values.containsKey("maxpending") || values.containsKey("orderby"))) {
             throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
         }
+    }
+
+    /** These are no errors, because such a declaration works if the queue exists. */
+    void warnOfMistakes(final String queue) {
+        backoffMistake(queue, values).ifPresent(Log::warn);
+        if (queue.endsWith(Fields.DEAD_SUFFIX)) {
+            Log.warn("a worker of '" + queue
+                    + "' can delete the dead letters that it handles; use the option onDead instead");
+        }
+    }
+
+    /** Explains a backoff that was probably meant as the first delay. */
+    static Optional<String> backoffMistake(final String queue, final Map<String, String> values) {
+        final QueueSetup.Policy policy = policy(queue, values);
+        if (policy.backoffMs() >= policy.timeoutMs()) {
+            return Optional.empty();
+        }
+        return Optional.of("the queue '" + queue + "' can't be created with a backoff of " + policy.backoffMs()
+                + " ms, which is below its timeout of " + policy.timeoutMs() + " ms; backoff is the longest delay,"
+                + " so set the first one in the retry policy of a worker or a route");
+    }
+
+    /** Returns the policy of a new group with these values. */
+    static QueueSetup.Policy policy(final String queue, final Map<String, String> values) {
+        final long timeoutMs = number(values.get("redeliver"), DEFAULT_TIMEOUT_MS);
+        return new QueueSetup.Policy(
+                queue,
+                values.getOrDefault("group", "workers"),
+                timeoutMs,
+                number(values.get("backoff"), Math.max(DEFAULT_BACKOFF_MS, timeoutMs)),
+                values.containsKey("maxpending") || values.containsKey("orderby"),
+                (int) number(values.get("maxdeliver"), DEFAULT_ATTEMPTS),
+                queue + Fields.DEAD_SUFFIX);
+    }
+
+    private static long number(final @Nullable String value, final long otherwise) {
+        return value == null ? otherwise : Long.parseLong(value);
     }
 
     private QueueOptions positive(final String name, final String label, final long value) {

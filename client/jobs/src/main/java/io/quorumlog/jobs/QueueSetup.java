@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates queues, and checks their settings. Each method makes one attempt. Thread-safe. */
-final class QueueSetup {
+final class QueueSetup implements Policies.Source {
     static final Duration REFRESH = Duration.ofMinutes(1);
 
     /** The feature level with isolated jobs, skipped runs and limits without strict order. */
@@ -32,18 +32,30 @@ final class QueueSetup {
 
     private static final int LEVEL = 9;
     private static final int MAX_REMEMBERED = 10_000;
-    private static final long DEFAULT_BACKOFF_MS = 600_000;
 
     /** What a producer must know of a stream. */
     record Settings(Duration idmpDuration, long idmpMaxSize, boolean isSchedule, long readNs) {}
 
-    /** What a worker must know of a group. {@code isLimited} stands for ORDERBY or MAXPENDING. */
-    record Policy(String queue, String group, long timeoutMs, long backoffMs, boolean isLimited) {
+    /**
+     * What a worker must know of a group.
+     *
+     * @param isLimited whether it has ORDERBY or MAXPENDING
+     * @param deadLetters the stream for them, which only a group of onDead lacks
+     */
+    record Policy(
+            String queue,
+            String group,
+            long timeoutMs,
+            long backoffMs,
+            boolean isLimited,
+            int attempts,
+            @Nullable String deadLetters) {
         /** Returns for how long a handler may run without a renewal. Under a limit, that is its attempt's timeout. */
         Duration expiry(final long attempt) {
-            if (!isLimited) {
-                return ChronoUnit.FOREVER.getDuration();
-            }
+            return isLimited ? timeoutOf(attempt) : ChronoUnit.FOREVER.getDuration();
+        }
+
+        Duration timeoutOf(final long attempt) {
             final long doubledMs = (long) (timeoutMs * Math.pow(2, attempt - 1.0));
             return Duration.ofMillis(Math.max(timeoutMs, Math.min(doubledMs, backoffMs)));
         }
@@ -202,8 +214,18 @@ final class QueueSetup {
         return groups.get(0);
     }
 
-    /** Returns a policy for each queue. The group, if any, replaces those that the queues name. */
-    List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
+    @Override
+    public String streamOf(final String queue) {
+        return queue;
+    }
+
+    @Override
+    public boolean isolatesJobs() {
+        return knownLevel >= LEVEL_0_8;
+    }
+
+    @Override
+    public List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
         try {
             readAhead(queues.stream().map(JobQueue::name).toList());
             return queues.stream()
@@ -259,7 +281,9 @@ final class QueueSetup {
                 group,
                 Replies.number(policy.get("redeliver")),
                 Replies.number(policy.get("backoff")),
-                policy.containsKey("maxpending"));
+                policy.containsKey("maxpending"),
+                (int) Replies.number(policy.get("maxdeliver")),
+                Replies.text(policy.get("deadletter")));
     }
 
     void declareLater(final String queue, final Map<String, String> options) {
@@ -377,13 +401,13 @@ final class QueueSetup {
     }
 
     private List<List<Object>> newGroup(final String queue, final String group, final Map<String, String> options) {
-        final String timeoutMs = options.getOrDefault("redeliver", "30000");
-        final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group, "REDELIVER", timeoutMs));
-        policy.addAll(List.of(
-                "BACKOFF",
-                options.getOrDefault(
-                        "backoff", Long.toString(Math.max(DEFAULT_BACKOFF_MS, Long.parseLong(timeoutMs))))));
-        policy.addAll(List.of("MAXDELIVER", options.getOrDefault("maxdeliver", "5"), "DEADLETTER", queue + ":dead"));
+        QueueOptions.backoffMistake(queue, options).ifPresent(mistake -> {
+            throw new JobsException(mistake);
+        });
+        final Policy declared = QueueOptions.policy(queue, options);
+        final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group));
+        policy.addAll(List.of("REDELIVER", declared.timeoutMs(), "BACKOFF", declared.backoffMs()));
+        policy.addAll(List.of("MAXDELIVER", declared.attempts(), "DEADLETTER", queue + Fields.DEAD_SUFFIX));
         Stream.of("maxpending", "orderby")
                 .filter(options::containsKey)
                 .forEach(name -> policy.addAll(List.of(name, options.get(name))));

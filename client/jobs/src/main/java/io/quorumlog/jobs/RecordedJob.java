@@ -66,11 +66,11 @@ public final class RecordedJob {
 
     /** Returns it as a handler would get it, for example for {@link JobType#payload}. */
     public Job job() {
-        return job(MiddlewareChain.EMPTY);
+        return job(1, MiddlewareChain.EMPTY);
     }
 
-    Job job(final MiddlewareChain middleware) {
-        return new Job(queue(), id(), storedFields(), () -> 1, middleware);
+    Job job(final int attempt, final MiddlewareChain middleware) {
+        return new Job(queue(), id(), storedFields(), () -> attempt, middleware);
     }
 
     Map<String, byte[]> storedFields() {
@@ -83,7 +83,11 @@ public final class RecordedJob {
     }
 
     String id() {
-        return isTracked() ? serial + ":" + sent.key() : "0-" + number;
+        return isTracked() ? serial + ":" + sent.key() : messageId();
+    }
+
+    String messageId() {
+        return "0-" + number;
     }
 
     boolean isTracked() {

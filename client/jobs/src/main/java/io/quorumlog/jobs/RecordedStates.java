@@ -47,7 +47,7 @@ final class RecordedStates {
     JobRecord end(final RecordedJob job, final JobState state, final long number, final Instant now) {
         final RecordedJob moved = job.moved(number, now);
         final JobRecord outcome = newRecord(moved, state);
-        outcome.attempts = running.containsKey(job) ? 1 : 0;
+        outcome.attempts = running.containsKey(job) ? running.get(job).attempt() : 0;
         outcome.endedAt = now;
         if (state != JobState.DEAD) {
             outcome.areFieldsDropped = keptBytes(job) > MAX_KEPT_FIELD_BYTES;
@@ -95,7 +95,7 @@ final class RecordedStates {
             return newRecord(job, job.isScheduledAfter(now) ? JobState.SCHEDULED : JobState.READY);
         }
         final JobRecord found = newRecord(job, JobState.RUNNING);
-        found.attempts = 1;
+        found.attempts = run.attempt();
         found.progress = job.isTracked() ? run.progress().orElse(null) : null;
         return found;
     }

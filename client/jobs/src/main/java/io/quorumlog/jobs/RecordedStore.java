@@ -181,7 +181,7 @@ final class RecordedStore implements JobStore {
     }
 
     /** Does nothing if the queue does not track jobs, or the job was canceled during its run. */
-    void endRun(final RecordedJob job, final @Nullable Throwable error) {
+    void endRun(final RecordedJob job, final @Nullable String error) {
         final Job run = jobs().running.get(job);
         if (run == null) {
             return;
@@ -191,7 +191,7 @@ final class RecordedStore implements JobStore {
             outcome.result = run.result().orElse(null);
             outcome.isResultDropped = new Completion(run).isDropped();
         } else {
-            outcome.error = Reasons.of(error);
+            outcome.error = error;
         }
     }
 

@@ -20,6 +20,8 @@ final class Recorder implements Backend {
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
+    private final Deque<Worker> startedWorkers = new ArrayDeque<>();
+    private int plannedTimeouts;
     private long lastNumber;
     private long lastSerial;
     private boolean isClosed;
@@ -47,6 +49,23 @@ final class Recorder implements Backend {
 
     boolean isOrdered(final String queue) {
         return firstOptions.getOrDefault(queue, QueueOptions.defaults()).isOrdered();
+    }
+
+    synchronized QueueSetup.Policy policy(final String queue) {
+        return QueueOptions.policy(queue, firstOptions.getOrDefault(queue, QueueOptions.defaults()).values);
+    }
+
+    synchronized void onStarted(final Worker worker) {
+        worker.policies.queues().forEach(queue -> worker.dispatcher.checkAttempts(policy(queue)));
+        startedWorkers.push(worker);
+    }
+
+    /** Returns the queue's running worker that has started last. */
+    synchronized Optional<Worker> workerOf(final String queue) {
+        startedWorkers.removeIf(worker -> worker.state() == Worker.State.STOPPED);
+        return startedWorkers.stream()
+                .filter(worker -> worker.policies.queues().contains(queue))
+                .findFirst();
     }
 
     boolean isTracked(final String queue) {
@@ -184,7 +203,7 @@ final class Recorder implements Backend {
         return contents(queue).jobs.stream().sorted(RecordedQueue.BY_NUMBER).toList();
     }
 
-    /** Removes the first job that is due now or by the given time. Its run lasts until {@link #endRun}. */
+    /** Removes the first job that is due now or by the given time. The clock shows its time until {@link #resetClock}. */
     synchronized Optional<Run> beginRun(final String queue, final Instant until, final MiddlewareChain middleware) {
         final Instant now = now();
         final Optional<RecordedJob> first = contents(queue).jobs.stream()
@@ -194,7 +213,7 @@ final class Recorder implements Backend {
             return Optional.empty();
         }
         final RecordedJob recorded = first.get();
-        final Job job = recorded.job(middleware);
+        final Job job = recorded.job(1, middleware);
         contents(queue).remove(recorded);
         if (isTracked(queue)) {
             contents(queue).states.running.put(recorded, job);
@@ -203,14 +222,39 @@ final class Recorder implements Backend {
         return Optional.of(new Run(recorded, job));
     }
 
-    synchronized void endRun(final Run run, final @Nullable Throwable error) {
+    /** Starts an attempt of a job from {@link #beginRun}. It then counts as running, and perhaps as dead, even in a plain queue. */
+    synchronized Run beginAttempt(final RecordedJob recorded, final int attempt, final MiddlewareChain middleware) {
+        final Job job = recorded.job(attempt, middleware);
+        contents(recorded.queue()).states.running.put(recorded, job);
+        return new Run(recorded, job);
+    }
+
+    synchronized boolean isRunning(final RecordedJob recorded) {
+        return contents(recorded.queue()).states.running.containsKey(recorded);
+    }
+
+    /** With an error, the job dies. */
+    synchronized void endRun(final Run run, final @Nullable String error) {
         final Job job = run.job();
         job.hasEnded = true;
-        if (error == null && !job.isCanceled()) {
+        if (error == null && (!job.isCanceled() || isRunning(run.recorded()))) {
             job.followUps.jobs().forEach(this::record);
         }
         store(job.queue()).endRun(run.recorded(), error);
+    }
+
+    synchronized void resetClock() {
         runningAt = Instant.MIN;
+    }
+
+    synchronized void planTimeout() {
+        plannedTimeouts++;
+    }
+
+    synchronized boolean takePlannedTimeout() {
+        final boolean isPlanned = plannedTimeouts > 0;
+        plannedTimeouts = Math.max(0, plannedTimeouts - 1);
+        return isPlanned;
     }
 
     synchronized void failNextSend(final JobsException.Kind kind) {
@@ -220,6 +264,7 @@ final class Recorder implements Backend {
     synchronized void clear() {
         queues.clear();
         failures.clear();
+        plannedTimeouts = 0;
     }
 
     @Override

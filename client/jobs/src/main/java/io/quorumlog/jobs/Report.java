@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +10,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delayMs the wait before the next run, or null for the queue's backoff
  * @param completion only for a tracked job's success; it equals no other, so that each such job gets its own command
+ * @param forAttempt only for a failure under a retry policy
  */
 record Report(
         Kind kind,
         @Nullable Long delayMs,
         @Nullable String reason,
-        @Nullable Completion completion) {
+        @Nullable Completion completion,
+        @Nullable ForAttempt forAttempt) {
+    /** Applies a retry policy once the attempt is known. */
+    interface ForAttempt {
+        Report apply(int attempt, double random);
+    }
+
     enum Kind {
         /** The job is done. */
         COMPLETE,
@@ -30,12 +38,40 @@ record Report(
     static final Report FAIL = new Report(Kind.FAIL, null, null);
     static final Report RELEASE = new Report(Kind.RELEASE, null, null);
 
+    private static final Duration LONGEST_DELAY = Duration.ofDays(366);
+
     Report(final Kind kind, final @Nullable Long delayMs, final @Nullable String reason) {
-        this(kind, delayMs, reason, null);
+        this(kind, delayMs, reason, null, null);
     }
 
     static Report of(final Completion completion) {
-        return new Report(Kind.COMPLETE, null, null, completion);
+        return new Report(Kind.COMPLETE, null, null, completion, null);
+    }
+
+    static Report rejection(final @Nullable String reason) {
+        return new Report(Kind.REJECT, null, reason);
+    }
+
+    /** Converts a delay to one that the cluster accepts. */
+    static long delayMs(final Duration delay) {
+        return Fields.millis(delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay);
+    }
+
+    Report with(final @Nullable ForAttempt policy) {
+        return new Report(kind, delayMs, reason, completion, policy);
+    }
+
+    boolean needsAttempt() {
+        return forAttempt != null;
+    }
+
+    /** Applies the retry policy, if there is one. The random number from 0 to 1 chooses the jitter. */
+    Report at(final int attempt, final double random) {
+        return forAttempt == null ? this : forAttempt.apply(attempt, random);
+    }
+
+    boolean isFinal(final int attempt, final int mostAttempts) {
+        return kind == Kind.REJECT || (kind == Kind.FAIL && attempt >= mostAttempts);
     }
 
     /** Returns the size of its result or reason. */
@@ -48,7 +84,7 @@ record Report(
 
     List<Object> command(final QueueSetup.Policy policy, final String consumer, final List<String> ids) {
         if (completion != null) {
-            return completion.command(policy.group(), ids.get(0), policy.isLimited() ? consumer : null);
+            return completion.command(policy, ids.get(0), policy.isLimited() ? consumer : null);
         }
         final List<Object> words = switch (kind) {
             case COMPLETE -> xack(policy, consumer);

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Sends a worker's acknowledgments and failures in batches, and repeats them until they are confirmed. */
 final class Reporter {
@@ -30,12 +31,15 @@ final class Reporter {
         if (!ledger.await(() -> !ledger.reports().isEmpty(), Duration.ofSeconds(1))) {
             return;
         }
-        final Map<Batch, List<HeldJob>> batches = nextBatches();
-        if (batches.isEmpty()) {
+        final List<HeldJob.PendingReport> reports = ledger.reports();
+        if (reports.isEmpty()) {
             return;
         }
         try {
-            send(batches);
+            final Map<Batch, List<HeldJob>> batches = nextBatches(applyRetryPolicies(reports));
+            if (!batches.isEmpty()) {
+                send(batches);
+            }
             ledger.setUnconfirmedReports(false);
         } catch (JobsException e) {
             // If the table is full, only reading on can empty it.
@@ -44,10 +48,46 @@ final class Reporter {
         }
     }
 
-    private Map<Batch, List<HeldJob>> nextBatches() {
+    /**
+     * Returns the reports that may be sent afterwards. Asking here, and not in the run, keeps the worker from reading a failed job again
+     * after an outage.
+     */
+    private List<HeldJob.PendingReport> applyRetryPolicies(final List<HeldJob.PendingReport> reports) {
+        final List<HeldJob.PendingReport> failures = reports.stream()
+                .filter(pending -> pending.report().needsAttempt())
+                .toList();
+        if (failures.isEmpty()) {
+            return reports;
+        }
+        final List<List<Object>> commands = failures.stream()
+                .map(pending -> Attempts.command(pending.job().id, policies.group()))
+                .toList();
+        final Iterator<Reply> replies = link.callAll(commands).iterator();
+        failures.forEach(pending -> onAttempt(pending.job(), pending.report(), replies.next()));
+        return ledger.reports().stream()
+                .filter(pending -> !pending.report().needsAttempt())
+                .toList();
+    }
+
+    private void onAttempt(final HeldJob job, final Report report, final Reply reply) {
+        if (reply instanceof Reply.Failure) {
+            // The report then meets this refusal too, without holding up the others.
+            ledger.replaceReport(job, report.with(null));
+            return;
+        }
+        final int attempt = Attempts.parse(Replies.list(reply));
+        if (attempt == 0) {
+            ledger.onConfirmed(List.of(job));
+        } else {
+            ledger.replaceReport(
+                    job, report.at(attempt, ThreadLocalRandom.current().nextDouble()));
+        }
+    }
+
+    private static Map<Batch, List<HeldJob>> nextBatches(final List<HeldJob.PendingReport> reports) {
         final Map<Batch, List<HeldJob>> batches = new LinkedHashMap<>();
         int bytes = 0;
-        for (final HeldJob.PendingReport pending : ledger.reports()) {
+        for (final HeldJob.PendingReport pending : reports) {
             bytes += pending.report().bytes();
             if (bytes > PIPELINE_BYTES) {
                 break;

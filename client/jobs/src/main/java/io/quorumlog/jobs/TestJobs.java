@@ -16,8 +16,8 @@ import java.util.Optional;
  * test.drain("mail", router);
  * }</pre>
  *
- * <p>Middleware and validation are the real ones. It does not imitate retries, rates or limits, nor the cluster's own checks: whether a
- * queue exists, a job is too large, or a rule is valid. Workers start and close, but run nothing.
+ * <p>Middleware and validation are the real ones. It does not imitate rates or limits, nor the cluster's own checks: whether a
+ * queue exists, a job is too large, or a rule is valid. Workers run jobs only in {@link #runWorker}.
  *
  * <p>A queue that is declared with {@link QueueOptions#tracked} keeps keys, states, progress and results. A wait runs no job, and times
  * out within a second.
@@ -26,6 +26,10 @@ import java.util.Optional;
  * after a rollback, unless it was sent through Spring's {@code JobOutbox}.
  */
 public final class TestJobs {
+    private interface Runner {
+        void run(Recorder.Run run) throws Exception;
+    }
+
     private static final int MAX_ADDED_RUNS = 100_000;
 
     private final Recorder recorder = new Recorder();
@@ -72,13 +76,47 @@ public final class TestJobs {
     /** Does the same, and also runs the jobs that are due by a later time, in the order of their times. */
     public int drain(final String queue, final Instant until, final JobHandler handler) throws Exception {
         final JobHandler wrapped = jobs.middleware.around(Objects.requireNonNull(handler, "handler"));
+        return runDue(queue, until, run -> run(run, wrapped));
+    }
+
+    /**
+     * Runs the same jobs as {@link #drain}, but with the handler and the options of the queue's started worker. It retries a failed job
+     * at once, and passes a dead one to {@link Worker.Builder#onDead}.
+     *
+     * @throws Exception an error of that handler, or of the listener for results
+     */
+    public List<RecordedAttempt> runWorker(final String queue) throws Exception {
+        return runWorker(queue, Instant.MIN);
+    }
+
+    /** Does the same, and also runs the jobs that are due by a later time. */
+    public List<RecordedAttempt> runWorker(final String queue, final Instant until) throws Exception {
+        final Worker started = recorder.workerOf(queue)
+                .orElseThrow(() -> new IllegalStateException(
+                        "no worker of '" + queue + "' is running; start one with this test client first"));
+        final TestWorker worker = new TestWorker(started, recorder, queue);
+        runDue(queue, until, run -> worker.runToEnd(run.recorded()));
+        return List.copyOf(worker.attempts);
+    }
+
+    /** Cancels one more attempt in {@link #runWorker} as soon as it starts, as its time limit would. */
+    public void timeOutNextAttempt() {
+        recorder.planTimeout();
+    }
+
+    /** Returns the number of jobs. */
+    private int runDue(final String queue, final Instant until, final Runner runner) throws Exception {
         final int most = recorded(queue).size() + MAX_ADDED_RUNS;
         for (int runs = 0; runs <= most; runs++) {
             final Optional<Recorder.Run> next = recorder.beginRun(queue, until, jobs.middleware);
             if (next.isEmpty()) {
                 return runs;
             }
-            run(next.get(), wrapped);
+            try {
+                runner.run(next.get());
+            } finally {
+                recorder.resetClock();
+            }
         }
         throw new IllegalStateException(
                 "the jobs of '" + queue + "' have added over 100,000 others; check whether one adds itself forever");
@@ -88,7 +126,7 @@ public final class TestJobs {
         try {
             Warnings.callHandler(handler, run.job());
         } catch (Throwable thrown) {
-            recorder.endRun(run, thrown);
+            recorder.endRun(run, Reasons.of(thrown));
             throw thrown;
         }
         recorder.endRun(run, null);

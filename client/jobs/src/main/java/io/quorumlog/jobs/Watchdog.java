@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 final class Watchdog {
     private final Ledger ledger;
     private final Policies policies;
-    private final @Nullable Duration timeLimit;
     private final @Nullable Duration longestHang;
     private long tickNs = System.nanoTime();
     private long resumedNs = tickNs;
@@ -16,14 +15,9 @@ final class Watchdog {
     private volatile boolean hasGivenUp;
 
     /** The worker fails if hung handlers hold all its slots for {@code longestHang}. */
-    Watchdog(
-            final Ledger ledger,
-            final Policies policies,
-            final @Nullable Duration timeLimit,
-            final @Nullable Duration longestHang) {
+    Watchdog(final Ledger ledger, final Policies policies, final @Nullable Duration longestHang) {
         this.ledger = ledger;
         this.policies = policies;
-        this.timeLimit = timeLimit;
         this.longestHang = longestHang;
     }
 
@@ -33,9 +27,7 @@ final class Watchdog {
 
     void step() {
         LockSupport.parkNanos(Renewer.TICK_NS);
-        if (timeLimit != null) {
-            ledger.enforce(timeLimit);
-        }
+        ledger.enforceTimeLimits();
         if (policies.haveLimits()) {
             expire();
         }

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ public final class Worker implements AutoCloseable {
     public enum State {
         /** It runs jobs, or waits for one. */
         RUNNING,
-        /** It waits for the end of an outage, or some jobs' follow-ups must wait. */
+        /** It waits for the end of an outage, some jobs' follow-ups must wait, or it can't read its dead letters. */
         WAITING,
         /** A handler ignores its time limit, and only a restart frees its thread. */
         UNHEALTHY,
@@ -60,8 +62,8 @@ public final class Worker implements AutoCloseable {
     final Ledger ledger;
     final Policies policies;
     final Outages outages;
-    final JobHandler handler;
-    final Consumer<JobResult> listener;
+    final Dispatcher dispatcher;
+    final WorkerOptions options;
     final DeferredRuns deferredRuns;
     final ProgressReporter progress;
     final Jobs jobs;
@@ -78,25 +80,39 @@ public final class Worker implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private Worker(final Builder options, final JobHandler handler) {
-        Builder.require(!options.failsWhenHung || options.timeLimit != null, "failWhenHung needs a time limit");
-        this.handler = options.jobs.middleware.around(Objects.requireNonNull(handler, "handler"));
-        jobs = options.jobs;
+    /** Only the second worker, which calls onDead, has these. No refusal ends it. */
+    private final @Nullable DeadLetterGroups deadLetterGroups;
+
+    private volatile @Nullable Worker deadJobWorker;
+
+    private Worker(
+            final Jobs jobs,
+            final WorkerOptions options,
+            final JobHandler handler,
+            final @Nullable DeadLetterGroups deadLetterGroups) {
+        this.jobs = jobs;
+        this.options = options;
+        this.deadLetterGroups = deadLetterGroups;
+        dispatcher = new Dispatcher(handler, options.rules(), jobs.middleware);
+        Builder.require(
+                !options.failsWhenHung() || dispatcher.hasTimeLimit(),
+                "failWhenHung needs a time limit, on the worker or on a route");
         link = jobs.link;
-        listener = options.listener;
-        gracePeriod = options.gracePeriod;
-        ledger = new Ledger(options.concurrency, this::startRun, System::nanoTime, ISOLATION_PERMIT);
+        gracePeriod = options.gracePeriod();
+        ledger = new Ledger(options.concurrency(), this::startRun, System::nanoTime, ISOLATION_PERMIT);
         deferredRuns = new DeferredRuns(ledger);
-        policies = new Policies(jobs.setup, options.queues);
+        final Policies.Source source = deadLetterGroups == null ? jobs.setup : deadLetterGroups;
+        policies = new Policies(source, options.queues(), this::beforeFirstRead);
         progress = new ProgressReporter(link, policies);
         outages = new Outages("the worker of " + policies.queues());
-        watchdog = new Watchdog(ledger, policies, options.timeLimit, options.failsWhenHung ? gracePeriod : null);
-        fetcher = new Fetcher(link, ledger, policies, options.concurrency, options.rotates);
+        watchdog = new Watchdog(ledger, policies, options.failsWhenHung() ? gracePeriod : null);
+        fetcher = new Fetcher(link, ledger, policies, options.concurrency(), options.rotates());
         reader = thread("reader", false, () -> repeat(fetcher::step, ledger::isClosing));
     }
 
     private void start() {
-        if (!jobs.backend.runsWorkers()) {
+        if (jobs.backend instanceof Recorder recorder) {
+            recorder.onStarted(this);
             jobs.workers.add(this);
             return;
         }
@@ -108,6 +124,46 @@ public final class Worker implements AutoCloseable {
             }
         }
         jobs.workers.add(this);
+        startLoops();
+    }
+
+    private void beforeFirstRead(final List<QueueSetup.Policy> all) {
+        all.forEach(dispatcher::checkAttempts);
+        final JobHandler onDead = options.onDead();
+        if (onDead != null) {
+            startDeadJobWorker(onDead, all.get(0).group());
+        }
+    }
+
+    private void startDeadJobWorker(final JobHandler onDead, final String group) {
+        final Worker worker = new Worker(jobs, options.forDeadJobs(), onDead, new DeadLetterGroups(jobs, group));
+        try {
+            worker.policies.refresh();
+        } catch (JobsException e) {
+            // If the cluster is too full for a new group, only running jobs can empty it.
+            if (e.kind() != JobsException.Kind.FULL) {
+                throw e;
+            }
+        }
+        worker.startLoops();
+        deadJobWorker = worker;
+        if (isStopping.get()) {
+            worker.stop();
+        }
+    }
+
+    private Optional<Worker> deadJobWorker() {
+        return Optional.ofNullable(deadJobWorker);
+    }
+
+    private boolean holdsAny(final Predicate<HeldJob> condition) {
+        return ledger.any(condition)
+                || deadJobWorker()
+                        .filter(worker -> worker.ledger.any(condition))
+                        .isPresent();
+    }
+
+    private void startLoops() {
         reader.start();
         startLoop("reporter", new Reporter(link, ledger, policies)::step);
         startLoop("renewer", new Renewer(link, ledger, policies)::step);
@@ -131,7 +187,9 @@ public final class Worker implements AutoCloseable {
     }
 
     private Job startRun(final HeldJob held) {
-        final JobRun run = new JobRun(this, held);
+        final JobRun run = deadLetterGroups == null
+                ? new JobRun(this, held)
+                : new DeadJobRun(this, held, DeadLetter.of(held.fields), deadLetterGroups);
         handlers.execute(run);
         return run.job;
     }
@@ -157,6 +215,11 @@ public final class Worker implements AutoCloseable {
                     if (failures > 0) {
                         outages.onFailure(refusal);
                     }
+                } else if (deadLetterGroups != null && !hasEnded()) {
+                    // The next refresh creates a deleted group again.
+                    policies.invalidate();
+                    answersAtFailure = link.answers();
+                    outages.onFailure(e);
                 } else if (!hasEnded() && failure.compareAndSet(null, e)) {
                     Log.failure(ERROR, this + " has failed", e);
                     stop();
@@ -183,7 +246,7 @@ public final class Worker implements AutoCloseable {
         if (isStopping.get()) {
             return State.STOPPED;
         }
-        if (ledger.has(HeldJob.State.HUNG)) {
+        if (holdsAny(job -> job.state == HeldJob.State.HUNG)) {
             return State.UNHEALTHY;
         }
         return problem().isPresent() ? State.WAITING : State.RUNNING;
@@ -194,13 +257,15 @@ public final class Worker implements AutoCloseable {
         return Optional.ofNullable(failure.get())
                 .map(Throwable::toString)
                 .or(outages::cause)
-                .or(deferredRuns::problem);
+                .or(deferredRuns::problem)
+                .or(() -> deadJobWorker().flatMap(Worker::problem));
     }
 
     /** Begins to {@link #close} it, and returns at once. */
     public void stop() {
         if (!isStopping.getAndSet(true)) {
             ledger.close();
+            deadJobWorker().ifPresent(Worker::stop);
             thread("closer", false, () -> {
                         try {
                             drain();
@@ -229,6 +294,7 @@ public final class Worker implements AutoCloseable {
             last.start();
             poll(() -> !last.isAlive(), startNs, CLOSING_END);
         }
+        deadJobWorker().ifPresent(worker -> poll(worker::hasEnded, startNs, CLOSING_END));
     }
 
     private boolean holdsUpClosing(final HeldJob job) {
@@ -281,7 +347,7 @@ public final class Worker implements AutoCloseable {
         }
         CLOSING_HANDLERS.add(Thread.currentThread());
         try {
-            poll(() -> hasEnded() || !ledger.any(Worker::holdsUpClosingHandler), System.nanoTime(), REPORTS_END);
+            poll(() -> hasEnded() || !holdsAny(Worker::holdsUpClosingHandler), System.nanoTime(), REPORTS_END);
         } finally {
             CLOSING_HANDLERS.remove(Thread.currentThread());
         }
@@ -315,13 +381,15 @@ public final class Worker implements AutoCloseable {
     }
 
     /** The options of a worker. */
+    @SuppressWarnings("exports") // A caller compiles without the module of @Nullable.
     public static final class Builder {
         private final Jobs jobs;
         private final List<JobQueue> queues;
         private int concurrency = 1;
         private boolean rotates;
         private boolean failsWhenHung;
-        private @Nullable Duration timeLimit;
+        private HandlerRules rules = HandlerRules.NONE;
+        private @Nullable JobHandler onDead;
         private Duration gracePeriod = DEFAULT_GRACE_PERIOD;
         private Consumer<JobResult> listener = result -> {};
 
@@ -352,8 +420,35 @@ public final class Worker implements AutoCloseable {
 
         /** Cancels a handler that runs for longer. Its job fails, unless it still returns normally. By default there is no limit. */
         public Builder timeLimit(final Duration limit) {
-            require(!limit.isNegative() && !limit.isZero(), "the time limit must be positive, but is " + limit);
-            timeLimit = limit;
+            rules = rules.timeLimit(limit);
+            return this;
+        }
+
+        /** Does the same with a limit that depends on the job; see {@link HandlerOptions}. */
+        public Builder timeLimitFrom(final Function<Job, @Nullable Duration> function) {
+            rules = rules.timeLimitFrom(function);
+            return this;
+        }
+
+        /** Sets the retry policy of the jobs whose route has none. Without it, the queue's timeout, backoff and attempts apply. */
+        public Builder retry(final RetryPolicy policy) {
+            rules = rules.withRetry(policy);
+            return this;
+        }
+
+        /** Does the same with a policy that depends on the job; see {@link HandlerOptions}. */
+        public Builder retryFrom(final Function<Job, @Nullable RetryPolicy> function) {
+            rules = rules.withRetryFrom(function);
+            return this;
+        }
+
+        /**
+         * Sets a handler or a router that is called at least once, on one of the queue's workers, for each job that dies, also by a
+         * crash; see {@link Job#death}. The dead letter stays. After ten failed calls, the worker logs the job and gives it up. The time
+         * limit defaults to five minutes.
+         */
+        public Builder onDead(final JobHandler handler) {
+            onDead = Objects.requireNonNull(handler, "handler");
             return this;
         }
 
@@ -379,9 +474,15 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
+        private Worker build(final JobHandler handler) {
+            final WorkerOptions options = new WorkerOptions(
+                    queues, concurrency, rotates, rules, failsWhenHung, gracePeriod, listener, onDead);
+            return new Worker(jobs, options, handler, null);
+        }
+
         /** Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. */
         public Worker start(final JobHandler handler) {
-            final Worker worker = new Worker(this, handler);
+            final Worker worker = build(handler);
             worker.start();
             return worker;
         }
@@ -392,7 +493,7 @@ public final class Worker implements AutoCloseable {
          * and waits for its sends.
          */
         public void run(final JobHandler handler) {
-            final Worker worker = new Worker(this, handler);
+            final Worker worker = build(handler);
             final Thread hook = thread("shutdown", false, () -> {
                 worker.stop();
                 jobs.drain();

@@ -59,6 +59,7 @@ class LedgerTransitionsTest {
             case "renewals" ->
                 ledger.renewals().stream().map(each -> each.job().id.id() + at(each.consumer()));
             case "permit" -> Stream.of(List.of("taken", "free").get(permit.availablePermits()));
+            case "take-permit" -> Stream.of(Boolean.toString(ledger.isolate(held(words[1]))));
             case "blocked" -> ledger.blockedQueues().stream();
             case "starts" -> runs.stream().map(Job::id);
             case "signaled" -> runs.stream().filter(Job::isCanceled).map(Job::id);
@@ -94,7 +95,7 @@ class LedgerTransitionsTest {
             case "retire" -> ledger.retire(names.get(Integer.parseInt(words[1]) - 1));
             case "pass" -> {
                 nowNs += TimeUnit.SECONDS.toNanos(Long.parseLong(words[1]));
-                ledger.enforce(Duration.ofMinutes(1));
+                ledger.enforceTimeLimits();
             }
             case "close" -> ledger.close();
             case "cancel-all" -> ledger.cancelAll();
@@ -104,6 +105,7 @@ class LedgerTransitionsTest {
 
     private Job start(final HeldJob held) {
         final Job run = new Job(held.id.queue(), held.id.id(), Map.of(), () -> 1);
+        run.timeLimit = Duration.ofMinutes(1);
         runs.add(run);
         return run;
     }

@@ -70,7 +70,7 @@ class StoppingTest extends ScriptedTest {
 
     @Test
     void theExpiryIsTheTimeoutOfTheAttempt() {
-        final QueueSetup.Policy limited = new QueueSetup.Policy("mail", "workers", 100, 500, true);
+        final QueueSetup.Policy limited = new QueueSetup.Policy("mail", "workers", 100, 500, true, 5, "mail:dead");
         assertEquals(
                 List.of(100L, 100L, 200L, 400L, 500L),
                 IntStream.of(0, 1, 2, 3, 5000)

@@ -1,0 +1,61 @@
+package io.quorumlog.jobs;
+
+import static java.lang.System.Logger.Level.ERROR;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Calls onDead for one dead letter, or skips it. */
+final class DeadJobRun extends JobRun {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final boolean isOwn;
+    private int call;
+
+    DeadJobRun(final Worker worker, final HeldJob held, final DeadLetter letter, final DeadLetterGroups groups) {
+        super(worker, held, newJob(worker, held, letter));
+        isOwn = groups.streamOf(letter.death().queue()).equals(held.id.queue())
+                && letter.group().equals(groups.jobGroup);
+    }
+
+    private static Job newJob(final Worker worker, final HeldJob held, final DeadLetter letter) {
+        final Death death = letter.death();
+        final boolean isPlain = held.jobId.equals(held.id.id());
+        final String id = isPlain ? death.id() : held.jobId;
+        return new Job(death.queue(), id, letter.fields(), () -> attempt(worker, held), worker.jobs.middleware)
+                .asDead(death);
+    }
+
+    @Override
+    void dispatch() throws Exception {
+        if (!isOwn || !worker.dispatcher.hasHandlerFor(job)) {
+            return;
+        }
+        try {
+            call = job.attempt();
+        } catch (JobsException e) {
+            throw JobFailure.postpone(PAUSE);
+        }
+        if (call > DeadLetterGroups.MAX_CALLS) {
+            throw JobFailure.reject(DeadLetterGroups.MAX_CALLS + " calls have failed or crashed");
+        }
+        // A repeated call may crash the process again, which must not cost an isolated job its last attempts.
+        final boolean mayCall = call == 1 || (call > 1 && worker.ledger.isolate(held));
+        if (!mayCall || job.isCanceled()) {
+            throw JobFailure.postpone(PAUSE);
+        }
+        super.dispatch();
+    }
+
+    /** It acknowledges a letter that it gives up, because in this group, a rejected one would stay pending forever. */
+    @Override
+    Report reportOfFailure(final Report usual, final Throwable cause) {
+        final Report report = usual.at(call, ThreadLocalRandom.current().nextDouble());
+        if (!report.isFinal(call, DeadLetterGroups.MAX_CALLS)) {
+            return report;
+        }
+        final String letter = "the letter " + held.id.id() + " stays in '" + held.id.queue() + "'";
+        Log.failure(ERROR, "onDead has given up " + job + ", and " + letter, cause);
+        return Report.COMPLETE;
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorumlog.jobs;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.QueueSetup.Policy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and checks the consumer groups in which onDead reads dead letters. They neither trim nor copy a letter. */
+final class DeadLetterGroups implements Policies.Source {
+    /** A letter is given up after so many calls, because each may crash the process with its other jobs. */
+    static final int MAX_CALLS = 10;
+
+    final String jobGroup;
+
+    private final Jobs jobs;
+    private final String group;
+
+    /** The streams whose group has existed. */
+    private final Set<String> known = new HashSet<>();
+
+    DeadLetterGroups(final Jobs jobs, final String jobGroup) {
+        this.jobs = jobs;
+        this.jobGroup = jobGroup;
+        group = "on-dead:" + jobGroup;
+    }
+
+    @Override
+    public String streamOf(final String queue) {
+        return queue + Fields.DEAD_SUFFIX;
+    }
+
+    /** A group without MAXDELIVER has no isolated messages to ask for. */
+    @Override
+    public boolean isolatesJobs() {
+        return false;
+    }
+
+    @Override
+    public List<Policy> policies(final List<JobQueue> queues, final @Nullable String ownGroup) {
+        final List<Policy> sources = jobs.setup.policies(queues, jobGroup);
+        final List<List<Object>> commands = new ArrayList<>();
+        for (final Policy source : sources) {
+            final String stream = streamOf(source.queue());
+            commands.add(List.of("XINFO", "CONFIG", stream));
+            commands.add(List.of("XINFO", "CONFIG", stream, group));
+            // No message has this ID, so this only checks the right to consume.
+            commands.add(List.of("XACK", stream, group, "0-0"));
+        }
+        final Iterator<Reply> replies = jobs.link.callAll(commands).iterator();
+        final List<Policy> policies = new ArrayList<>();
+        for (final Policy source : sources) {
+            policies.add(policy(source, replies.next(), replies.next(), replies.next()));
+        }
+        return policies;
+    }
+
+    /** Returns the policy of a group with this timeout. */
+    Policy policy(final String queue, final long timeoutMs) {
+        return new Policy(streamOf(queue), group, timeoutMs, 0, /* isLimited= */ false, MAX_CALLS, null);
+    }
+
+    private Policy policy(final Policy source, final Reply ofStream, final Reply ofGroup, final Reply right) {
+        final String stream = streamOf(source.queue());
+        if (!stream.equals(source.deadLetters())) {
+            throw new JobsException("onDead needs the dead letters in '" + stream + "', but the queue '"
+                    + source.queue() + "' sends them to '" + source.deadLetters() + "'");
+        }
+        final String command = "queue create " + source.queue() + " --group " + jobGroup + " --on-dead";
+        final long timeoutMs;
+        try {
+            Replies.checked(right);
+            refuseTrimming(stream, config(ofStream));
+            final Map<String, Reply> existing = config(ofGroup);
+            timeoutMs = existing.isEmpty() ? create(stream, source) : Replies.number(existing.get("redeliver"));
+        } catch (JobsException e) {
+            throw Remedies.ifForbidden(
+                    e, "onDead needs consume on " + stream + "; to create its group, grant manage, or run: " + command);
+        }
+        if (timeoutMs == 0) {
+            throw new JobsException("the group '" + group + "' of '" + stream + "' lacks REDELIVER; run: " + command);
+        }
+        known.add(stream);
+        return policy(source.queue(), timeoutMs);
+    }
+
+    private static Map<String, Reply> config(final Reply reply) {
+        return QueueSetup.unless(JobsException.Kind.MISSING, () -> Replies.map(reply))
+                .orElse(Map.of());
+    }
+
+    private static void refuseTrimming(final String stream, final Map<String, Reply> settings) {
+        if (settings.containsKey("trimacked")) {
+            throw new JobsException("the stream '" + stream
+                    + "' has TRIMACKED, so onDead would delete its letters; run: xcfgset " + stream + " trimacked off");
+        }
+    }
+
+    /** Returns the group's timeout. */
+    private long create(final String stream, final Policy source) {
+        final long timeoutMs = Math.min(QueueOptions.DEFAULT_TIMEOUT_MS, source.timeoutMs());
+        // The first start skips older letters. If the stream was deleted since then, all of its letters are new.
+        final String start = known.contains(stream) ? "0" : "$";
+        final long backoffMs = QueueOptions.DEFAULT_BACKOFF_MS;
+        try {
+            jobs.link.transaction(List.of(
+                    List.of("XGROUP", "CREATE", stream, group, start, "MKSTREAM"),
+                    List.of("XGROUP", "POLICY", stream, group, "REDELIVER", timeoutMs, "BACKOFF", backoffMs),
+                    List.of("XREQUIRE", stream)));
+        } catch (JobsException e) {
+            if (!e.hasCode("BUSYGROUP")) {
+                throw e;
+            }
+        }
+        return timeoutMs;
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses an attempt's retry policy and time limit, and then calls the middleware and the handler. Thread-safe. */
+final class Dispatcher {
+    private final @Nullable JobRouter router;
+    private final HandlerRules defaults;
+    private final JobHandler wrapped;
+    private final Set<List<String>> warnings = ConcurrentHashMap.newKeySet();
+
+    /** The defaults are the worker's. */
+    Dispatcher(final JobHandler handler, final HandlerRules defaults, final MiddlewareChain middleware) {
+        this.defaults = defaults;
+        router = handler instanceof JobRouter routes ? routes : null;
+        wrapped = middleware.around(Objects.requireNonNull(handler, "handler"));
+    }
+
+    private Stream<HandlerRules> allRules() {
+        return Stream.concat(Stream.of(defaults), router == null ? Stream.empty() : router.allRules());
+    }
+
+    boolean hasTimeLimit() {
+        return allRules().anyMatch(rules -> rules.timeLimit().isSet());
+    }
+
+    boolean hasHandlerFor(final Job job) {
+        return router == null || router.routeOf(job) != null;
+    }
+
+    /** Warns of the constant policies with more attempts than the queue allows. */
+    void checkAttempts(final QueueSetup.Policy policy) {
+        allRules()
+                .forEach(rules ->
+                        checkCeiling(policy, rules.owner(), rules.retry().constant()));
+    }
+
+    private void checkCeiling(final QueueSetup.Policy policy, final String owner, final @Nullable RetryRules retry) {
+        if (retry == null || retry.attempts() <= policy.attempts() || !warnings.add(List.of(owner, policy.queue()))) {
+            return;
+        }
+        final String command =
+                "queue create " + policy.queue() + " --group " + policy.group() + " --attempts " + retry.attempts();
+        final String limit = policy.deadLetters() == null
+                ? "onDead is called at most " + policy.attempts() + " times"
+                : "the queue '" + policy.queue() + "' allows only " + policy.attempts() + "; to raise that, run: "
+                        + command;
+        Log.warn("the retry policy of " + owner + " has " + retry.attempts() + " attempts, but " + limit);
+    }
+
+    void call(final Job job, final QueueSetup.Policy policy) throws Exception {
+        final JobRouter.Route route = router == null ? null : router.routeOf(job);
+        job.queueAttempts = policy.attempts();
+        // A router inside another handler shows its route only when the job reaches it.
+        job.onRoute = rules -> {
+            if (!rules.equals(job.chosenRules)) {
+                choose(job, policy, List.of(rules));
+            }
+        };
+        choose(job, policy, route == null ? List.of(defaults) : List.of(route.rules(), defaults));
+        Warnings.callHandler(wrapped, job);
+    }
+
+    /** Takes each option from the first source that has it. */
+    private void choose(final Job job, final QueueSetup.Policy policy, final List<HandlerRules> sources) {
+        job.chosenRules = sources.get(0);
+        RetryRules retry = null;
+        Duration timeLimit = null;
+        for (final HandlerRules source : sources) {
+            try {
+                if (timeLimit == null) {
+                    timeLimit = source.timeLimit().of(job);
+                }
+                if (retry == null) {
+                    retry = source.retry().of(job);
+                    checkCeiling(policy, source.owner(), retry);
+                }
+            } catch (Throwable thrown) {
+                job.isUnhandled = true;
+                throw new IllegalStateException(
+                        "could not get the retry policy or the time limit of " + source.owner(), thrown);
+            }
+        }
+        if (retry != null) {
+            job.retry = retry;
+        }
+        if (timeLimit != null) {
+            job.timeLimit = timeLimit;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorumlog.jobs;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a worker reports for a handler that has thrown. A lost job has no report. */
+record Ending(Outcome outcome, @Nullable Report report) {
+    static Ending of(final Job job, final Throwable error, final HeldJob.@Nullable Cancellation cancellation) {
+        if (cancellation == HeldJob.Cancellation.LOST) {
+            return new Ending(Outcome.LOST, null);
+        }
+        if (error instanceof JobFailure chosen) {
+            final long delayMs = Report.delayMs(chosen.delay());
+            return switch (chosen.outcome()) {
+                case POSTPONED -> new Ending(Outcome.POSTPONED, new Report(Report.Kind.RELEASE, delayMs, null));
+                case REJECTED -> new Ending(Outcome.REJECTED, Report.rejection(Reasons.of(chosen)));
+                default -> failed(job, error, new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen)));
+            };
+        }
+        if (cancellation == HeldJob.Cancellation.CLOSING || cancellation == HeldJob.Cancellation.EXPIRED) {
+            return new Ending(Outcome.POSTPONED, Report.RELEASE);
+        }
+        final String prefix = cancellation == null ? "" : "the time limit is over: ";
+        return failed(job, error, new Report(Report.Kind.FAIL, null, prefix + Reasons.of(error)));
+    }
+
+    private static Ending failed(final Job job, final Throwable error, final Report report) {
+        final RetryRules retry = job.retry;
+        // A job that this worker can't read keeps the queue's policy, so that a newer one can get it.
+        if (retry == null || job.isUnhandled || Reasons.isCausedBy(error, job.decodeError)) {
+            return new Ending(Outcome.FAILED, report);
+        }
+        if (retry.rejects(error)) {
+            return new Ending(Outcome.REJECTED, Report.rejection(report.reason()));
+        }
+        return new Ending(Outcome.FAILED, report.with(new UnderPolicy(retry, job, error, report)));
+    }
+
+    private record UnderPolicy(RetryRules retry, Job job, Throwable error, Report report) implements Report.ForAttempt {
+        @Override
+        public Report apply(final int attempt, final double random) {
+            if (retry.isExhausted(attempt)) {
+                return Report.rejection(report.reason());
+            }
+            if (report.delayMs() != null || attempt >= job.queueAttempts) {
+                return report;
+            }
+            try {
+                return new Report(Report.Kind.FAIL, retry.delayMsAfter(attempt, error, random), report.reason());
+            } catch (Throwable thrown) {
+                Log.failure(
+                        WARNING,
+                        "could not get the retry delay of " + job + ", so the queue's backoff applies",
+                        thrown);
+                return report;
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link RetryPolicy}.
+ *
+ * @param attempts 0 for the queue's
+ */
+record RetryRules(
+        int attempts,
+        @Nullable Delay delay,
+        Duration maxDelay,
+        double jitter,
+        List<Class<? extends Throwable>> rejected)
+        implements RetryPolicy {
+    private static final double DEFAULT_JITTER = 0.25;
+
+    private record Doubling(Duration first) implements Delay {
+        @Override
+        public Duration after(final int attempt, final Throwable error) {
+            return Duration.ofMillis((long) Math.scalb((double) Report.delayMs(first), attempt - 1));
+        }
+    }
+
+    RetryRules(final int attempts) {
+        this(attempts, null, ChronoUnit.FOREVER.getDuration(), DEFAULT_JITTER, List.of());
+    }
+
+    static void check(final boolean holds, final String expectation, final Object value) {
+        if (!holds) {
+            throw new IllegalArgumentException("in a retry policy, " + expectation + ", but is " + value);
+        }
+    }
+
+    /** Throws unless the policy is complete. */
+    static RetryRules of(final RetryPolicy policy) {
+        final RetryRules rules = (RetryRules) Objects.requireNonNull(policy, "policy");
+        check(rules.delay != null, "delay is required", "missing");
+        final Duration first = rules.delay instanceof Doubling doubling ? doubling.first() : Duration.ZERO;
+        check(rules.maxDelay.compareTo(first) >= 0, "maxDelay must not be below delay", rules.maxDelay);
+        return rules;
+    }
+
+    @Override
+    public RetryPolicy delay(final Duration first) {
+        check(!first.isNegative(), "delay must not be negative", first);
+        return delay(new Doubling(first));
+    }
+
+    @Override
+    public RetryPolicy delay(final Delay function) {
+        return new RetryRules(attempts, Objects.requireNonNull(function, "function"), maxDelay, jitter, rejected);
+    }
+
+    @Override
+    public RetryPolicy maxDelay(final Duration longest) {
+        return new RetryRules(attempts, delay, Objects.requireNonNull(longest, "longest"), jitter, rejected);
+    }
+
+    @Override
+    public RetryPolicy jitter(final double share) {
+        check(share >= 0 && share <= 1, "jitter must be from 0 to 1", share);
+        return new RetryRules(attempts, delay, maxDelay, share, rejected);
+    }
+
+    @Override
+    public RetryPolicy rejectOn(final Class<? extends Throwable> type) {
+        final List<Class<? extends Throwable>> types = new ArrayList<>(rejected);
+        types.add(type);
+        return new RetryRules(attempts, delay, maxDelay, jitter, List.copyOf(types));
+    }
+
+    boolean rejects(final Throwable error) {
+        return !(error instanceof JobFailure) && rejected.stream().anyMatch(type -> type.isInstance(error));
+    }
+
+    boolean isExhausted(final int attempt) {
+        return attempts > 0 && attempt >= attempts;
+    }
+
+    /** The jitter comes after maxDelay, so that the jobs that have reached it still spread. */
+    long delayMsAfter(final int attempt, final Throwable error, final double random) {
+        final Duration grown = Objects.requireNonNull(delay).after(attempt, error);
+        final long cappedMs = Math.min(Report.delayMs(grown), Report.delayMs(maxDelay));
+        return Report.delayMs(Duration.ofMillis((long) Math.ceil(cappedMs * (1 + jitter * random))));
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the jobs of {@link TestJobs} as a worker would, but in the caller's thread, and without the delays between their attempts. */
+final class TestWorker {
+    private static final int MAX_RUNS = 10_000;
+
+    final List<RecordedAttempt> attempts = new ArrayList<>();
+
+    private final Worker worker;
+    private final Recorder recorder;
+    private final QueueSetup.Policy policy;
+
+    TestWorker(final Worker worker, final Recorder recorder, final String queue) {
+        this.worker = worker;
+        this.recorder = recorder;
+        policy = recorder.policy(queue);
+    }
+
+    void runToEnd(final RecordedJob recorded) throws Exception {
+        int number = 1;
+        for (int runs = 0; runs < MAX_RUNS; runs++) {
+            final Recorder.Run run = recorder.beginAttempt(recorded, number, worker.jobs.middleware);
+            final RecordedAttempt attempt = runAttempt(run, number);
+            attempts.add(attempt);
+            if (attempt.delay().isEmpty() || !recorder.isRunning(recorded)) {
+                return;
+            }
+            if (attempt.outcome() == Outcome.FAILED) {
+                number++;
+            }
+        }
+        throw new IllegalStateException(
+                "a job of '" + policy.queue() + "' has run 10,000 times; check whether it is always postponed");
+    }
+
+    private RecordedAttempt runAttempt(final Recorder.Run run, final int number) throws Exception {
+        final Job job = run.job();
+        final long startNs = System.nanoTime();
+        final Optional<Throwable> error = call(job);
+        final Ending ending =
+                error.map(thrown -> Ending.of(job, thrown, cancellation(run))).orElse(new Ending(Outcome.DONE, null));
+        if (error.isEmpty()) {
+            recorder.endRun(run, null);
+        }
+        worker.options.listener().accept(new JobResult(job, ending.outcome(), Link.since(startNs), error));
+        final Report report = ending.report();
+        final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
+        return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));
+    }
+
+    private Optional<Throwable> call(final Job job) {
+        final boolean timesOut = recorder.takePlannedTimeout();
+        if (timesOut) {
+            job.isCanceled = true;
+            Thread.currentThread().interrupt();
+        }
+        try {
+            worker.dispatcher.call(job, policy);
+            return Optional.empty();
+        } catch (Throwable thrown) {
+            return Optional.of(thrown);
+        } finally {
+            job.hasEnded = true;
+            if (timesOut) {
+                Thread.interrupted();
+            }
+        }
+    }
+
+    private HeldJob.@Nullable Cancellation cancellation(final Recorder.Run run) {
+        if (!recorder.isRunning(run.recorded())) {
+            return HeldJob.Cancellation.LOST;
+        }
+        return run.job().isCanceled() ? HeldJob.Cancellation.TIME_LIMIT : null;
+    }
+
+    /** Does what the cluster would do with a report, and returns the delay unless the job dies. */
+    private Optional<Duration> apply(final Report report, final Recorder.Run run, final int number) throws Exception {
+        if (!report.isFinal(number, policy.attempts())) {
+            final Long delayMs = report.delayMs();
+            return Optional.of(delayMs == null ? policy.timeoutOf(number) : Duration.ofMillis(delayMs));
+        }
+        final String reason = Objects.requireNonNull(report.reason());
+        recorder.endRun(run, reason);
+        callOnDead(run.recorded(), new Death(policy.queue(), run.recorded().messageId(), number, Optional.of(reason)));
+        return Optional.empty();
+    }
+
+    private void callOnDead(final RecordedJob recorded, final Death death) throws Exception {
+        final JobHandler onDead = worker.options.onDead();
+        if (onDead == null) {
+            return;
+        }
+        final MiddlewareChain middleware = worker.jobs.middleware;
+        final Dispatcher dispatcher =
+                new Dispatcher(onDead, worker.options.forDeadJobs().rules(), middleware);
+        final Job job = recorded.job(1, middleware).asDead(death);
+        if (dispatcher.hasHandlerFor(job)) {
+            final DeadLetterGroups groups = new DeadLetterGroups(worker.jobs, policy.group());
+            dispatcher.call(job, groups.policy(policy.queue(), policy.timeoutMs()));
+            recorder.endRun(new Recorder.Run(recorded, job), null);
+        }
+    }
+}

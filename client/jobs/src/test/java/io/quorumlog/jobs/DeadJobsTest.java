@@ -1,0 +1,147 @@
+package io.quorumlog.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DeadJobsTest extends RetryingTest {
+    private static final String ACKNOWLEDGED = "^XACK mail:dead on-dead:workers 1-0";
+    private static final String DEAD_READ = "XREADGROUP GROUP on-dead";
+    private static final Reply NO_GROUP = new Reply.Failure("NOGROUP no");
+
+    private final List<Job> calls = new CopyOnWriteArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({"7-0,to ada", "9:k,job-serial 9 job-key k to ada"})
+    void onDeadGetsTheJobAsItsHandlerHadItAndOnlyAcknowledgesTheLetter(final String id, final String fields) {
+        deliverLetter(fields);
+        final JobHandler onDead = job -> {
+            calls.add(job);
+            job.setProgress("1");
+            job.setResult("1");
+        };
+        worker().onDead(onDead).start(FAIL);
+        assertReport(ACKNOWLEDGED);
+        final Job job = calls.get(0);
+        assertEquals(
+                List.of("mail", id, Set.of("to")),
+                List.of(job.queue(), job.id(), job.fields().keySet()));
+        assertEquals(Optional.of(new Death("mail", "7-0", 3, Optional.of("boom"))), job.death());
+        assertEquals(List.of(), outcomes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"import,other,workers", "import,mail,others", "export,mail,workers"})
+    void foreignLettersAndThoseWithoutARouteAreSkippedAlsoByMiddleware(
+            final String type, final String stream, final String group) {
+        use(FAILING_MIDDLEWARE);
+        deliverLetter("job-type " + type, stream, group);
+        worker().onDead(new JobRouter().on("import", FAIL)).start(FAIL);
+        assertReport(ACKNOWLEDGED);
+    }
+
+    @Test
+    void aCallStoresItsFollowUpsWithTheAcknowledgmentOfTheLetter() {
+        deliverLetter(TYPED);
+        worker().onDead(job -> job.followUp("mail", FIELDS)).start(FAIL);
+        assertReport("^MULTI XACK mail:dead on-dead:workers IFOWNER c. 1-0; XADD mail ");
+    }
+
+    @Test
+    void theTenthCallIsLoggedWhenItExceedsTheWorkersTimeLimit() {
+        setAttempt(10);
+        deliverLetter(TYPED);
+        worker().onDead(WAIT).timeLimit(Duration.ofMillis(1)).start(FAIL);
+        assertReport(ACKNOWLEDGED);
+        assertEquals(1, logged("given up dead job 7-0 of 'mail', and the letter 1-0 stays"));
+    }
+
+    @Test
+    void closingGivesEvenTheTenthCallBack() {
+        setAttempt(10);
+        deliverLetter(TYPED);
+        final JobHandler onDead = job -> {
+            calls.add(job);
+            WAIT.handle(job);
+        };
+        final Worker worker =
+                worker().onDead(onDead).gracePeriod(Duration.ofMillis(200)).start(FAIL);
+        ScriptedLink.until(() -> !calls.isEmpty());
+        worker.close();
+        assertFinds("XNACK mail:dead on-dead:workers SILENT IFOWNER", link.requests(ANY_REPORT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,^XACK", "2,SILENT DELAY 1000"})
+    void onlyAFirstCallRunsBesideAnIsolatedJob(final int call, final String report) {
+        link.always("LEVEL", List.of(10));
+        link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "2-0"));
+        worker().onDead(calls::add).start(WAIT);
+        link.await("XCLAIM");
+        setAttempt(call);
+        deliverLetter(TYPED);
+        assertReport(report);
+    }
+
+    @Test
+    void theGroupExistsBeforeTheFirstJobIsReadAlsoAfterAnOutage() {
+        link.always(DEAD_GROUP, NO_GROUP);
+        link.always("MULTI", ScriptedLink.LOST_REPLY);
+        worker().onDead(FAIL).start(FAIL);
+        link.awaitMore("MULTI", 2);
+        assertEquals(List.of(), link.requests("XREADGROUP"));
+        final String creation = "CREATE mail:dead on-dead:workers \\$ .* REDELIVER 150 BACKOFF 600000; XREQUIRE";
+        assertFinds(creation, link.requests("MULTI").get(2));
+        link.always("MULTI", new Reply.Failure("BUSYGROUP exists"));
+        link.await(DEAD_READ);
+    }
+
+    @Test
+    void aClusterThatIsTooFullForTheGroupStillHasItsJobsRun() {
+        link.always(DEAD_GROUP, NO_GROUP);
+        link.always("MULTI", new Reply.Failure("OOM full"));
+        deliver("mail", TYPED);
+        final Worker worker = worker().onDead(FAIL).start(job -> {});
+        assertReport("XACK mail workers 1-0");
+        ScriptedLink.until(() -> worker.problem().equals(Optional.of("OOM full")));
+    }
+
+    @Test
+    void anUnusableStreamOrAMissingRightFailsTheStart() {
+        link.always(DEAD_GROUP, NO_GROUP);
+        assertStartFails("XINFO CONFIG mail:dead$", List.of("trimacked", 0), "xcfgset mail:dead trimacked off");
+        assertStartFails(DEAD_GROUP, List.of("redeliver", 0), "REDELIVER.*queue create mail --group workers --on-dead");
+        assertStartFails("XACK mail:dead", NO_RIGHT, "needs consume on mail:dead");
+        link.policy(List.of("deadletter", "all"));
+        assertStartFails(DEAD_GROUP, NO_GROUP, "sends them to 'all'");
+        assertEquals(List.of(), link.requests("MULTI|XREADGROUP"));
+    }
+
+    private void assertStartFails(final String request, final Object reply, final String message) {
+        link.once(request, reply);
+        final Worker.Builder worker = worker().onDead(FAIL);
+        assertFinds(message, assertThrows(JobsException.class, () -> worker.start(FAIL)));
+    }
+
+    @Test
+    void aLaterRefusalIsOnlyAProblemAndADeletedGroupIsCreatedAgainAt0() {
+        final Worker worker = worker().onDead(FAIL).start(job -> {});
+        link.always(DEAD_GROUP, NO_GROUP);
+        link.always("MULTI", NO_RIGHT);
+        link.once(DEAD_READ, NO_GROUP);
+        ScriptedLink.until(() -> worker.problem().orElse("").contains("--on-dead"));
+        deliver("mail", TYPED);
+        assertReport("XACK mail workers 1-0");
+        assertEquals(Worker.State.WAITING, worker.state());
+        assertFinds("on-dead:workers 0 MKSTREAM", link.await("MULTI"));
+    }
+}
