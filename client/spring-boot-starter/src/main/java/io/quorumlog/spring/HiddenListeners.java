@@ -63,8 +63,7 @@ final class HiddenListeners implements BeanPostProcessor {
     @Override
     public Object postProcessBeforeInitialization(final Object bean, final String name) {
         if (uncreated.contains(name)) {
-            for (final Method method :
-                    JobListeners.listenersOf(AopUtils.getTargetClass(bean)).keySet()) {
+            for (final Method method : JobListeners.listenersOf(AopUtils.getTargetClass(bean))) {
                 LOG.warn("the listener " + method + " will not start, because its bean '" + name + "' is lazy; "
                         + REMEDY);
             }

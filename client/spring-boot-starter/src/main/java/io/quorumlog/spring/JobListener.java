@@ -32,6 +32,9 @@ public @interface JobListener {
     /** Whether the queues take turns instead. Only one listener of a worker needs to set it. */
     boolean rotate() default false;
 
-    /** The time after which the method is interrupted, such as {@code 5m}. By default there is no limit. A worker's listeners need the same. */
+    /** The time after which the method is interrupted, such as {@code 5m}. By default there is no limit. */
     String timeLimit() default "";
+
+    /** Its retry policy. By default, the queue's timeout, backoff and attempts apply. */
+    JobRetry retry() default @JobRetry(delay = "");
 }

@@ -1,6 +1,9 @@
 package io.quorumlog.spring;
 
+import io.quorumlog.jobs.Death;
 import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobRouter;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -15,9 +18,14 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.Assert;
 
-/** The application's methods with {@link JobListener}. A test runs recorded jobs with {@code test.drain("mail", listeners::handle)}. */
+/** The application's listener methods. A test runs recorded jobs with {@code test.drain("mail", listeners::handle)}. */
 public final class JobListeners {
+    private interface Registration<A> {
+        void add(Object bean, Method method, A listener);
+    }
+
     private final List<ListenerGroup> groups = new CopyOnWriteArrayList<>();
     private final Set<String> uncreated = new LinkedHashSet<>();
     private final ConfigurableApplicationContext context;
@@ -28,11 +36,16 @@ public final class JobListeners {
         this.json = json;
     }
 
-    /** Calls the listener for the job's queue and type in this thread, and throws what it throws. */
+    /** Calls the listener for the job's queue and type in this thread, and throws what it throws. A dead job has its own listeners. */
     public void handle(final Job job) throws Exception {
-        final ListenerGroup group = groupWithAnyOf(List.of(job.queue()))
-                .orElseThrow(() -> new IllegalStateException("no @JobListener has the queue '" + job.queue() + "'"));
-        group.router.handle(job);
+        final ListenerGroup group = groupOf(job.queue());
+        final JobRouter router = job.death().isPresent() ? group.deadJobRouter : group.router;
+        router.handle(job);
+    }
+
+    private ListenerGroup groupOf(final String queue) {
+        return groupWithAnyOf(List.of(queue))
+                .orElseThrow(() -> new IllegalStateException("no @JobListener has the queue '" + queue + "'"));
     }
 
     private Optional<ListenerGroup> groupWithAnyOf(final List<String> queues) {
@@ -51,7 +64,8 @@ public final class JobListeners {
                 .filter(bean -> isUncreated(bean) && !listenersOf(classOf(bean)).isEmpty())
                 .forEach(context::getBean);
         beans.stream().filter(this::isUncreated).forEach(uncreated::add);
-        beans.forEach(bean -> scan(bean, classOf(bean)));
+        beans.forEach(bean -> scan(bean, JobListener.class, this::add));
+        beans.forEach(bean -> scan(bean, DeadJobListener.class, this::addForDeadJobs));
         return groups;
     }
 
@@ -71,21 +85,31 @@ public final class JobListeners {
         return type == null ? Object.class : type;
     }
 
-    static Map<Method, JobListener> listenersOf(final Class<?> type) {
-        final MethodIntrospector.MetadataLookup<JobListener> lookup =
-                method -> AnnotatedElementUtils.findMergedAnnotation(method, JobListener.class);
+    static Set<Method> listenersOf(final Class<?> type) {
+        final Set<Method> methods =
+                new LinkedHashSet<>(annotated(type, JobListener.class).keySet());
+        methods.addAll(annotated(type, DeadJobListener.class).keySet());
+        return methods;
+    }
+
+    private static <A extends Annotation> Map<Method, A> annotated(final Class<?> type, final Class<A> annotation) {
+        final MethodIntrospector.MetadataLookup<A> lookup =
+                method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
         return type.getName().startsWith("org.springframework.")
                 ? Map.of()
                 : MethodIntrospector.selectMethods(type, lookup);
     }
 
-    private void scan(final String bean, final Class<?> type) {
-        listenersOf(type).forEach((method, listener) -> {
+    private <A extends Annotation> void scan(
+            final String bean, final Class<A> annotation, final Registration<A> registration) {
+        final Class<?> type = classOf(bean);
+        annotated(type, annotation).forEach((method, listener) -> {
             uncreated.remove(bean);
             try {
-                add(context.getBean(bean), method, ListenerOptions.of(listener, context));
+                registration.add(context.getBean(bean), method, listener);
             } catch (RuntimeException e) {
-                throw new IllegalStateException("@JobListener on " + method + " can't be used: " + e.getMessage(), e);
+                throw new IllegalStateException(
+                        "@" + annotation.getSimpleName() + " on " + method + " can't be used: " + e.getMessage(), e);
             }
             if (Libraries.HAS_TRANSACTIONS) {
                 RollbackCheck.warnIfInterruptCommits(context, method, type);
@@ -93,13 +117,29 @@ public final class JobListeners {
         });
     }
 
-    private void add(final Object bean, final Method method, final ListenerOptions options) {
+    private void add(final Object bean, final Method method, final JobListener listener) {
+        Assert.isTrue(
+                !List.of(method.getParameterTypes()).contains(Death.class), "only a @DeadJobListener can take a Death");
+        final ListenerOptions options = ListenerOptions.of(listener, context);
         final ListenerGroup group =
                 groupWithAnyOf(options.queues()).orElseGet(() -> new ListenerGroup(options.queues()));
-        final List<TypeDefinition> types = options.selectTypes(TypeDefinition.ofBeans(context.getBeanFactory()));
-        group.add(method, options, new ListenerMethod(bean, method, types, json));
+        group.add(method, options, handlerOf(bean, method, options));
         if (!groups.contains(group)) {
             groups.add(group);
         }
+    }
+
+    private void addForDeadJobs(final Object bean, final Method method, final DeadJobListener listener) {
+        final ListenerOptions options = ListenerOptions.of(listener, context);
+        final ListenerMethod handler = handlerOf(bean, method, options);
+        options.queues().stream()
+                .map(this::groupOf)
+                .distinct()
+                .forEach(group -> group.addForDeadJobs(options, handler));
+    }
+
+    private ListenerMethod handlerOf(final Object bean, final Method method, final ListenerOptions options) {
+        final List<TypeDefinition> types = options.selectTypes(TypeDefinition.ofBeans(context.getBeanFactory()));
+        return new ListenerMethod(bean, method, types, json);
     }
 }

@@ -55,8 +55,9 @@ final class JobObservations implements Middleware {
         final ReceiverContext<Job> context =
                 new ReceiverContext<>((carrier, name) -> job.optionalText(name).orElse(null));
         context.setCarrier(job);
+        final String operation = job.death().isPresent() ? "dead" : "run";
         final Observation observation =
-                observation("run", context, job.queue(), job.type().orElse(NO_TYPE));
+                observation(operation, context, job.queue(), job.type().orElse(NO_TYPE));
         observation.highCardinalityKeyValue("id", job.id());
         final Observation.Scope scope = observation.start().openScope();
         Runnable restoreLogContext = () -> {};

@@ -13,9 +13,11 @@ final class ListenerGroup {
     private record Member(Method method, ListenerOptions options) {}
 
     final JobRouter router = new JobRouter();
+    final JobRouter deadJobRouter = new JobRouter();
     final List<String> queues;
 
     private final List<Member> members = new ArrayList<>();
+    private boolean handlesDeadJobs;
 
     ListenerGroup(final List<String> queues) {
         this.queues = queues;
@@ -24,10 +26,22 @@ final class ListenerGroup {
     void add(final Method method, final ListenerOptions options, final JobHandler handler) {
         members.forEach(member -> checkAgreement(options, member.options(), member.method()));
         members.add(new Member(method, options));
+        route(router, options, handler);
+    }
+
+    void addForDeadJobs(final ListenerOptions options, final JobHandler handler) {
+        Assert.isTrue(
+                options.queues().containsAll(queues),
+                "the queues " + queues + " share a worker, so it must name all of them");
+        route(deadJobRouter, options, handler);
+        handlesDeadJobs = true;
+    }
+
+    private static void route(final JobRouter target, final ListenerOptions options, final JobHandler handler) {
         if (options.type().isEmpty()) {
-            router.otherwise(handler);
+            target.otherwise(options.route(), handler);
         } else {
-            router.on(options.type(), handler);
+            target.on(options.type(), options.route(), handler);
         }
     }
 
@@ -45,16 +59,14 @@ final class ListenerGroup {
                         || other.concurrency().isEmpty()
                         || own.concurrency().equals(other.concurrency()),
                 conflict + " with another concurrency; they share a worker, so set it on only one of them");
-        // A listener must not be interrupted by a limit that only another one names.
-        Assert.isTrue(
-                own.timeLimit().equals(other.timeLimit()),
-                conflict + " with another timeLimit; they share a worker, so give them the same");
     }
 
     void configure(final Worker.Builder worker) {
+        if (handlesDeadJobs) {
+            worker.onDead(deadJobRouter);
+        }
         for (final Member member : members) {
             member.options().concurrency().ifPresent(worker::concurrency);
-            member.options().timeLimit().ifPresent(worker::timeLimit);
             if (member.options().rotates()) {
                 worker.rotate();
             }

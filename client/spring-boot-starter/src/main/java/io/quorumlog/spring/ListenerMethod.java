@@ -1,5 +1,6 @@
 package io.quorumlog.spring;
 
+import io.quorumlog.jobs.Death;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -9,6 +10,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.context.i18n.LocaleContext;
@@ -19,8 +21,12 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
-/** Calls a method with {@link JobListener}, through the bean's proxy, so that annotations such as {@code @Transactional} apply. */
+/** Calls a listener through the bean's proxy, so that annotations such as {@code @Transactional} apply. */
 final class ListenerMethod implements JobHandler {
+    /** The parameters that are not the payload. */
+    private static final Map<Type, Function<Job, Object>> CONTEXT =
+            Map.of(Job.class, job -> job, Death.class, job -> job.death().orElseThrow());
+
     private final Object bean;
     private final Method method;
     private final List<Function<Job, Object>> arguments = new ArrayList<>();
@@ -39,7 +45,7 @@ final class ListenerMethod implements JobHandler {
                         + " to store a tracked job's result, take the Job as a parameter and call setResult");
         Assert.isTrue(
                 parameters.stream()
-                                .filter(parameter -> !parameter.equals(Job.class))
+                                .filter(parameter -> !CONTEXT.containsKey(parameter))
                                 .count()
                         <= 1,
                 "it can take a Job and one payload");
@@ -49,7 +55,10 @@ final class ListenerMethod implements JobHandler {
         method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         ReflectionUtils.makeAccessible(method);
         for (final Type parameter : parameters) {
-            arguments.add(parameter.equals(Job.class) ? job -> job : new PayloadReader(parameter, types, json)::read);
+            arguments.add(
+                    CONTEXT.containsKey(parameter)
+                            ? CONTEXT.get(parameter)
+                            : new PayloadReader(parameter, types, json)::read);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.quorumlog.spring;
 
+import io.quorumlog.jobs.HandlerOptions;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobType;
+import io.quorumlog.jobs.RetryPolicy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 
 /**
- * The values of a {@link JobListener}, after placeholders and expressions.
+ * The values of a {@link JobListener} or a {@link DeadJobListener}, after placeholders and expressions.
  *
  * @param type empty for the listener of all other jobs
  * @param chosenType the type itself, if an expression has given that instead of its name
@@ -28,26 +30,44 @@ record ListenerOptions(
         Optional<JobType<?>> chosenType,
         Optional<Integer> concurrency,
         boolean rotates,
-        Optional<Duration> timeLimit) {
+        HandlerOptions route) {
     private static final int MAX_CONCURRENCY = 10_000;
 
     static ListenerOptions of(final JobListener listener, final ConfigurableApplicationContext context) {
-        final List<String> queues = Stream.of(listener.queues())
+        final HandlerOptions retry = parseRetry(listener.retry(), context);
+        final ListenerOptions common = of(listener.queues(), listener.type(), listener.timeLimit(), retry, context);
+        final Optional<Integer> concurrency =
+                optional(listener.concurrency(), context).map(ListenerOptions::parseConcurrency);
+        return new ListenerOptions(
+                common.queues, common.type, common.chosenType, concurrency, listener.rotate(), common.route);
+    }
+
+    static ListenerOptions of(final DeadJobListener listener, final ConfigurableApplicationContext context) {
+        return of(listener.queues(), listener.type(), listener.timeLimit(), HandlerOptions.defaults(), context);
+    }
+
+    private static ListenerOptions of(
+            final String[] givenQueues,
+            final String givenType,
+            final String timeLimit,
+            final HandlerOptions retry,
+            final ConfigurableApplicationContext context) {
+        final List<String> queues = Stream.of(givenQueues)
                 .flatMap(value -> names(resolve(value, context)))
                 .distinct()
                 .toList();
         Assert.notEmpty(queues, "it needs at least one queue");
         queues.forEach(queue -> Assert.hasText(queue, "a queue's name is empty"));
-        final Object type = resolve(listener.type(), context);
+        final Object type = resolve(givenType, context);
         final String typeName = type instanceof JobType<?> defined ? defined.name() : type.toString();
-        Assert.isTrue(listener.type().isEmpty() || !typeName.isEmpty(), "its type " + listener.type() + " is empty");
+        Assert.isTrue(givenType.isEmpty() || !typeName.isEmpty(), "its type " + givenType + " is empty");
         return new ListenerOptions(
                 queues,
                 typeName,
                 type instanceof JobType<?> chosen ? Optional.of(chosen) : Optional.empty(),
-                optional(listener.concurrency(), context).map(ListenerOptions::parseConcurrency),
-                listener.rotate(),
-                optional(listener.timeLimit(), context).map(ListenerOptions::parseTimeLimit));
+                Optional.empty(),
+                /* rotates= */ false,
+                duration("timeLimit", timeLimit, context).map(retry::timeLimit).orElse(retry));
     }
 
     /** Returns the types whose codecs may apply to the listener's jobs. */
@@ -100,10 +120,35 @@ record ListenerOptions(
         return count;
     }
 
-    private static Duration parseTimeLimit(final String text) {
-        Assert.isTrue(!text.matches("\\d+"), "timeLimit needs a unit, such as 30s");
-        final Duration limit = DurationStyle.detectAndParse(text);
-        Assert.isTrue(limit.compareTo(Duration.ZERO) > 0, "the time limit must be positive, but is " + text);
-        return limit;
+    private static HandlerOptions parseRetry(final JobRetry retry, final ConfigurableApplicationContext context) {
+        final boolean isUnset = Stream.of(retry.delay(), retry.attempts(), retry.maxDelay(), retry.jitter())
+                .allMatch(value -> optional(value, context).isEmpty());
+        if (isUnset && retry.rejectOn().length == 0) {
+            return HandlerOptions.defaults();
+        }
+        RetryPolicy policy = optional(retry.attempts(), context)
+                .map(Integer::parseInt)
+                .map(RetryPolicy::attempts)
+                .orElseGet(RetryPolicy::defaults);
+        policy = duration("delay", retry.delay(), context).map(policy::delay).orElse(policy);
+        policy = duration("maxDelay", retry.maxDelay(), context)
+                .map(policy::maxDelay)
+                .orElse(policy);
+        policy = optional(retry.jitter(), context)
+                .map(Double::parseDouble)
+                .map(policy::jitter)
+                .orElse(policy);
+        for (final Class<? extends Throwable> type : retry.rejectOn()) {
+            policy = policy.rejectOn(type);
+        }
+        return HandlerOptions.retry(policy);
+    }
+
+    private static Optional<Duration> duration(
+            final String name, final String value, final ConfigurableApplicationContext context) {
+        return optional(value, context).map(text -> {
+            Assert.isTrue(!text.matches("\\d+"), name + " needs a unit, such as 30s");
+            return DurationStyle.detectAndParse(text);
+        });
     }
 }

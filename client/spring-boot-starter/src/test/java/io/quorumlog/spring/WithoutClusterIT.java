@@ -124,7 +124,7 @@ class WithoutClusterIT {
         "queues=#{null},name is empty",
         "queues=#{@welcome},a name or a JobQueue",
         "threads=1,another concurrency",
-        "limit=1s,another timeLimit",
+        "limit=1,timeLimit needs a unit",
         "type=welcome,different types",
         "type=,is empty"
     })
