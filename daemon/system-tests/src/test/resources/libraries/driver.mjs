@@ -22,12 +22,17 @@ const options = given => Object.fromEntries(Object.entries(given).map(([name, va
     {group: value, orderBy: value, lazy: true, tracked: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
 ]));
 
+function workerOptions({retry, onDead: steps, ...others}) {
+    const [attempts, delay] = retry?.split(':').map(Number) ?? [];
+    return {...options(others), onResult, retry: retry && {attempts, delay}, onDead: steps && (job => onDead(job, steps))};
+}
+
 function call(words) {
     const fields = Object.fromEntries(words.filter(word => word.includes('=')).map(word => word.split('='))
         .map(([name, value]) => [name, value.startsWith('0x') ? Buffer.from(value.slice(2), 'hex') : value]));
     const [command, name = '-', first, second] = words;
     const queue = jobs?.queue(name);
-    const newWorker = () => jobs.worker(name.split(',').map(each => jobs.queue(each)), {...options(fields), onResult});
+    const newWorker = () => jobs.worker(name.split(',').map(each => jobs.queue(each)), workerOptions(fields));
     return {
         connect: () => jobs = new Jobs({servers: first, timeout: +name}),
         declare: () => jobs.declare(name, options(fields)),
@@ -113,6 +118,11 @@ async function onResult({job, outcome, duration}) {
     }
 }
 
+function onDead(job, steps) {
+    say('dead', job.text('n'), job.id, job.death.attempts, job.death.reason ?? '-');
+    return perform(job, job.text('n'), steps);
+}
+
 async function handle(job) {
     const name = field(job, 'n', '-');
     say('start', name);
@@ -148,6 +158,7 @@ async function perform(job, name, steps) {
             progress: () => job.setProgress({account: argument}),
             id: () => say('id', name, job.id),
             attempt: async () => say('attempt', name, await job.attempt()),
+            last: async () => say('last', await job.isLastAttempt() ? 'yes' : 'no'),
             json: () => say('json', Buffer.from(JSON.stringify(job.json())).toString('hex')),
             bytes: () => say('bytes', Buffer.from(job.fields[argument]).toString('hex')),
             show: () => say('show', Object.keys(job.fields).sort(), job.key ?? '-', +(job.dueAt ?? 0)),

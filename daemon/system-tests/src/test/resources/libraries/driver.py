@@ -21,6 +21,7 @@ from quorumlog import (
     Postpone,
     Reject,
     Retry,
+    RetryPolicy,
     SendError,
     Submission,
     WaitTimeout,
@@ -52,6 +53,11 @@ def unix_ms(when):
     return round(when.timestamp() * 1000) if when else 0
 
 
+def retry_policy(text):
+    attempts, delay = text.split(":")
+    return RetryPolicy(attempts=int(attempts), delay=seconds(delay))
+
+
 def options(given):
     known = {
         "group": ("group", str),
@@ -69,6 +75,8 @@ def options(given):
         "rotate": ("rotate", bool),
         "limit": ("time_limit", seconds),
         "failWhenHung": ("fail_when_hung", bool),
+        "retry": ("retry", retry_policy),
+        "onDead": ("on_dead", lambda steps: lambda job: on_dead(job, steps)),
         "grace": ("grace_period", seconds),
     }
     return {known[name][0]: known[name][1](value) for name, value in given.items()}
@@ -184,6 +192,11 @@ def on_result(result):
     assert name != "hook", "a faulty hook"
 
 
+def on_dead(job, steps):
+    say("dead", job.text("n"), job.id, job.death.attempts, job.death.reason or "-")
+    perform(job, job.text("n"), steps)
+
+
 def handle(job):
     name = field(job, "n", "-")
     say("start", name)
@@ -231,6 +244,8 @@ def perform(job, name, steps):
                 say("id", name, job.id)
             case ["attempt"]:
                 say("attempt", name, job.attempt())
+            case ["last"]:
+                say("last", "yes" if job.is_last_attempt() else "no")
             case ["json"]:
                 say("json", json.dumps(job.json()).encode().hex())
             case ["bytes", which]:

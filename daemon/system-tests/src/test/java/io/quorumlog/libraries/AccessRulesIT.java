@@ -63,6 +63,8 @@ final class AccessRulesIT extends Scenarios {
                 observer streams HASH read=q*[0-9]
                 operator streams HASH manage=q*[0-9]
                 scheduler streams HASH add=q*:scheduled
+                consumer streams HASH consume=q*
+                watcher streams HASH consume=q*[0-9] read=q*
                 worker streams certificate consume=q*
                 """.replace("HASH", Users.hash(PASSWORD.getBytes(UTF_8))));
         CLUSTER.setting("tls-cert", node.cert())
@@ -121,6 +123,30 @@ final class AccessRulesIT extends Scenarios {
         assertEquals(0, worker.exit());
         assertFinds("NOPERM", values(dead, "dead-letter-reason"));
         assertEquals(0, consumers());
+    }
+
+    @Test
+    void onDeadNeedsManageOnlyToCreateItsGroup() {
+        final Driver admin = as("admin");
+        admin.call("declare", queue);
+        final Driver consumer = as("consumer");
+        consumer.fails("kind=FORBIDDEN.*--on-dead", "start", queue, "onDead=return");
+        assertEquals(0L, redis("EXISTS", dead));
+        admin.call("start", queue, "onDead=return");
+        admin.call("close");
+        as("watcher").fails("kind=FORBIDDEN.*needs consume", "start", queue, "onDead=return");
+        consumer.call("start", queue, "onDead=return");
+        add("a", "reject");
+        consumer.await("dead a");
+
+        redis("DEL", dead);
+        awaitEquals(
+                true,
+                () -> consumer.call("state").equals("WAITING")
+                        && consumer.call("problem").contains("--on-dead"));
+        add("b", "return");
+        consumer.await("result b DONE");
+        assertEquals(0, consumer.exit());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlog.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.Death;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobCodec;
 import io.quorumlog.jobs.JobFailure;
@@ -17,6 +18,7 @@ import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.Overlap;
 import io.quorumlog.jobs.QueueOptions;
+import io.quorumlog.jobs.RetryPolicy;
 import io.quorumlog.jobs.Rule;
 import io.quorumlog.jobs.ScheduledJob;
 import io.quorumlog.jobs.SendException;
@@ -265,6 +267,8 @@ final class JavaDriver {
                 case "rotate" -> builder.rotate();
                 case "limit" -> builder.timeLimit(ms((String) value));
                 case "failWhenHung" -> builder.failWhenHung();
+                case "retry" -> builder.retry(retryPolicy(((String) value).split(":", 2)));
+                case "onDead" -> builder.onDead(job -> onDead(job, (String) value));
                 case "grace" -> builder.gracePeriod(ms((String) value));
                 default -> throw new AssertionError(name);
             }
@@ -277,6 +281,17 @@ final class JavaDriver {
                 throw new IllegalStateException("a faulty hook");
             }
         });
+    }
+
+    private static RetryPolicy retryPolicy(final String[] attemptsAndDelay) {
+        return RetryPolicy.attempts(Integer.parseInt(attemptsAndDelay[0])).delay(ms(attemptsAndDelay[1]));
+    }
+
+    private void onDead(final Job job, final String steps) throws Exception {
+        final Death death = job.death().orElseThrow();
+        say("dead " + job.text("n") + " " + job.id() + " " + death.attempts() + " "
+                + death.reason().orElse("-"));
+        perform(job, job.text("n"), steps);
     }
 
     private static String field(final Job job, final String name, final String otherwise) {
@@ -322,6 +337,7 @@ final class JavaDriver {
                 case "progress" -> job.setProgress(new Welcome(words[1]), CODEC);
                 case "id" -> say("id " + name + " " + job.id());
                 case "attempt" -> say("attempt " + name + " " + job.attempt());
+                case "last" -> say(job.isLastAttempt() ? "last yes" : "last no");
                 case "json" -> say("json " + HexFormat.of().formatHex(job.bytes("data")));
                 case "bytes" -> say("bytes " + HexFormat.of().formatHex(job.bytes(words[1])));
                 case "show" ->
