@@ -88,6 +88,7 @@ enum JobApplication {
 
                 public class Billing {
                     static void deliver(String to) { System.out.println("to " + to); }
+                    static void markFailed(String id, String reason) { deliver(reason); }
                     static int post(String url) { return Integer.parseInt(url); }
                     public static void main(String[] args) throws Exception { %s }
                 }

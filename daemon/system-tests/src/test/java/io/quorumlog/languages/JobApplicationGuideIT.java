@@ -60,7 +60,8 @@ class JobApplicationGuideIT {
             for (final RunningProgram program : List.of(python, javascript, java)) {
                 final List<String> lines =
                         program.awaitLines("two spans", all -> spansIn(all).size() == 2);
-                program.awaitLines("mails", all -> all.containsAll(List.of("to ada", "to bob", "backlog 0")));
+                program.awaitLines(
+                        "mails", all -> all.containsAll(List.of("to ada", "to bob", "to support", "backlog 0")));
                 spans.addAll(spansIn(lines));
             }
             assertTrue(java.lines().contains("to eve"));

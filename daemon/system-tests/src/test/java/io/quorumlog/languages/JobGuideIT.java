@@ -40,7 +40,11 @@ class JobGuideIT {
         final JobApplication.Built guide = language.buildLines(cluster.directory(), program(language));
         try (RunningProgram program = guide.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
             program.awaitLines("mails", lines -> lines.containsAll(List.of("to ada", "to bob", "to started")));
+            call("XGROUP POLICY invoices workers REDELIVER 30000 MAXDELIVER 1 DEADLETTER invoices:dead");
+            call("XADD invoices * without recipient");
+            program.awaitLines("a dead job", lines -> lines.stream().anyMatch(line -> line.matches("to .*'to'")));
             List.of(
+                            "receipts * to buyer",
                             "resets * to reset",
                             "newsletter * to news",
                             "payments * account payer",
@@ -50,7 +54,7 @@ class JobGuideIT {
                     .forEach(job -> call("XADD " + job));
             program.awaitLines(
                     "further jobs",
-                    lines -> lines.containsAll(List.of("to reset", "to news", "to payer"))
+                    lines -> lines.containsAll(List.of("to reset", "to news", "to payer", "to buyer"))
                             && call("XRANGE api:dead - +").contains("not found"));
             Files.createFile(guide.directory().resolve("stop"));
             assertTrue(
@@ -137,10 +141,12 @@ class JobGuideIT {
         return switch (language) {
             case PYTHON ->
                 find("`(from quorumlog .*)`", page)
-                        + "\nimport os, time\npost = int\ndef deliver(to): os.write(1, f'to {to}\\n'.encode())\n";
+                        + "\nimport os, time\npost = int\ndef deliver(to): os.write(1, f'to {to}\\n'.encode())\n"
+                        + "def mark_failed(id, reason): deliver(reason)\n";
             case JAVASCRIPT ->
                 find("`(import \\{.*)`", page) + "import assert from 'node:assert'; import fs from 'node:fs';"
-                        + "const post = Number, deliver = to => console.log('to', to);";
+                        + "const post = Number, deliver = to => console.log('to', to);"
+                        + "const markFailed = (id, reason) => deliver(reason);";
             default -> "";
         };
     }
