@@ -55,6 +55,26 @@ test("the tenth call is logged when it exceeds the worker's time limit", async t
     assert.match(logged.join(), /given up dead job 7-0 of 'mail', and the letter 1-0 stays/);
 });
 
+test('a letter uses no call if its number is unknown', async t => {
+    const {link, newWorker, deliverLetter} = retrying(t);
+    link.once('XPENDING', NO_RIGHT);
+    deliverLetter();
+    await newWorker({onDead: fail}).start(fail);
+    assert.match(await link.waitFor(REPORTS), /SILENT DELAY 1000/);
+});
+
+test('a handler that closes its worker waits for a call', async t => {
+    const {link, newWorker, deliver, deliverLetter} = retrying(t);
+    const onDead = t.mock.fn(wait);
+    const reports = Promise.withResolvers();
+    const worker = newWorker({onDead, gracePeriod: 200});
+    deliverLetter();
+    await worker.start(() => worker.close().then(() => reports.resolve(link.requests(REPORTS))));
+    await until(() => onDead.mock.callCount() > 0);
+    deliver();
+    assert.match(String(await reports.promise), /^XNACK mail:dead/);
+});
+
 test('closing gives even the tenth call back', async t => {
     const {link, newWorker, deliverLetter, setAttempt} = retrying(t);
     setAttempt(10);

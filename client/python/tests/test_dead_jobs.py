@@ -58,6 +58,12 @@ class DeadJobsTest(RetryingTest):
             self.assert_report(ACKNOWLEDGED)
         self.assertIn("given up dead job 7-0 of 'mail', and the letter 1-0 stays", logs.output[0])
 
+    def test_a_letter_uses_no_call_if_its_number_is_unknown(self) -> None:
+        self.link.once("XPENDING", NO_RIGHT)
+        self.deliver_letter()
+        self.worker(on_dead=fail).start(fail)
+        self.assert_report("SILENT DELAY 1000")
+
     def test_closing_gives_even_the_tenth_call_back(self) -> None:
         self.set_attempt(10)
         self.deliver_letter()

@@ -66,6 +66,14 @@ final class DeadJobsTest extends RetryingTest {
     }
 
     @Test
+    void aLetterUsesNoCallIfItsNumberIsUnknown() {
+        link.once("XPENDING", NO_RIGHT);
+        deliverLetter(TYPED);
+        worker().onDead(FAIL).start(FAIL);
+        assertReport("SILENT DELAY 1000");
+    }
+
+    @Test
     void closingGivesEvenTheTenthCallBack() {
         setAttempt(10);
         deliverLetter(TYPED);

@@ -89,6 +89,19 @@ final class RetryRulesIT extends Scenarios {
     }
 
     @Test
+    void aHungCallMakesTheWorkerUnhealthyAndStopsNoJob() {
+        final Driver app = program();
+        app.call("declare", queue, "timeout=" + HOUR);
+        app.call("start", queue, "onDead=deaf limit=100 grace=0 failWhenHung=yes");
+        add("a", "reject");
+        app.awaitState("UNHEALTHY");
+        add("b", "return");
+        app.await("result b DONE");
+        app.tell("a", "return");
+        app.awaitState("RUNNING");
+    }
+
+    @Test
     void olderLettersAreSkippedAndADeletedStreamLosesNoLaterOne() {
         final Driver app = program();
         app.call("declare", queue, "timeout=" + HOUR);
