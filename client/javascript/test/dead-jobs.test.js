@@ -141,6 +141,18 @@ for (const [request, reply, message] of REFUSALS) {
     });
 }
 
+for (const request of ['XACK .* 1-0', 'XCLAIM', DEAD_READ]) {
+    test(`the calls continue after a refusal of ${request}`, async t => {
+        const {link, newWorker, deliverLetter} = retrying(t);
+        deliverLetter();
+        link.once(request, NO_RIGHT);
+        const worker = await newWorker({onDead: () => link.waitFor('XCLAIM')}).start(fail);
+        await link.waitFor(REPORTS);
+        deliverLetter();
+        await until(() => link.requests(REPORTS).length === 2 && worker.state === 'running');
+    });
+}
+
 test('a later refusal is only a problem, and a deleted group is created again at 0', async t => {
     const {link, newWorker, deliver} = retrying(t);
     const worker = await newWorker({onDead: fail}).start(() => {});

@@ -120,6 +120,7 @@ class DeadJobsTest(RetryingTest):
 
     def test_a_later_refusal_is_only_a_problem_and_a_deleted_group_is_created_again_at_0(self) -> None:
         worker = self.worker(on_dead=fail).start(lambda job: None)
+        self.link.wait_for(DEAD_READ)
         self.link.always(DEAD_GROUP, NO_GROUP)
         self.link.always("MULTI", NO_RIGHT)
         self.link.once(DEAD_READ, NO_GROUP)
@@ -128,6 +129,13 @@ class DeadJobsTest(RetryingTest):
         self.assert_report("XACK mail workers 1-0")
         self.assertEqual("waiting", worker.state)
         self.assertIn("on-dead:workers 0 MKSTREAM", self.link.requests("MULTI")[0])
+
+    def test_the_calls_continue_after_a_refused_report(self) -> None:
+        self.link.once(ACKNOWLEDGED, NO_RIGHT)
+        self.deliver_letter()
+        worker = self.worker(on_dead=lambda job: None).start(fail)
+        self.assert_report(ACKNOWLEDGED)
+        until(lambda: len(self.link.requests(DEAD_READ)) >= 3 and worker.state == "running")
 
     def test_a_failed_worker_stops_calling_on_dead(self) -> None:
         self.link.always("XREADGROUP GROUP workers", NO_RIGHT)

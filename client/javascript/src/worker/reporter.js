@@ -50,8 +50,8 @@ class Reporter {
                 await this.#send([...Map.groupBy(decided, batchKey).values()]);
             }
         } catch (error) {
-            // If the table is full, only reading on can empty it.
-            ledger.setUnconfirmedReports(error.kind !== 'full');
+            // If the table is full, only reading on can empty it. A refused report is not repeated.
+            ledger.setUnconfirmedReports(error.kind === 'unavailable');
             throw error;
         }
         ledger.setUnconfirmedReports(false);

@@ -43,8 +43,8 @@ class Reporter:
             if batches := _next_batches(self._apply_retry_policies(reports)):
                 self._send(batches)
         except JobsError as error:
-            # If the table is full, only reading on can empty it.
-            self._ledger.set_unconfirmed_reports(error.kind != "full")
+            # If the table is full, only reading on can empty it. A refused report is not repeated.
+            self._ledger.set_unconfirmed_reports(error.kind == "unavailable")
             raise
         self._ledger.set_unconfirmed_reports(False)
 

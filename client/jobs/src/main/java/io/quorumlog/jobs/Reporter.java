@@ -42,8 +42,8 @@ final class Reporter {
             }
             ledger.setUnconfirmedReports(false);
         } catch (JobsException e) {
-            // If the table is full, only reading on can empty it.
-            ledger.setUnconfirmedReports(e.kind() != JobsException.Kind.FULL);
+            // If the table is full, only reading on can empty it. A refused report is not repeated.
+            ledger.setUnconfirmedReports(e.kind() == JobsException.Kind.UNAVAILABLE);
             throw e;
         }
     }

@@ -141,8 +141,18 @@ final class DeadJobsTest extends RetryingTest {
     }
 
     @Test
+    void theCallsContinueAfterARefusedReport() {
+        link.once(ACKNOWLEDGED, NO_RIGHT);
+        deliverLetter(TYPED);
+        final Worker worker = worker().onDead(calls::add).start(FAIL);
+        assertReport(ACKNOWLEDGED);
+        ScriptedLink.until(() -> link.requests(DEAD_READ).size() >= 3 && worker.state() == Worker.State.RUNNING);
+    }
+
+    @Test
     void aLaterRefusalIsOnlyAProblemAndADeletedGroupIsCreatedAgainAt0() {
         final Worker worker = worker().onDead(FAIL).start(job -> {});
+        link.await(DEAD_READ);
         link.always(DEAD_GROUP, NO_GROUP);
         link.always("MULTI", NO_RIGHT);
         link.once(DEAD_READ, NO_GROUP);
