@@ -22,7 +22,7 @@ function retrying(t, ...middleware) {
     const setAttempt = attempt => link.always('XPENDING .* 1$', attempt ? [['1-0', 'c1', 0, attempt]] : []);
 
     function deliver(fields = TYPED, stream = 'mail') {
-        link.once(`XREADGROUP .*BLOCK.* ${stream} >`, [[stream, [['1-0', fields]]]]);
+        link.once(`XREADGROUP .*MAXCOUNT.* ${stream} >`, [[stream, [['1-0', fields]]]]);
     }
 
     function deliverLetter(fields = TYPED, stream = 'mail', group = 'workers') {

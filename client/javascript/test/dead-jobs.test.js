@@ -86,18 +86,19 @@ test('closing gives even the tenth call back', async t => {
     assert.match(link.requests(REPORTS).join(), /^XNACK mail:dead on-dead:workers SILENT IFOWNER/);
 });
 
-for (const call of [1, 2]) {
-    test(`call ${call} ${call === 1 ? 'runs' : 'does not run'} beside an isolated job`, async t => {
-        const {link, newWorker, deliverLetter, setAttempt} = retrying(t);
-        link.always('LEVEL', [10]);
-        link.once('XREADGROUP .* ISOLATED', delivery('mail', '2-0'));
-        await newWorker({onDead() {}}).start(wait);
-        await link.waitFor('XCLAIM');
-        setAttempt(call);
-        deliverLetter();
-        assert.match(await link.waitFor(REPORTS), call === 1 ? /^XACK/ : /SILENT DELAY 1000/);
-    });
-}
+test('no letter is read while the process runs an isolated job', async t => {
+    const {link, newWorker, deliverLetter} = retrying(t);
+    link.always('LEVEL', [10]);
+    link.once('XREADGROUP .* ISOLATED', delivery('mail', '2-0'));
+    const other = await newWorker().start(wait);
+    await link.waitFor('XCLAIM');
+    deliverLetter();
+    await newWorker({onDead() {}}).start(fail);
+    await link.waitForMore('XCLAIM', 3);
+    assert.deepEqual(link.requests(DEAD_READ), []);
+    await other.close();
+    await link.waitFor(ACKNOWLEDGED);
+});
 
 test('the group exists before the first job is read, also after an outage', async t => {
     const {link, newWorker} = retrying(t);

@@ -30,8 +30,6 @@ class Scenario {
                 return this.ledger.renewals().map(each => each.job.id + this.at(each.consumer));
             case 'permit':
                 return [this.permit.isFree ? 'free' : 'taken'];
-            case 'take-permit':
-                return this.ledger.select(job => job.id === words[1]).map(job => this.ledger.isolate(job));
             case 'blocked':
                 return this.ledger.blockedQueues();
             case 'starts':

@@ -29,7 +29,7 @@ class RetryingTest(ScriptedTest):
         self.link.always("XPENDING .* 1$", [["1-0", "c1", 0, attempt]] if attempt else [])
 
     def deliver(self, fields: Sequence[str] = TYPED, stream: str = "mail") -> None:
-        self.link.once(f"XREADGROUP .*BLOCK.* {stream} >", [[stream, [["1-0", list(fields)]]]])
+        self.link.once(f"XREADGROUP .*MAXCOUNT.* {stream} >", [[stream, [["1-0", list(fields)]]]])
 
     def deliver_letter(self, fields: Sequence[str] = TYPED, stream: str = "mail", group: str = "workers") -> None:
         origin = {"reason": "boom", "stream": stream, "id": "7-0", "group": group, "deliveries": "3"}

@@ -72,17 +72,16 @@ class DeadJobsTest(RetryingTest):
             until(lambda: on_dead.called)
         self.assertIn("XNACK mail:dead on-dead:workers SILENT IFOWNER", str(self.link.requests(REPORTS)))
 
-    def test_only_a_first_call_runs_beside_an_isolated_job(self) -> None:
-        for call, report in ((1, ACKNOWLEDGED), (2, "SILENT DELAY 1000")):
-            with self.subTest(call):
-                self.setUp()
-                self.link.always("LEVEL", [10])
-                self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "2-0"))
-                self.worker(on_dead=lambda job: None).start(wait)
-                self.link.wait_for("XCLAIM")
-                self.set_attempt(call)
-                self.deliver_letter()
-                self.assert_report(report)
+    def test_no_letter_is_read_while_the_process_runs_an_isolated_job(self) -> None:
+        self.link.always("LEVEL", [10])
+        self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "2-0"))
+        with self.worker().start(wait):
+            self.link.wait_for("XCLAIM")
+            self.deliver_letter()
+            self.worker(on_dead=lambda job: None).start(fail)
+            self.link.wait_for_more("XCLAIM", 3)
+            self.assertEqual([], self.link.requests(DEAD_READ))
+        self.link.wait_for(ACKNOWLEDGED)
 
     def test_the_group_exists_before_the_first_job_is_read_also_after_an_outage(self) -> None:
         self.link.always(DEAD_GROUP, NO_GROUP)

@@ -32,8 +32,6 @@ class Scenario:
                 return [each.job.id + self.at(each.consumer) for each in self.ledger.renewals()]
             case ["permit"]:
                 return ["taken" if self.permit.lock.locked() else "free"]
-            case ["take-permit", job_id]:
-                return [str(self.ledger.isolate(self.held(job_id))).lower()]
             case ["blocked"]:
                 return list(self.ledger.blocked_queues())
             case ["starts"]:

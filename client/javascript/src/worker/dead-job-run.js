@@ -40,9 +40,7 @@ class DeadJobRun extends JobRun {
         if (this.#call > MAX_CALLS) {
             throw new Reject(`${MAX_CALLS} calls have failed or crashed`);
         }
-        // A repeated call may crash the process again, which must not cost an isolated job its last attempts.
-        const mayCall = this.#call === 1 || (this.#call > 1 && this.#receiver.ledger.isolate(this.#held));
-        if (!mayCall || this.job.signal.aborted) {
+        if (this.#call === 0 || this.job.signal.aborted) {
             throw new Postpone(PAUSE_MS);
         }
         await super.callHandler(dispatcher);

@@ -8,6 +8,7 @@
 const {checked} = require('../connection/connection.js');
 const {hasCode} = require('../errors.js');
 const {parseMessage} = require('../tracked/records.js');
+const {PROCESS_BREAKS} = require('./call-breaks.js');
 const {HeldJob} = require('./held-job.js');
 const {RELEASE, reportCommand} = require('./report.js');
 
@@ -41,6 +42,10 @@ class Fetcher {
     async step() {
         const ledger = this.#ledger;
         await this.#policies.refresh();
+        if (this.#policies.areOfDeadLetters) {
+            await ledger.changed.wait(() => !ledger.hasIsolatedJob || ledger.isClosing, BLOCK_MS);
+            await ledger.changed.wait(() => ledger.isClosing, this.#nextIsolated - performance.now());
+        }
         await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, BLOCK_MS);
         if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
             await this.recover();
@@ -53,8 +58,10 @@ class Fetcher {
         }
         const consumer = ledger.beginRead();
         try {
-            if (this.#policies.isolatesJobs && performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
-                await this.#readIsolated(consumer, queues);
+            if (this.#policies.areOfDeadLetters) {
+                await this.#readDeadLetter(consumer, queues);
+            } else if (this.#policies.isolatesJobs && performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
+                await this.#readIsolated(() => this.#read(consumer, ['ISOLATED'], queues));
             } else {
                 await this.#readBatch(consumer, queues, free);
             }
@@ -72,12 +79,32 @@ class Fetcher {
         return this.#order.filter(queue => !blocked.includes(queue));
     }
 
-    /** @param {string} consumer @param {string[]} queues */
-    async #readIsolated(consumer, queues) {
+    /**
+     * A call of onDead may crash the process, so it needs the permit, which a blocking read must not hold.
+     * @param {string} consumer
+     * @param {string[]} queues
+     */
+    async #readDeadLetter(consumer, queues) {
+        if (!this.#ledger.acquirePermit()) {
+            this.#nextIsolated = performance.now() + SHORT_BLOCK_MS;
+            return;
+        }
+        await this.#readIsolated(async () => {
+            const now = performance.now();
+            const letters = PROCESS_BREAKS.allowsCall(now) ? await this.#read(consumer, ['MAXCOUNT', 1], queues) : [];
+            if (letters.length > 0) {
+                PROCESS_BREAKS.onCall(now);
+            }
+            return letters;
+        });
+    }
+
+    /** @param {() => Promise<HeldJob[]>} read */
+    async #readIsolated(read) {
         /** @type {HeldJob[]} */
         let jobs = [];
         try {
-            jobs = await this.#read(consumer, ['ISOLATED'], queues);
+            jobs = await read();
         } finally {
             this.#ledger.onIsolatedRead(jobs);
             // A crash isolates several jobs, so after one of them, the next is asked for without this pause.

@@ -189,18 +189,6 @@ class Ledger {
         }
     }
 
-    /**
-     * Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one.
-     * @param {HeldJob} job
-     */
-    isolate(job) {
-        const isGranted = !this.isClosing && (this.hasIsolatedJob || this.acquirePermit());
-        if (isGranted) {
-            this.#isolated = job;
-        }
-        return isGranted;
-    }
-
     /** @param {HeldJob} job */
     #releasePermit(job) {
         if (job === this.#isolated) {

@@ -5,6 +5,7 @@
 /** @import {Policy, Setup} from '../queues/setup.js' */
 const {JobsError} = require('../errors.js');
 const {LEVEL_0_8, REFRESH_MS} = require('../queues/setup.js');
+const {DeadLetterGroups} = require('./dead-letter-groups.js');
 
 const RENEWAL_MS = 1000;
 const RENEWALS_PER_TIMEOUT = 3;
@@ -27,13 +28,14 @@ class Policies {
     #beforeFirstRead;
 
     /**
-     * @param {Pick<Setup, 'policy' | 'knownLevel'>} setup
+     * @param {Setup | DeadLetterGroups} setup
      * @param {{name: string, group?: string}[]} queues
      * @param {(policies: Policy[]) => Promise<void>} [beforeFirstRead] is repeated until it succeeds
      */
     constructor(setup, queues, beforeFirstRead) {
         this.#beforeFirstRead = beforeFirstRead;
         this.#setup = setup;
+        this.areOfDeadLetters = setup instanceof DeadLetterGroups;
         this.#queues = queues;
         this.queues = [...new Set(queues.map(queue => queue.name))];
     }

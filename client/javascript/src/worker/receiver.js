@@ -26,7 +26,7 @@ class Receiver {
      * @param {import('./policies.js').Policies} policies
      * @param {import('../connection/settings.js').Settings} settings
      * @param {{rotate: boolean} & import('./watchdog.js').Limits} options
-     * @param {(error: Error) => void} [onFailure] gets each error that is not an outage; without it, all are retried
+     * @param {(error: Error) => void} onFailure gets each error that is not an outage, unless it reads dead letters
      */
     constructor(ledger, policies, settings, options, onFailure) {
         this.name = `the worker of [${policies.queues.join(', ')}]`;
@@ -88,11 +88,11 @@ class Receiver {
                 if (this.hasEnded) {
                     return;
                 }
-                if (!this.#onFailure) {
+                if (this.policies.areOfDeadLetters) {
                     // The next refresh creates a deleted group again.
                     this.policies.invalidate();
                 }
-                if (isRetriable(error) || !this.#onFailure) {
+                if (isRetriable(error) || this.policies.areOfDeadLetters) {
                     answersAtFailure = this.#answers();
                     this.outages.onFailure(loop, error);
                 } else {

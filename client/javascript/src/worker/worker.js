@@ -64,8 +64,7 @@ class Worker {
         this.#options = withDefaults(options);
         this.#ledger = new Ledger(this.#options.concurrency, held => this.#startRun(held), settings.log);
         const policies = new Policies(deadLetterGroups ?? client.setup, queues, all => this.#beforeFirstRead(all));
-        const onFailure = deadLetterGroups ? undefined : this.#fail.bind(this);
-        this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, onFailure);
+        this.#receiver = new Receiver(this.#ledger, policies, settings, this.#options, error => this.#fail(error));
     }
 
     get gracePeriod() {

@@ -34,9 +34,7 @@ class DeadJobRun(JobRun):
             self._call = self.job.attempt()
         if self._call > MAX_CALLS:
             raise Reject(f"{MAX_CALLS} calls have failed or crashed")
-        # A repeated call may crash the process again, which must not cost an isolated job its last attempts.
-        may_call = self._call == 1 or (self._call > 1 and self._receiver.ledger.isolate(self._held))
-        if not may_call or self.job.canceled.is_set():
+        if self._call == 0 or self.job.canceled.is_set():
             raise Postpone(_PAUSE)
         super()._dispatch(dispatcher)
 

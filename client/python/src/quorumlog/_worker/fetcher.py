@@ -1,11 +1,13 @@
 """Fills a worker's free slots, and recovers the deliveries that were lost with a connection."""
 
 import time
+from collections.abc import Callable
 from typing import Any
 
 from .._connection.link import Link, checked
 from .._errors import JobsError, has_code
 from .._fields import Command, Word, split_serial
+from .call_breaks import PROCESS_BREAKS
 from .held_job import HeldJob
 from .ledger import Ledger
 from .policies import Policies
@@ -32,6 +34,9 @@ class Fetcher:
     def step(self) -> None:
         ledger = self._ledger
         self._policies.refresh()
+        if self._policies.are_of_dead_letters:
+            ledger.wait(lambda: not ledger.has_isolated_job() or ledger.is_closing, _BLOCK)
+            ledger.wait(lambda: ledger.is_closing, self._next_isolated - time.monotonic())
         ledger.wait(lambda: (ledger.free_slots() and self._readable_queues()) or ledger.is_closing, _BLOCK)
         if time.monotonic() >= self._next_recovery and not ledger.is_closing:
             self.recover()
@@ -43,8 +48,10 @@ class Fetcher:
             queues = self._readable_queues()
             if not free or not queues:
                 return
-            if self._policies.isolates_jobs and time.monotonic() >= self._next_isolated and ledger.acquire_permit():
-                self._read_isolated(consumer, queues)
+            if self._policies.are_of_dead_letters:
+                self._read_dead_letter(consumer, queues)
+            elif self._policies.isolates_jobs and time.monotonic() >= self._next_isolated and ledger.acquire_permit():
+                self._read_isolated(lambda: self._read(consumer, ["ISOLATED"], queues))
             else:
                 self._read_batch(consumer, queues, free)
         finally:
@@ -54,10 +61,25 @@ class Fetcher:
         blocked = self._ledger.blocked_queues()
         return [queue for queue in self._order if queue not in blocked]
 
-    def _read_isolated(self, consumer: str, queues: list[str]) -> None:
+    def _read_dead_letter(self, consumer: str, queues: list[str]) -> None:
+        """A call of on_dead may crash the process, so it needs the permit, which a blocking read must not hold."""
+
+        def read() -> list[HeldJob]:
+            now = time.monotonic()
+            letters = self._read(consumer, ["MAXCOUNT", 1], queues) if PROCESS_BREAKS.allows_call(now) else []
+            if letters:
+                PROCESS_BREAKS.on_call(now)
+            return letters
+
+        if self._ledger.acquire_permit():
+            self._read_isolated(read)
+        else:
+            self._next_isolated = time.monotonic() + _SHORT_BLOCK_MS / 1000
+
+    def _read_isolated(self, read: Callable[[], list[HeldJob]]) -> None:
         jobs = []
         try:
-            jobs = self._read(consumer, ["ISOLATED"], queues)
+            jobs = read()
         finally:
             self._ledger.on_isolated_read(jobs)
             # A crash isolates several jobs, so after one of them, the next is asked for without this pause.

@@ -159,14 +159,6 @@ class Ledger:
             else:
                 self._isolated = job
 
-    def isolate(self, job: HeldJob) -> bool:
-        """Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one."""
-        with self._changed:
-            is_granted = not self.is_closing and (self.has_isolated_job() or self.acquire_permit())
-            if is_granted:
-                self._isolated = job
-            return is_granted
-
     def has_isolated_job(self) -> bool:
         return self._isolated is not None
 

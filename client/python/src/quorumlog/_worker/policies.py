@@ -17,6 +17,7 @@ class Policies:
         self._groups_by_queue = groups_by_queue
         self._read_at = -math.inf
         self.before_first_read: Callable[[list[Policy]], None] = lambda policies: None  # It is repeated if it raises.
+        self.are_of_dead_letters = isinstance(setup, DeadLetterGroups)
         self.queues = list(groups_by_queue)
         self.by_queue: dict[str, Policy] = {}
         self.group = ""

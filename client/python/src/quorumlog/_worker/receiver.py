@@ -35,7 +35,6 @@ class Receiver:
         dead_letter_groups: DeadLetterGroups | None = None,
     ) -> None:
         """With those groups, it reads the dead letters of the queues, and no refusal ends it."""
-        self._retries_refusals = dead_letter_groups is not None
         self.link = queues[0]._link
         self.setup = queues[0]._setup
         self.warnings = queues[0]._producer.warnings
@@ -58,7 +57,7 @@ class Receiver:
     def start(self) -> None:
         """Starts the reports and renewals. It raises a JobsError if the cluster answers, and a queue is not usable."""
         try:
-            if not self._retries_refusals:
+            if not self.policies.are_of_dead_letters:
                 self.policies.refresh()
         except JobsError as error:
             if not is_retriable(error):
@@ -88,7 +87,7 @@ class Receiver:
     def _on_error(self, error: Exception) -> None:
         if is_retriable(error) or isinstance(error, MemoryError):
             self.outages.on_failure(error)
-        elif self._retries_refusals:
+        elif self.policies.are_of_dead_letters:
             self.policies.invalidate()  # The next refresh creates a deleted group again.
             self.outages.on_failure(error)
         elif self.failure is None and not self.ended.is_set():

@@ -39,9 +39,7 @@ final class DeadJobRun extends JobRun {
         if (call > DeadLetterGroups.MAX_CALLS) {
             throw JobFailure.reject(DeadLetterGroups.MAX_CALLS + " calls have failed or crashed");
         }
-        // A repeated call may crash the process again, which must not cost an isolated job its last attempts.
-        final boolean mayCall = call == 1 || (call > 1 && worker.ledger.isolate(held));
-        if (!mayCall || job.isCanceled()) {
+        if (call == 0 || job.isCanceled()) {
             throw JobFailure.postpone(PAUSE);
         }
         super.dispatch();

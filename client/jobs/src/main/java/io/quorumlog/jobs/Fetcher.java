@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.util.function.Supplier;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,10 @@ final class Fetcher {
 
     void step() {
         policies.refresh();
+        if (policies.areOfDeadLetters()) {
+            ledger.await(() -> !ledger.hasIsolatedJob() || ledger.isClosing(), BLOCK);
+            ledger.await(ledger::isClosing, Duration.ofNanos(nextIsolatedNs - System.nanoTime()));
+        }
         ledger.await(() -> canRead() || ledger.isClosing(), BLOCK);
         if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {
             recover();
@@ -64,8 +69,10 @@ final class Fetcher {
             if (free == 0 || queues.isEmpty()) {
                 return;
             }
-            if (policies.isolatesJobs() && System.nanoTime() - nextIsolatedNs >= 0 && ledger.acquirePermit()) {
-                readIsolated(consumer, queues);
+            if (policies.areOfDeadLetters()) {
+                readDeadLetter(consumer, queues);
+            } else if (policies.isolatesJobs() && System.nanoTime() - nextIsolatedNs >= 0 && ledger.acquirePermit()) {
+                readIsolated(() -> read(consumer, List.of("ISOLATED"), queues));
             } else {
                 readBatch(consumer, queues, Math.min(free, batchLimit));
             }
@@ -84,10 +91,26 @@ final class Fetcher {
         return queues;
     }
 
-    private void readIsolated(final String consumer, final List<String> queues) {
+    /** A call of onDead may crash the process, so it needs the permit, which a blocking read must not hold. */
+    private void readDeadLetter(final String consumer, final List<String> queues) {
+        if (!ledger.acquirePermit()) {
+            nextIsolatedNs = System.nanoTime() + SHORT_BLOCK.toNanos();
+            return;
+        }
+        readIsolated(() -> {
+            final List<HeldJob> letters =
+                    CallBreaks.OF_PROCESS.allowsCall() ? read(consumer, List.of("MAXCOUNT", 1), queues) : List.of();
+            if (!letters.isEmpty()) {
+                CallBreaks.OF_PROCESS.onCall();
+            }
+            return letters;
+        });
+    }
+
+    private void readIsolated(final Supplier<List<HeldJob>> read) {
         List<HeldJob> jobs = List.of();
         try {
-            jobs = read(consumer, List.of("ISOLATED"), queues);
+            jobs = read.get();
         } finally {
             ledger.onIsolatedRead(jobs);
             // A crash isolates several jobs, so after one of them, the next is asked for without this pause.

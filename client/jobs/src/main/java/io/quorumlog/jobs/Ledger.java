@@ -200,15 +200,6 @@ final class Ledger {
         }
     }
 
-    /** Tries to give the permit to the job in a worker's only slot, which takes it over from a finished one. */
-    synchronized boolean isolate(final HeldJob job) {
-        final boolean isGranted = !isClosing && (hasIsolatedJob() || acquirePermit());
-        if (isGranted) {
-            isolated = job;
-        }
-        return isGranted;
-    }
-
     synchronized boolean hasIsolatedJob() {
         return isolated != null;
     }

@@ -81,6 +81,10 @@ final class Policies {
         return Objects.requireNonNull(byQueue.get(queue));
     }
 
+    boolean areOfDeadLetters() {
+        return source instanceof DeadLetterGroups;
+    }
+
     boolean haveLimits() {
         return byQueue.values().stream().anyMatch(QueueSetup.Policy::isLimited);
     }

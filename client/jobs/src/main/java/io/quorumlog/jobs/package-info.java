@@ -21,7 +21,7 @@
  *       {@code FollowUps}, {@code DeferredRuns}, {@code Attempts}, {@code ConsumerNames}, {@code Policies},
  *       {@code Outages}, {@code Reasons}, {@code Completion}, {@code ProgressReporter}, {@code WorkerOptions}.
  *   <li>Retries and dead jobs: {@code Dispatcher}, {@code HandlerRules}, {@code RetryRules}, {@code Ending},
- *       {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code TestWorker}.
+ *       {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks}, {@code TestWorker}.
  *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},

@@ -88,16 +88,18 @@ final class DeadJobsTest extends RetryingTest {
         assertFinds("XNACK mail:dead on-dead:workers SILENT IFOWNER", link.requests(ANY_REPORT));
     }
 
-    @ParameterizedTest
-    @CsvSource({"1,^XACK", "2,SILENT DELAY 1000"})
-    void onlyAFirstCallRunsBesideAnIsolatedJob(final int call, final String report) {
+    @Test
+    void noLetterIsReadWhileTheProcessRunsAnIsolatedJob() {
         link.always("LEVEL", List.of(10));
         link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "2-0"));
-        worker().onDead(calls::add).start(WAIT);
+        final Worker other = worker().start(WAIT);
         link.await("XCLAIM");
-        setAttempt(call);
         deliverLetter(TYPED);
-        assertReport(report);
+        worker().onDead(calls::add).start(FAIL);
+        link.awaitMore("XCLAIM", 3);
+        assertEquals(List.of(), link.requests(DEAD_READ));
+        other.close();
+        link.await(ACKNOWLEDGED);
     }
 
     @Test

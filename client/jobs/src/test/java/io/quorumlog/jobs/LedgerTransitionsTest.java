@@ -59,7 +59,6 @@ class LedgerTransitionsTest {
             case "renewals" ->
                 ledger.renewals().stream().map(each -> each.job().id.id() + at(each.consumer()));
             case "permit" -> Stream.of(List.of("taken", "free").get(permit.availablePermits()));
-            case "take-permit" -> Stream.of(Boolean.toString(ledger.isolate(held(words[1]))));
             case "blocked" -> ledger.blockedQueues().stream();
             case "starts" -> runs.stream().map(Job::id);
             case "signaled" -> runs.stream().filter(Job::isCanceled).map(Job::id);

@@ -58,7 +58,7 @@ abstract class RetryingTest extends ScriptedTest {
 
     void deliver(final String stream, final String fields) {
         final List<Object> message = List.of("1-0", List.of(fields.split(" ", -1)));
-        link.once("XREADGROUP .*BLOCK.* " + stream + " >", List.of(List.of(stream, List.of(message))));
+        link.once("XREADGROUP .*MAXCOUNT.* " + stream + " >", List.of(List.of(stream, List.of(message))));
     }
 
     void deliverLetter(final String fields) {

@@ -1,5 +1,6 @@
 package io.quorumlog.libraries;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.record.Level;
@@ -99,6 +100,22 @@ final class RetryRulesIT extends Scenarios {
         app.await("result b DONE");
         app.tell("a", "return");
         app.awaitState("RUNNING");
+    }
+
+    @Test
+    void anIsolatedJobRunsBetweenTheCallsForABacklog() {
+        final Driver app = program();
+        app.call("declare", queue, SHORT_LEASE, "attempts=3");
+        app.call("declare", other, "timeout=" + HOUR);
+        add("isolated", "return");
+        redis("XREADGROUP GROUP workers crashed STREAMS", queue, ">");
+        app.call("start", other, "onDead=sleep:2000");
+        numbers(50).forEach(name -> redis("XADD", other, "* do reject n", name));
+        app.await("dead");
+        awaitAllTimedOut();
+        app.call("start", queue);
+        app.await("result isolated DONE");
+        assertTrue(app.lines("dead").size() < 25);
     }
 
     @Test
