@@ -46,11 +46,11 @@ test('a call stores its follow-ups with the acknowledgment of the letter', async
     assert.match(await link.waitFor(REPORTS), /^MULTI XACK mail:dead on-dead:workers IFOWNER c. 1-0; XADD mail /);
 });
 
-test("the tenth call is logged when it exceeds the worker's time limit", async t => {
+test("the tenth call is logged when it exceeds its route's time limit", async t => {
     const {link, newWorker, deliverLetter, setAttempt, logged} = retrying(t);
     setAttempt(10);
     deliverLetter();
-    await newWorker({onDead: wait, timeLimit: 1}).start(fail);
+    await newWorker({onDead: new JobRouter().otherwise(wait, {timeLimit: 1})}).start(fail);
     assert.equal(await link.waitFor(REPORTS), ACKNOWLEDGED);
     assert.match(logged.join(), /given up dead job 7-0 of 'mail', and the letter 1-0 stays/);
 });

@@ -25,7 +25,7 @@ test('runWorker shows the delays, the last attempt and the death', async t => {
     const retry = t.mock.fn(() => ({attempts: 3, delay: 5000}));
     const onDead = t.mock.fn((/** @type {api.DeadJob} */ job) => job.followUp('mail', {}));
     const router = new JobRouter().on(IMPORT, fail, {retry, timeLimit: 60_000});
-    await jobs.worker(files, {onDead}).start(router);
+    await jobs.worker(files, {onDead, timeLimit: 1}).start(router);
     const handle = await files.submit(IMPORT.job(1));
     const attempts = await jobs.runWorker(files);
     assert.equal(summary(attempts), '1 failed 5000,2 failed 10000,3 failed -');

@@ -50,11 +50,11 @@ class DeadJobsTest(RetryingTest):
         asyncio.run(main())
         self.assert_report("^MULTI XACK mail:dead on-dead:workers IFOWNER c. 1-0; XADD mail .* same true")
 
-    def test_the_tenth_call_is_logged_when_it_exceeds_the_workers_time_limit(self) -> None:
+    def test_the_tenth_call_is_logged_when_it_exceeds_its_routes_time_limit(self) -> None:
         self.set_attempt(10)
         self.deliver_letter()
         with self.assertLogs("quorumlog", "ERROR") as logs:
-            self.worker(on_dead=wait, time_limit=0.001).start(fail)
+            self.worker(on_dead=JobRouter().otherwise(wait, time_limit=0.001)).start(fail)
             self.assert_report(ACKNOWLEDGED)
         self.assertIn("given up dead job 7-0 of 'mail', and the letter 1-0 stays", logs.output[0])
 

@@ -10,6 +10,8 @@ const {HandlerOptions} = require('./handler-options.js');
 
 const DEFAULT_GRACE_MS = 20_000;
 const DEFAULT_DEAD_TIME_LIMIT_MS = 300_000;
+/** The permit allows one call at a time. The other slots are for calls that ignore their time limit. */
+const DEAD_JOB_SLOTS = 8;
 
 /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
 function checkedQueues(queues, options, extra) {
@@ -44,8 +46,8 @@ function withDefaults(options) {
  * @param {ReturnType<typeof withDefaults>} options
  * @returns {api.WorkerOptions}
  */
-function forDeadJobs({handlerOptions, gracePeriod}) {
-    return {rotate: true, gracePeriod, timeLimit: handlerOptions.timeLimit.constant ?? DEFAULT_DEAD_TIME_LIMIT_MS};
+function forDeadJobs({gracePeriod}) {
+    return {concurrency: DEAD_JOB_SLOTS, rotate: true, gracePeriod, timeLimit: DEFAULT_DEAD_TIME_LIMIT_MS};
 }
 
 exports.checkedQueues = checkedQueues;

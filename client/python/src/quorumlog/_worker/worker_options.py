@@ -7,6 +7,8 @@ from .._job import Handler, JobResult
 from .handler_options import HandlerOptions
 
 _DEFAULT_DEAD_TIME_LIMIT = 300
+# The permit allows one call at a time. The other slots are for calls that ignore their time limit.
+_DEAD_JOB_SLOTS = 8
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,6 +23,9 @@ class WorkerOptions:
 
     def for_dead_jobs(self) -> "WorkerOptions":
         """Returns the options of the second worker, which calls on_dead."""
-        time_limit = self.handler_options.constant_time_limit or _DEFAULT_DEAD_TIME_LIMIT
-        handler_options = HandlerOptions(None, time_limit, "the worker")
-        return WorkerOptions(handler_options=handler_options, grace_period=self.grace_period, rotates=True)
+        return WorkerOptions(
+            handler_options=HandlerOptions(None, _DEFAULT_DEAD_TIME_LIMIT, "the worker"),
+            grace_period=self.grace_period,
+            rotates=True,
+            concurrency=_DEAD_JOB_SLOTS,
+        )

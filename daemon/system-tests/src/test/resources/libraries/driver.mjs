@@ -24,7 +24,8 @@ const options = given => Object.fromEntries(Object.entries(given).map(([name, va
 
 function workerOptions({retry, onDead: steps, ...others}) {
     const [attempts, delay] = retry?.split(':').map(Number) ?? [];
-    return {...options(others), onResult, retry: retry && {attempts, delay}, onDead: steps && (job => onDead(job, steps))};
+    const router = new JobRouter().otherwise(job => onDead(job, steps), {timeLimit: options(others).timeLimit});
+    return {...options(others), onResult, retry: retry && {attempts, delay}, onDead: steps && router};
 }
 
 function call(words) {

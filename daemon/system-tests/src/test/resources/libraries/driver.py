@@ -76,7 +76,7 @@ def options(given):
         "limit": ("time_limit", seconds),
         "failWhenHung": ("fail_when_hung", bool),
         "retry": ("retry", retry_policy),
-        "onDead": ("on_dead", lambda steps: lambda job: on_dead(job, steps)),
+        "onDead": ("on_dead", lambda steps: dead_job_router(steps, given.get("limit", 300_000))),
         "grace": ("grace_period", seconds),
     }
     return {known[name][0]: known[name][1](value) for name, value in given.items()}
@@ -190,6 +190,10 @@ def on_result(result):
     name = field(result.job, "n", "-")
     say("result", name, result.outcome.upper(), round(result.duration * 1000))
     assert name != "hook", "a faulty hook"
+
+
+def dead_job_router(steps, limit):
+    return JobRouter().otherwise(lambda job: on_dead(job, steps), time_limit=seconds(limit))
 
 
 def on_dead(job, steps):

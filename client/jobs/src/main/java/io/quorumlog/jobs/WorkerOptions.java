@@ -2,7 +2,6 @@ package io.quorumlog.jobs;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +17,16 @@ record WorkerOptions(
         @Nullable JobHandler onDead) {
     private static final Duration DEFAULT_DEAD_TIME_LIMIT = Duration.ofMinutes(5);
 
+    /** The permit allows one call at a time. The other slots are for calls that ignore their time limit. */
+    private static final int DEAD_JOB_SLOTS = 8;
+
     /** Returns the options of the second worker, which calls onDead. */
     WorkerOptions forDeadJobs() {
-        final Duration timeLimit = Objects.requireNonNullElse(rules.timeLimit().constant(), DEFAULT_DEAD_TIME_LIMIT);
         return new WorkerOptions(
                 queues,
-                1,
+                DEAD_JOB_SLOTS,
                 /* rotates= */ true,
-                HandlerRules.NONE.timeLimit(timeLimit),
+                HandlerRules.NONE.timeLimit(DEFAULT_DEAD_TIME_LIMIT),
                 /* failsWhenHung= */ false,
                 gracePeriod,
                 result -> {},

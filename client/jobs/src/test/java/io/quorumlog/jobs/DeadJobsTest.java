@@ -57,10 +57,11 @@ final class DeadJobsTest extends RetryingTest {
     }
 
     @Test
-    void theTenthCallIsLoggedWhenItExceedsTheWorkersTimeLimit() {
+    void theTenthCallIsLoggedWhenItExceedsItsRoutesTimeLimit() {
         setAttempt(10);
         deliverLetter(TYPED);
-        worker().onDead(WAIT).timeLimit(Duration.ofMillis(1)).start(FAIL);
+        final HandlerOptions options = HandlerOptions.defaults().timeLimit(Duration.ofMillis(1));
+        worker().onDead(new JobRouter().otherwise(options, WAIT)).start(FAIL);
         assertReport(ACKNOWLEDGED);
         assertEquals(1, logged("given up dead job 7-0 of 'mail', and the letter 1-0 stays"));
     }

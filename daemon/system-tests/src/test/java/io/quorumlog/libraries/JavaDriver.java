@@ -1,5 +1,6 @@
 package io.quorumlog.libraries;
 
+import io.quorumlog.jobs.HandlerOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
@@ -268,7 +269,7 @@ final class JavaDriver {
                 case "limit" -> builder.timeLimit(ms((String) value));
                 case "failWhenHung" -> builder.failWhenHung();
                 case "retry" -> builder.retry(retryPolicy(((String) value).split(":", 2)));
-                case "onDead" -> builder.onDead(job -> onDead(job, (String) value));
+                case "onDead" -> builder.onDead(deadJobRouter((String) value, options));
                 case "grace" -> builder.gracePeriod(ms((String) value));
                 default -> throw new AssertionError(name);
             }
@@ -285,6 +286,11 @@ final class JavaDriver {
 
     private static RetryPolicy retryPolicy(final String[] attemptsAndDelay) {
         return RetryPolicy.attempts(Integer.parseInt(attemptsAndDelay[0])).delay(ms(attemptsAndDelay[1]));
+    }
+
+    private JobRouter deadJobRouter(final String steps, final Map<String, Object> options) {
+        final Duration limit = ms((String) options.getOrDefault("limit", "300000"));
+        return new JobRouter().otherwise(HandlerOptions.defaults().timeLimit(limit), job -> onDead(job, steps));
     }
 
     private void onDead(final Job job, final String steps) throws Exception {

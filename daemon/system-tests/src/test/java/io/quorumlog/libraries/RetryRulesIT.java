@@ -90,14 +90,15 @@ final class RetryRulesIT extends Scenarios {
     }
 
     @Test
-    void aHungCallMakesTheWorkerUnhealthyAndStopsNoJob() {
+    void aHungCallMakesTheWorkerUnhealthyAndStopsNothingElse() {
         final Driver app = program();
         app.call("declare", queue, "timeout=" + HOUR);
         app.call("start", queue, "onDead=deaf limit=100 grace=0 failWhenHung=yes");
         add("a", "reject");
         app.awaitState("UNHEALTHY");
-        add("b", "return");
-        app.await("result b DONE");
+        app.tell("b", "return");
+        add("b", "reject");
+        app.await("dead b");
         app.tell("a", "return");
         app.awaitState("RUNNING");
     }
