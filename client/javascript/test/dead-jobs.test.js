@@ -119,10 +119,12 @@ test('a cluster that is too full for the group still has its jobs run', async t 
     const {link, newWorker, deliver} = retrying(t);
     link.always(DEAD_GROUP, NO_GROUP);
     link.always('MULTI', new JobsError('OOM full'));
+    link.once('XREVRANGE', [['5-0', []]]);
     deliver();
     const worker = await newWorker({onDead: fail}).start(() => {});
     assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
     await until(() => worker.problem === 'OOM full');
+    assert.match(link.requests('MULTI')[1], /on-dead:workers 5-0 MKSTREAM/);
 });
 
 /** @type {[string, unknown, RegExp][]} */

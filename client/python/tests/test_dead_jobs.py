@@ -97,10 +97,12 @@ class DeadJobsTest(RetryingTest):
     def test_a_cluster_that_is_too_full_for_the_group_still_has_its_jobs_run(self) -> None:
         self.link.always(DEAD_GROUP, NO_GROUP)
         self.link.always("MULTI", JobsError("OOM full"))
+        self.link.once("XREVRANGE", [["5-0", []]])
         self.deliver()
         worker = self.worker(on_dead=fail).start(lambda job: None)
         self.assert_report("XACK mail workers 1-0")
         until(lambda: "OOM full" in str(worker.problem))
+        self.assertIn("on-dead:workers 5-0 MKSTREAM", self.link.requests("MULTI")[1])
 
     def test_an_unusable_stream_or_a_missing_right_fails_the_start(self) -> None:
         refusals = [

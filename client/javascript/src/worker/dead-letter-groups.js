@@ -18,8 +18,8 @@ class DeadLetterGroups {
     #setup;
     #link;
     #group;
-    /** The streams whose group has existed. */
-    #known = new Set();
+    /** Where a missing group starts, unless that is the end of its stream. @type {Map<string, string>} */
+    #starts = new Map();
 
     /** @param {Setup} setup @param {import('../connection/link.js').Link} link @param {string} jobGroup */
     constructor(setup, link, jobGroup) {
@@ -44,7 +44,8 @@ class DeadLetterGroups {
         if (!timeout) {
             throw new JobsError(`the group '${this.#group}' of '${stream}' lacks REDELIVER; run: ${command}`);
         }
-        this.#known.add(stream);
+        // If the stream is deleted later, all of its letters are new.
+        this.#starts.set(stream, '0');
         return {queue: stream, group: this.#group, timeout, backoff: 0, isLimited: false, attempts: MAX_CALLS};
     }
 
@@ -74,8 +75,7 @@ class DeadLetterGroups {
 
     /** @param {string} stream @param {number} timeout */
     async #create(stream, timeout) {
-        // The first start skips older letters. If the stream was deleted since then, all of its letters are new.
-        const start = this.#known.has(stream) ? 0 : '$';
+        const start = this.#starts.get(stream) ?? '$';
         try {
             await this.#link.transaction([
                 ['XGROUP', 'CREATE', stream, this.#group, start, 'MKSTREAM'],
@@ -83,6 +83,11 @@ class DeadLetterGroups {
                 ['XREQUIRE', stream],
             ]);
         } catch (error) {
+            if (error.kind === 'full' && start === '$') {
+                // The worker runs jobs meanwhile, and their letters must not be skipped.
+                const [last] = await this.#link.call('XREVRANGE', stream, '+', '-', 'COUNT', 1);
+                this.#starts.set(stream, String(last?.[0] ?? 0));
+            }
             if (!hasCode(error, 'BUSYGROUP')) {
                 throw error;
             }

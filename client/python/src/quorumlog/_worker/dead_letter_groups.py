@@ -21,7 +21,7 @@ class DeadLetterGroups:
         self._setup = setup
         self._link = link
         self._group = "on-dead:" + job_group
-        self._known: set[str] = set()  # The streams whose group has existed.
+        self._starts: dict[str, str] = {}  # Where a missing group starts, unless that is the end of its stream.
 
     def policies(self, streams: Mapping[str, str | None]) -> list[Policy]:
         sources = self._setup.policies({stream.removesuffix(DEAD_SUFFIX): self.job_group for stream in streams})
@@ -29,7 +29,18 @@ class DeadLetterGroups:
         groups = self._link.call_all([["XINFO", "CONFIG", stream, self._group] for stream in streams])
         # No message has this ID, so this only checks the right to consume.
         rights = self._link.call_all([["XACK", stream, self._group, "0-0"] for stream in streams])
-        return [self._policy(*each) for each in zip(sources, settings, groups, rights, strict=True)]
+        try:
+            return [self._policy(*each) for each in zip(sources, settings, groups, rights, strict=True)]
+        except JobsError as error:
+            if error.kind == "full":
+                for stream in streams.keys() - self._starts.keys():
+                    self._remember_end(stream)
+            raise
+
+    def _remember_end(self, stream: str) -> None:
+        """The worker runs jobs while it can't create the group, and their letters must not be skipped."""
+        last = self._link.call("XREVRANGE", stream, "+", "-", "COUNT", 1)
+        self._starts[stream] = last[0][0].decode() if last else "0"
 
     def _policy(self, source: Policy, settings: Any, group: Any, right: Any) -> Policy:
         stream = source.queue + DEAD_SUFFIX
@@ -48,14 +59,13 @@ class DeadLetterGroups:
             raise JobsError(f"{error}; {remedy}") from error
         if not timeout_ms:
             raise JobsError(f"the group {self._group!r} of {stream!r} lacks REDELIVER; run: {command}")
-        self._known.add(stream)
+        self._starts[stream] = "0"  # If the stream is deleted later, all of its letters are new.
         return Policy(stream, self._group, timeout_ms / 1000, 0, False, MAX_CALLS, None)
 
     def _create(self, stream: str, source: Policy) -> int:
         """Returns the group's timeout in milliseconds."""
         timeout_ms = min(DEFAULT_TIMEOUT_MS, millis(source.timeout))
-        # The first start skips older letters. If the stream was deleted since then, all of its letters are new.
-        start = "0" if stream in self._known else "$"
+        start = self._starts.get(stream, "$")
         commands: list[Command] = [
             ["XGROUP", "CREATE", stream, self._group, start, "MKSTREAM"],
             ["XGROUP", "POLICY", stream, self._group, "REDELIVER", timeout_ms, "BACKOFF", DEFAULT_BACKOFF_MS],

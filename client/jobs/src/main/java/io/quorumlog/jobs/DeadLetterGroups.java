@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import java.util.HashMap;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.QueueSetup.Policy;
 import java.util.ArrayList;
@@ -20,8 +21,8 @@ final class DeadLetterGroups implements Policies.Source {
     private final Jobs jobs;
     private final String group;
 
-    /** The streams whose group has existed. */
-    private final Set<String> known = new HashSet<>();
+    /** Where a missing group starts, unless that is the end of its stream. */
+    private final Map<String, String> starts = new HashMap<>();
 
     DeadLetterGroups(final Jobs jobs, final String jobGroup) {
         this.jobs = jobs;
@@ -53,10 +54,21 @@ final class DeadLetterGroups implements Policies.Source {
         }
         final Iterator<Reply> replies = jobs.link.callAll(commands).iterator();
         final List<Policy> policies = new ArrayList<>();
-        for (final Policy source : sources) {
-            policies.add(policy(source, replies.next(), replies.next(), replies.next()));
+        try {
+            sources.forEach(source -> policies.add(policy(source, replies.next(), replies.next(), replies.next())));
+        } catch (JobsException e) {
+            if (e.kind() == JobsException.Kind.FULL) {
+                // The worker runs jobs meanwhile, and their letters must not be skipped.
+                sources.forEach(source -> starts.computeIfAbsent(streamOf(source.queue()), this::lastId));
+            }
+            throw e;
         }
         return policies;
+    }
+
+    private String lastId(final String stream) {
+        final List<Reply> last = Replies.list(jobs.link.call("XREVRANGE", stream, "+", "-", "COUNT", 1));
+        return last.isEmpty() ? "0" : Replies.text(Replies.list(last.get(0)).get(0));
     }
 
     /** Returns the policy of a group with this timeout. */
@@ -84,7 +96,8 @@ final class DeadLetterGroups implements Policies.Source {
         if (timeoutMs == 0) {
             throw new JobsException("the group '" + group + "' of '" + stream + "' lacks REDELIVER; run: " + command);
         }
-        known.add(stream);
+        // If the stream is deleted later, all of its letters are new.
+        starts.put(stream, "0");
         return policy(source.queue(), timeoutMs);
     }
 
@@ -103,8 +116,7 @@ final class DeadLetterGroups implements Policies.Source {
     /** Returns the group's timeout. */
     private long create(final String stream, final Policy source) {
         final long timeoutMs = Math.min(QueueOptions.DEFAULT_TIMEOUT_MS, source.timeoutMs());
-        // The first start skips older letters. If the stream was deleted since then, all of its letters are new.
-        final String start = known.contains(stream) ? "0" : "$";
+        final String start = starts.getOrDefault(stream, "$");
         final long backoffMs = QueueOptions.DEFAULT_BACKOFF_MS;
         try {
             jobs.link.transaction(List.of(

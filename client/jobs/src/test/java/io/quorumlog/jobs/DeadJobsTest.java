@@ -120,10 +120,12 @@ final class DeadJobsTest extends RetryingTest {
     void aClusterThatIsTooFullForTheGroupStillHasItsJobsRun() {
         link.always(DEAD_GROUP, NO_GROUP);
         link.always("MULTI", new Reply.Failure("OOM full"));
+        link.once("XREVRANGE", List.of(List.of("5-0", List.of())));
         deliver("mail", TYPED);
         final Worker worker = worker().onDead(FAIL).start(job -> {});
         assertReport("XACK mail workers 1-0");
         ScriptedLink.until(() -> worker.problem().equals(Optional.of("OOM full")));
+        assertFinds("on-dead:workers 5-0 MKSTREAM", link.requests("MULTI").get(1));
     }
 
     @Test
