@@ -97,12 +97,12 @@ class JobRouter {
 const routesOf = handler => (handler instanceof JobRouter ? handler[ROUTES] : undefined);
 
 /** @param {api.Handler | api.JobRouter} handler @returns {api.Handler} */
-function asFunction(handler) {
+function asFunction(handler, subject = 'a worker') {
     if (handler instanceof JobRouter) {
         return handler.handle;
     }
     if (typeof handler !== 'function') {
-        throw new TypeError('a worker needs a function as its handler, or a JobRouter');
+        throw new TypeError(`${subject} needs a function as its handler, or a JobRouter`);
     }
     refuseGenerator(handler);
     return handler;

@@ -4,7 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 const {Retry} = require('../errors.js');
-const {checkOptionsObject, millis} = require('../fields.js');
+const {checkOptions, millis} = require('../fields.js');
 const {kindOf} = require('../json.js');
 const {LONGEST_DELAY_MS} = require('./report.js');
 
@@ -53,7 +53,10 @@ class RetryPolicy {
 
     /** @param {api.RetryPolicy} options */
     constructor(options) {
-        checkOptionsObject(options, 'attempts delay maxDelay jitter rejectOn');
+        if (kindOf(options) !== 'Object') {
+            throw new TypeError(`retry needs a policy such as {attempts: 3, delay: 5000}, not a ${kindOf(options)}`);
+        }
+        checkOptions(options, 'attempts delay maxDelay jitter rejectOn');
         const {delay, maxDelay = Infinity, jitter = 0.25, rejectOn = []} = options;
         const attempts = options.attempts ?? undefined;
         refuseAsync('delay', delay);
@@ -94,6 +97,7 @@ class RetryPolicy {
         const delay = this.#delay;
         const doublings = Math.min(attempt - 1, MAX_DOUBLINGS);
         const grown = typeof delay === 'function' ? refusePromise(delay(attempt, error)) : delay * 2 ** doublings;
+        check(isAtLeast(grown, 0), 'delay must be a number that is not negative', grown);
         const capped = Math.min(millis(grown), this.#maxDelay);
         return Math.min(millis(capped * (1 + this.#jitter * random)), LONGEST_DELAY_MS);
     }

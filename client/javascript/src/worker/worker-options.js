@@ -35,7 +35,7 @@ function withDefaults(options) {
     }
     const onDead = /** @type {api.Handler | api.JobRouter | undefined} */ (options.onDead);
     if (onDead !== undefined) {
-        asFunction(onDead);
+        asFunction(onDead, 'onDead');
     }
     const handlerOptions = new HandlerOptions(options, 'the worker');
     return {concurrency, rotate, handlerOptions, failWhenHung, gracePeriod: millis(gracePeriod), onResult, onDead};

@@ -69,5 +69,6 @@ class RetryPolicy:
             grown = seconds(self.delay(attempt, error))
         else:
             grown = seconds(self.delay) * 2 ** min(attempt - 1, _MAX_DOUBLINGS)
+        _check(grown >= 0, "delay must not be negative", grown)
         capped = min(grown, seconds(self.max_delay))
         return millis(min(capped * (1 + self.jitter * random), LONGEST_DELAY))

@@ -87,6 +87,7 @@ record RetryRules(
     /** The jitter comes after maxDelay, so that the jobs that have reached it still spread. */
     long delayMsAfter(final int attempt, final Throwable error, final double random) {
         final Duration grown = Objects.requireNonNull(delay).after(attempt, error);
+        check(!grown.isNegative(), "delay must not be negative", grown);
         final long cappedMs = Math.min(Report.delayMs(grown), Report.delayMs(maxDelay));
         return Report.delayMs(Duration.ofMillis((long) Math.ceil(cappedMs * (1 + jitter * random))));
     }

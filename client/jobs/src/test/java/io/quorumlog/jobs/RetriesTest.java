@@ -77,6 +77,7 @@ final class RetriesTest extends RetryingTest {
                 case "delay" -> policy.delay(Duration.ofMillis(Long.parseLong(words[1])));
                 case "maxDelay" -> policy.maxDelay(Duration.ofMillis(Long.parseLong(words[1])));
                 case "linear" -> policy.delay((attempt, error) -> Duration.ofMillis(7L * attempt));
+                case "negative" -> policy.delay((attempt, error) -> Duration.ofMillis(-1));
                 case "broken" -> policy.delay((attempt, error) -> fail("broken"));
                 case "bad" -> policy.rejectOn(IOException.class).rejectOn(ArithmeticException.class);
                 case "all" -> policy.rejectOn(Exception.class);
