@@ -157,7 +157,15 @@ class ScriptedLink {
  */
 function scripted(t, ...middleware) {
     const link = new ScriptedLink();
-    t.mock.method(Link.prototype, 'pipeline', link.pipeline.bind(link));
+    /** @this {Link} @param {Command[]} commands @param {number} [notAfter] */
+    async function pipeline(commands, notAfter) {
+        const replies = await link.pipeline(commands, notAfter);
+        if (!replies.includes(LOST_REPLY)) {
+            this.answers++;
+        }
+        return replies;
+    }
+    t.mock.method(Link.prototype, 'pipeline', pipeline);
     /** @type {string[]} */
     const logged = [];
     /** @param {string} message */

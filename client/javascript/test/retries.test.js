@@ -23,7 +23,13 @@ const HANDLERS = {
 };
 
 /** @type {Record<string, unknown>} */
-const VALUES = {linear: (/** @type {number} */ attempt) => 7 * attempt, negative: () => -1, broken: fail, bad: [RangeError], all: [Error]};
+const VALUES = {
+    linear: (/** @type {number} */ attempt) => 7 * attempt,
+    negative: () => -1,
+    broken: fail,
+    bad: [RangeError],
+    all: [Error],
+};
 
 /** @param {string} text */
 function parsePolicy(text) {

@@ -117,6 +117,8 @@ class ScriptedLink(Link):
                 if re.match(start, request):
                     if is_once:
                         self._script.remove((start, reply, is_once))
+                    if reply is not LOST_REPLY:
+                        self._pool.answers += 1
                     return reply
         raise AssertionError(f"unexpected request {request}")
 

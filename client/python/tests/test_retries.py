@@ -20,7 +20,13 @@ HANDLERS: dict[str, Callable[[Job], object]] = {
     "reject": raising(Reject("no")),
     "decode": Job.json,
 }
-VALUES = {"linear": lambda attempt, error: 0.007 * attempt, "negative": lambda attempt, error: -1, "broken": fail, "bad": [OSError], "all": [Exception]}
+VALUES = {
+    "linear": lambda attempt, error: 0.007 * attempt,
+    "negative": lambda attempt, error: -1,
+    "broken": fail,
+    "bad": [OSError],
+    "all": [Exception],
+}
 NAMES = {"maxDelay": "max_delay", "rejectOn": "reject_on"}
 
 

@@ -60,7 +60,11 @@ class Fetcher {
         try {
             if (this.#policies.areOfDeadLetters) {
                 await this.#readDeadLetter(consumer, queues);
-            } else if (this.#policies.isolatesJobs && performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
+            } else if (
+                this.#policies.isolatesJobs &&
+                performance.now() >= this.#nextIsolated &&
+                ledger.acquirePermit()
+            ) {
                 await this.#readIsolated(() => this.#read(consumer, ['ISOLATED'], queues));
             } else {
                 await this.#readBatch(consumer, queues, free);

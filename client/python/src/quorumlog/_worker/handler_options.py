@@ -31,7 +31,7 @@ class HandlerOptions:
         refuse_async("time_limit", time_limit)
         self.owner = owner
         self.constant_retry = None if callable(retry) else _checked_retry(retry)
-        self.constant_time_limit = None if callable(time_limit) else _checked_limit(time_limit)
+        self._constant_time_limit = None if callable(time_limit) else _checked_limit(time_limit)
         self.has_time_limit = time_limit is not None
         self._retry = retry
         self._time_limit = time_limit
@@ -40,4 +40,4 @@ class HandlerOptions:
         return _checked_retry(self._retry(job)) if callable(self._retry) else self.constant_retry
 
     def time_limit_of(self, job: Job) -> float | None:
-        return _checked_limit(self._time_limit(job)) if callable(self._time_limit) else self.constant_time_limit
+        return _checked_limit(self._time_limit(job)) if callable(self._time_limit) else self._constant_time_limit

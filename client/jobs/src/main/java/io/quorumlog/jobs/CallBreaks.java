@@ -4,12 +4,12 @@ import java.time.Duration;
 
 /** Interrupts a long series of calls of onDead, which would otherwise keep the permit from isolated jobs. The permit guards it. */
 final class CallBreaks {
-    static final CallBreaks OF_PROCESS = new CallBreaks();
-
     private static final Duration SERIES = Duration.ofSeconds(5);
 
     /** In this time, each worker with a free slot asks for an isolated job. */
     private static final Duration BREAK = Duration.ofMillis(1500);
+
+    static final CallBreaks OF_PROCESS = new CallBreaks();
 
     private boolean isInSeries;
     private long seriesStartNs;

@@ -1,14 +1,12 @@
 package io.quorumlog.jobs;
 
-import java.util.HashMap;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.QueueSetup.Policy;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and checks the consumer groups in which onDead reads dead letters. They neither trim nor copy a letter. */

@@ -1,6 +1,5 @@
 package io.quorumlog.jobs;
 
-import java.util.function.Supplier;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Fills a worker's free slots, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
 final class Fetcher {

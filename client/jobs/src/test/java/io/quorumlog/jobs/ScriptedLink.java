@@ -31,6 +31,7 @@ final class ScriptedLink extends Link {
     private final Deque<Answer> script = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new ArrayList<>();
     private final List<String> consumers = new ArrayList<>();
+    private long answers;
 
     ScriptedLink() {
         this(Duration.ofSeconds(20));
@@ -144,7 +145,15 @@ final class ScriptedLink extends Link {
         if (answer.isOnce()) {
             script.remove(answer);
         }
+        if (!LOST_REPLY.equals(answer.reply())) {
+            answers++;
+        }
         return answer.reply();
+    }
+
+    @Override
+    synchronized long answers() {
+        return answers;
     }
 
     private static Reply encode(final Object value) {

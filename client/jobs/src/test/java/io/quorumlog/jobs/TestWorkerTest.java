@@ -53,7 +53,9 @@ final class TestWorkerTest extends RetryingTest {
             assertEquals(Duration.ofMinutes(5), job.timeLimit);
             job.followUp("alerts", FIELDS);
         };
-        worker().onDead(onDead).timeLimit(Duration.ofMillis(1)).start(new JobRouter().otherwise(options.timeLimit(Duration.ofMinutes(1)), FAIL));
+        worker().onDead(onDead)
+                .timeLimit(Duration.ofMillis(1))
+                .start(new JobRouter().otherwise(options.timeLimit(Duration.ofMinutes(1)), FAIL));
         final List<RecordedAttempt> attempts = assertAttempts("1 FAILED 5000", "2 FAILED 10000", "3 FAILED last");
         assertEquals(Optional.of(Duration.ofMinutes(1)), attempts.get(0).timeLimit());
         assertEquals(

@@ -1,10 +1,10 @@
 package io.quorumlog.libraries;
 
-import io.quorumlog.jobs.HandlerOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.Death;
+import io.quorumlog.jobs.HandlerOptions;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobCodec;
 import io.quorumlog.jobs.JobFailure;

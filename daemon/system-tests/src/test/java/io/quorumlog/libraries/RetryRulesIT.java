@@ -1,7 +1,7 @@
 package io.quorumlog.libraries;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
