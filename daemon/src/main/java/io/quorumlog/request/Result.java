@@ -16,6 +16,9 @@ public final class Result {
     /** A {@link Pending}, {@link Reply}, {@link ReplyPlan}, {@link CommandError} or {@link Blocking}; null if there is none. */
     private @Nullable Object value;
 
+    /** The value again, if it has this type. Java 17 is slow at testing one class for several interfaces in turn. */
+    private @Nullable Pending pending;
+
     private long first;
     private long second;
     private int changes;
@@ -42,6 +45,7 @@ public final class Result {
     public Result clear() {
         outcome = Outcome.TAKEN;
         value = null;
+        pending = null;
         first = 0;
         second = 0;
         changes = 0;
@@ -66,7 +70,9 @@ public final class Result {
     public Result of(final Pending reply, final long firstDetail, final long secondDetail) {
         first = firstDetail;
         second = secondDetail;
-        return with(reply);
+        value = reply;
+        pending = reply;
+        return this;
     }
 
     public Result reply(final Reply reply) {
@@ -91,6 +97,7 @@ public final class Result {
 
     private Result with(final Object newValue) {
         value = newValue;
+        pending = newValue instanceof Pending reply ? reply : null;
         return this;
     }
 
@@ -152,6 +159,11 @@ public final class Result {
 
     public @Nullable Object value() {
         return value;
+    }
+
+    /** Null unless the value is a {@link Pending}. */
+    public @Nullable Pending pending() {
+        return pending;
     }
 
     public long first() {

@@ -31,7 +31,9 @@ public final class ReplyStage {
             final Command command, final Route route, final Result result, final CommandContext context) {
         final Object value = result.value();
 
-        final boolean isSent = result.outcome() == Outcome.TAKEN
+        // The type test comes last, because Java 17 searches all of a class's interfaces when it fails.
+        final boolean isSent = context.remote() != null
+                && result.outcome() == Outcome.TAKEN
                 && value != null
                 && !(value instanceof Result.Blocking)
                 && sendToOrigin(result, context);
@@ -45,7 +47,8 @@ public final class ReplyStage {
         if (isSent) {
             return Outcome.TAKEN;
         }
-        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Result.Pending reply) {
+        final Result.Pending reply = result.pending();
+        if (route == Route.LEADER && result.await() != Await.NOTHING && reply != null) {
             context.pending()
                     .add(reply, await(result, context), result.earlierIndex(), result.first(), result.second());
             if (result.await() == Await.EARLIER_ENTRY) {
