@@ -16,14 +16,10 @@ final class Candidate extends Role {
     private boolean inquired;
 
     Candidate(final Raft raft, final boolean transfer) {
+        super(RoleKind.CANDIDATE);
         this.raft = raft;
         this.transfer = transfer;
         votes = raft.blankState().newVotes();
-    }
-
-    @Override
-    RoleKind kind() {
-        return RoleKind.CANDIDATE;
     }
 
     @Override

@@ -43,15 +43,11 @@ final class Follower extends Role {
     private String earlyReason;
 
     Follower(final Raft raft, final int leaderId) {
+        super(RoleKind.FOLLOWER);
         this.raft = raft;
         this.leaderId = leaderId;
         log = raft.log();
         verifiedIndex = log.baseIndex(); // A leader's log has all that was committed.
-    }
-
-    @Override
-    RoleKind kind() {
-        return RoleKind.FOLLOWER;
     }
 
     @Override

@@ -39,6 +39,7 @@ final class Leader extends Role {
     private long abortRound;
 
     Leader(final Raft raft, final boolean inquired) {
+        super(RoleKind.LEADER);
         this.raft = raft;
         this.inquired = inquired;
         log = raft.log();
@@ -51,11 +52,6 @@ final class Leader extends Role {
         heartbeats = new Heartbeats(raft.memberTimeouts());
         bytes = new UncommittedBytes(log.lastIndex());
         firstIndexOfTerm = log.lastIndex() + 1;
-    }
-
-    @Override
-    RoleKind kind() {
-        return RoleKind.LEADER;
     }
 
     @Override

@@ -19,6 +19,7 @@ final class PreCandidate extends Role {
     private final long sinceNs;
 
     PreCandidate(final Raft raft, final int predecessor) {
+        super(RoleKind.PRE_CANDIDATE);
         this.raft = raft;
         this.predecessor = predecessor;
         sinceNs = raft.nowNs();
@@ -28,11 +29,6 @@ final class PreCandidate extends Role {
     /** When this round of pre-votes began. */
     long sinceNs() {
         return sinceNs;
-    }
-
-    @Override
-    RoleKind kind() {
-        return RoleKind.PRE_CANDIDATE;
     }
 
     @Override

@@ -10,7 +10,16 @@ import io.quorumlog.codec.peer.VoteReply;
 abstract sealed class Role permits Follower, PreCandidate, Candidate, Leader {
     static final int NO_LEADER = 0;
 
-    abstract RoleKind kind();
+    /** A field spares each request several virtual calls. */
+    private final RoleKind kind;
+
+    Role(final RoleKind kind) {
+        this.kind = kind;
+    }
+
+    final RoleKind kind() {
+        return kind;
+    }
 
     /** Called once, when the role has been taken up. */
     void begin() {}

@@ -1,13 +1,19 @@
 package io.quorumlog.codec.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the rows of the command table say about disk space. */
+/** What the rows of the command table must satisfy. */
 final class CommandRowsTest {
+
+    @Test
+    void everyFlagHasABitOfItsOwn() {
+        assertTrue(CommandFlag.values().length <= Long.SIZE);
+    }
 
     @Test
     void commandThatNeedsTheAppendPermissionSaysHowItUsesTheDisk() {
