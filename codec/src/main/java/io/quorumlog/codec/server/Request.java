@@ -36,7 +36,7 @@ public final class Request {
     private int start;
     private int argumentCount;
     private boolean inline;
-    private Command knownCommand; // null unless the parser has recognized it
+    private Command knownCommand; // null until the first word is recognized
     private int[] offsets = new int[FEW_ARGUMENTS]; // relative to start: the bytes may move between two calls of parse
     private int[] lengths = new int[FEW_ARGUMENTS];
     private LaterArguments later; // null until a request has that many
@@ -130,7 +130,10 @@ public final class Request {
 
     /** The command that the first word names; null if it is unknown. */
     public Command command() {
-        return knownCommand != null ? knownCommand : Command.find(buffer, argumentOffset(0), argumentLength(0));
+        if (knownCommand == null) {
+            knownCommand = Command.find(buffer, argumentOffset(0), argumentLength(0));
+        }
+        return knownCommand;
     }
 
     /** Whether it has more arguments than any command but a stream command may have. */

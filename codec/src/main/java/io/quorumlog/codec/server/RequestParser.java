@@ -97,10 +97,10 @@ public final class RequestParser {
     }
 
     /**
-     * The beginning of what clients send most, an APPEND as an array, up to its payload's length. If all of it is
+     * The beginning of what clients send most, an APPEND as an array, up to its payload. If all of it is
      * there, it is taken at once. That costs less than a byte at a time, with the same result.
      */
-    private static final UnsafeBuffer APPEND_HEAD = new UnsafeBuffer("*2\r\n$6\r\nAPPEND\r\n$".getBytes(US_ASCII));
+    private static final UnsafeBuffer APPEND_HEAD = new UnsafeBuffer("*2\r\n$6\r\nAPPEND\r\n".getBytes(US_ASCII));
 
     private static final long APPEND_HEAD_FIRST = APPEND_HEAD.getLong(0, LITTLE_ENDIAN);
     private static final long APPEND_HEAD_SECOND = APPEND_HEAD.getLong(Long.BYTES, LITTLE_ENDIAN);
@@ -227,10 +227,7 @@ public final class RequestParser {
                 }
                 case ARRAY_LENGTH -> index = digit(buffer.getByte(index), MAX_SKIPPED_ARGUMENTS, State.ARRAY_LF, index);
                 case ARRAY_LF -> index = arrayBegins(buffer.getByte(index), index);
-                case BULK_TYPE -> {
-                    index = shortBulks(buffer, offset, index, limit);
-                    index = bulkType(buffer.getByte(index), index);
-                }
+                case BULK_TYPE -> index = bulks(buffer, offset, index, limit);
                 case BULK_LENGTH -> index = digit(buffer.getByte(index), MAX_BULK_BYTES, State.BULK_LF, index);
                 case BULK_LF -> index = bulkBegins(buffer, offset, index);
                 case BULK_BODY -> {
@@ -376,15 +373,14 @@ public final class RequestParser {
     private static boolean isAppend(DirectBuffer buffer, int index, int limit) {
         return limit - index >= APPEND_HEAD.capacity()
                 && buffer.getLong(index, LITTLE_ENDIAN) == APPEND_HEAD_FIRST
-                && buffer.getLong(index + Long.BYTES, LITTLE_ENDIAN) == APPEND_HEAD_SECOND
-                && buffer.getByte(index + 2 * Long.BYTES) == '$';
+                && buffer.getLong(index + Long.BYTES, LITTLE_ENDIAN) == APPEND_HEAD_SECOND;
     }
 
     private int appendBegins(int index) {
         proxyHeader.pass();
         request.begin(Command.APPEND, APPEND_WORD_OFFSET, APPEND_WORD_LENGTH);
         argumentsLeft = 1;
-        state = State.BULK_LENGTH;
+        state = State.BULK_TYPE;
         return index + APPEND_HEAD.capacity();
     }
 
@@ -432,34 +428,47 @@ public final class RequestParser {
         return index + 1;
     }
 
-    /**
-     * Takes whole arguments of up to 99 bytes at once, such as a command word or a number, except the last argument. The
-     * result is the same as a byte at a time. Stops before {@code limit}.
-     */
-    private int shortBulks(DirectBuffer buffer, int offset, int from, int limit) {
+    /** Takes the short arguments that have arrived whole, and then the first byte of any other. */
+    private int bulks(DirectBuffer buffer, int offset, int from, int limit) {
         int index = from;
-        while (argumentsLeft > 1 && !skipping && limit - index > Long.BYTES) {
-            long header = buffer.getLong(index, LITTLE_ENDIAN);
-            int first = (byte) (header >>> Byte.SIZE) - '0';
-            int second = (byte) (header >>> 2 * Byte.SIZE) - '0';
-            boolean hasTwoDigits = first > 0 && second >= 0 && second <= 9;
-            int body = index + (hasTwoDigits ? 5 : 4);
-            int length = hasTwoDigits ? 10 * first + second : first;
-            int end = body + length + 2;
-            if ((byte) header != '$'
-                    || first < 0
-                    || first > 9
-                    || end >= limit
-                    || (short) (header >>> (body - 2 - index) * Byte.SIZE) != CR_LF
-                    || buffer.getShort(end - 2, LITTLE_ENDIAN) != CR_LF
-                    || end - offset + (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES > maxRequestBytes()) {
-                break;
+        while (argumentsLeft > 0 && index < limit) {
+            int end = shortBulk(buffer, offset, index, limit);
+            if (end == index) {
+                return bulkType(buffer.getByte(index), index);
             }
-            request.add(body - offset, length);
-            argumentsLeft--;
             index = end;
         }
+        state = argumentsLeft == 0 ? State.DONE : State.BULK_TYPE;
         return index;
+    }
+
+    /** Takes an argument at once, with the same result as a byte at a time. Returns {@code index} if it can't. */
+    private int shortBulk(DirectBuffer buffer, int offset, int index, int limit) {
+        if (skipping || limit - index < Long.BYTES) {
+            return index;
+        }
+        long header = buffer.getLong(index, LITTLE_ENDIAN);
+        long rest = header >>> Byte.SIZE;
+        if ((byte) header != '$' || (byte) rest < '1' || (byte) rest > '9') {
+            return index;
+        }
+        int length = 0;
+        int body = index + "$\r\n".length();
+        for (; (byte) rest >= '0' && (byte) rest <= '9'; rest >>>= Byte.SIZE) {
+            length = 10 * length + (byte) rest - '0';
+            body++;
+        }
+        int end = body + length + 2;
+        if ((short) rest != CR_LF
+                || length > LONG_TEXT_BYTES
+                || end > limit
+                || buffer.getShort(end - 2, LITTLE_ENDIAN) != CR_LF
+                || end - offset + (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES > maxRequestBytes()) {
+            return index;
+        }
+        request.add(body - offset, length);
+        argumentsLeft--;
+        return end;
     }
 
     private int bulkType(byte b, int index) {

@@ -281,6 +281,26 @@ class RequestParserTest {
     }
 
     @Test
+    void longTextThatHasArrivedWholeIsStillPassedThrough() {
+        String longest = "t".repeat(RespLimits.LONG_TEXT_BYTES);
+
+        assertEquals(RequestParser.Result.REQUEST, parseWhole(array("ECHO", longest)));
+        assertEquals(RequestParser.Result.TEXT, parseWhole(array("ECHO", longest + "t")));
+    }
+
+    @Test
+    void shortLastArgumentCountsTowardsTheLimitOfItsRequest() {
+        String field = "f".repeat(new RequestParser(100).maxRequestBytes() - 1000);
+
+        assertEquals(RequestParser.Result.REQUEST, parseWhole(array("XADD", "s", "*", field, "v".repeat(900))));
+        assertEquals(RequestParser.Result.OVERSIZE, parseWhole(array("XADD", "s", "*", field, "v".repeat(1000))));
+    }
+
+    private static RequestParser.Result parseWhole(String input) {
+        return new RequestParser(100).parse(new UnsafeBuffer(bytes(input)), 0, input.length());
+    }
+
+    @Test
     void textThatIsNotTakenIsFoundAgain() {
         RequestParser parser = new RequestParser(100);
         UnsafeBuffer head = new UnsafeBuffer(bytes("*2\r\n$4\r\nECHO\r\n$5000\r\n"));
