@@ -28,6 +28,7 @@ final class Page {
     /** Bytes that a row takes in addition to its key and value. */
     static final int ROW_OVERHEAD = ROW_HEADER_LENGTH + Short.BYTES;
 
+    private final byte[] scratch = new byte[BYTES];
     private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int base;
 
@@ -178,9 +179,7 @@ final class Page {
         for (int slot = firstSlot; slot < count(); slot++) {
             copyTo(target, slot);
         }
-        while (count() > firstSlot) {
-            remove(count() - 1);
-        }
+        retain(0, firstSlot);
     }
 
     /** Moves the first rows to the end of the previous page, as long as they fit. */
@@ -189,9 +188,23 @@ final class Page {
         while (moved < count() && previous.hasRoom(rowBytes(moved))) {
             copyTo(previous, moved++);
         }
-        while (moved > 0) {
-            remove(--moved);
+        if (moved > 0) {
+            retain(moved, count());
         }
+    }
+
+    /** Keeps only a range of slots. Removing the others one by one would move each row many times. */
+    private void retain(final int from, final int to) {
+        int start = BYTES;
+        for (int slot = from; slot < to; slot++) {
+            final int length = ROW_HEADER_LENGTH + keyLength(slot) + valueLength(slot);
+            start -= length;
+            buffer.getBytes(base + rowOffset(slot), scratch, start, length);
+            putShort(slotOffset(slot - from), start | (shortAt(slotOffset(slot)) & TAG_MASK));
+        }
+        buffer.putBytes(base + start, scratch, start, BYTES - start);
+        putShort(ROWS_START_OFFSET, start);
+        putShort(0, to - from);
     }
 
     private void copyTo(final Page target, final int slot) {
