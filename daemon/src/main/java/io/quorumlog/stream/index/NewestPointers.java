@@ -73,7 +73,7 @@ public final class NewestPointers {
     }
 
     /** Returns the offset after it. */
-    int write(final UnsafeBuffer row, final int offset, final StreamId lastId) {
+    int write(final byte[] row, final int offset, final StreamId lastId) {
         if (isDecoded) {
             clear();
             for (int slot = 0; slot < decoded.size(); slot++) {
@@ -86,7 +86,7 @@ public final class NewestPointers {
             at = Varints.put(row, at, lastSequence ^ lastId.sequence());
             at = Varints.put(row, at, lastIndex);
             at = Varints.put(row, at, length);
-            row.putBytes(at, encoded, 0, length);
+            System.arraycopy(encoded.byteArray(), 0, row, at, length);
             at += length;
         }
         return at;

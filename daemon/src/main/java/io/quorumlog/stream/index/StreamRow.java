@@ -189,20 +189,21 @@ public final class StreamRow {
 
     /** Writes the value after the key, and returns its length. */
     public int encodeValue() {
-        int at = Varints.put(buffer, keyLength, number);
-        at = Varints.put(buffer, at, lastId.ms());
-        at = Varints.put(buffer, at, lastId.sequence());
-        at = Varints.put(buffer, at, maxDeletedId.ms());
-        at = Varints.put(buffer, at, maxDeletedId.sequence());
-        at = Varints.put(buffer, at, entriesAdded);
-        at = Varints.put(buffer, at, trimmed);
-        at = Varints.put(buffer, at, length);
-        at = Varints.put(buffer, at, height);
-        at = Varints.put(buffer, at, oldestIndex);
-        at = Varints.put(buffer, at, expiresAtMs);
-        at = newest.write(buffer, at, lastId);
+        final byte[] bytes = buffer.byteArray();
+        int at = Varints.put(bytes, keyLength, number);
+        at = Varints.put(bytes, at, lastId.ms());
+        at = Varints.put(bytes, at, lastId.sequence());
+        at = Varints.put(bytes, at, maxDeletedId.ms());
+        at = Varints.put(bytes, at, maxDeletedId.sequence());
+        at = Varints.put(bytes, at, entriesAdded);
+        at = Varints.put(bytes, at, trimmed);
+        at = Varints.put(bytes, at, length);
+        at = Varints.put(bytes, at, height);
+        at = Varints.put(bytes, at, oldestIndex);
+        at = Varints.put(bytes, at, expiresAtMs);
+        at = newest.write(bytes, at, lastId);
         if (!gatheredId.isZero()) {
-            at = Varints.put(buffer, Varints.put(buffer, at, gatheredId.ms()), gatheredId.sequence());
+            at = Varints.put(bytes, Varints.put(bytes, at, gatheredId.ms()), gatheredId.sequence());
         }
         if (newest.size() <= 1) {
             return at - keyLength;

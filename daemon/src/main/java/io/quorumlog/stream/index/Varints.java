@@ -24,6 +24,17 @@ public final class Varints {
         return at + 1;
     }
 
+    /** The same for an array. It is faster, and each XADD encodes a row of about 15 numbers. */
+    static int put(final byte[] target, final int offset, final long value) {
+        int at = offset;
+        long rest = value;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            target[at++] = (byte) (rest | 0x80);
+        }
+        target[at] = (byte) rest;
+        return at + 1;
+    }
+
     public Varints wrap(final DirectBuffer buffer, final int offset, final int length) {
         source = buffer;
         position = offset;
