@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @NullMarked
 public final class ExperimentOptions implements AutoCloseable {
     public static final String REDIS = "redis-server";
-    static final String NO_REDIS = "none";
+    public static final String NO_REDIS = "none";
 
     @Option(names = "--rows", paramLabel = "ROW", split = ",", description = "default: ${DEFAULT-VALUE}")
     private List<String> rows;
@@ -74,7 +74,7 @@ public final class ExperimentOptions implements AutoCloseable {
                     "--against",
                     clone + " has no scripts/node");
         }
-        systems.add(ClusterContender.launch("quorumlog", LocalCluster.root(), members));
+        systems.add(launchThisBuild("quorumlog"));
         clones.stream()
                 .map(clone -> clone.toAbsolutePath().normalize())
                 .distinct()
@@ -91,6 +91,10 @@ public final class ExperimentOptions implements AutoCloseable {
         }
         System.out.println(Statistics.LEGEND);
         return systems;
+    }
+
+    public Contender launchThisBuild(final String name) {
+        return ClusterContender.launch(name, LocalCluster.root(), members);
     }
 
     public boolean hasRow(final String name) {

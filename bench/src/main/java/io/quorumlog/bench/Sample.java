@@ -45,6 +45,10 @@ public record Sample(double rate, double p50Ms, double p99Ms, long requests, Lis
         return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
     }
 
+    public double leaderCpuNsPerRequest() {
+        return (double) cpuNs.get(0) / requests;
+    }
+
     public Sample withRate(final double measured) {
         return new Sample(measured, p50Ms, p99Ms, requests, cpuNs);
     }

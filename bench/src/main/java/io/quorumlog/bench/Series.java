@@ -72,9 +72,14 @@ public final class Series implements Experiment.Turn {
     public static void printThroughput(final String title, final List<Series> row) {
         System.out.println(title);
         row.forEach(series -> System.out.println(series.text()));
+        printRatios("throughput", row, Sample::rate);
+    }
+
+    /** Prints a figure of a row's first series relative to each other one. */
+    public static void printRatios(final String label, final List<Series> row, final ToDoubleFunction<Sample> figure) {
         final Series own = row.get(0);
         for (final Series other : row.subList(1, row.size())) {
-            System.out.printf("  throughput of %s / %s: %s%n", own.name, other.name, own.ratioTo(other, Sample::rate));
+            System.out.printf("  %s of %s / %s: %s%n", label, own.name, other.name, own.ratioTo(other, figure));
         }
     }
 }

@@ -41,6 +41,8 @@ final class BenchIT extends BenchScript {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "release",
+                "release no-such-commit",
                 "nosuch",
                 "load --rate x",
                 "load --rate 1 --inflight 2",

@@ -1,0 +1,92 @@
+package io.quorumlog.bench.stream;
+
+import io.quorumlog.bench.Contender;
+import io.quorumlog.bench.ExperimentOptions;
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.Sample;
+import io.quorumlog.bench.Series;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code scripts/bench release}: whether writes have become slower. The script builds the release, and passes it as a clone. */
+@Command(
+        name = "scripts/bench release COMMIT",
+        description = {
+            "Sends APPEND and XADD with redis-benchmark in turn to this build, to the release at COMMIT (0.3 or later), and to"
+                    + " a control, which is a second cluster of this build. Prints ratios of the throughput and of the"
+                    + " leader's CPU time per request. A difference that the control also shows is noise."
+        },
+        sortOptions = false)
+final class ReleaseMain implements Callable<Integer> {
+    private static final int MAX_START_SECONDS = 60;
+    private static final long IDLE_CPU_NS_PER_SECOND = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The many streams come last, because gathering them would disturb later rows. */
+    private static final List<Load> LOADS = List.of(
+            new Load("append", "-c 8 -P 128 APPEND"),
+            new Load("one", "-c 8 -P 128 XADD s * f"),
+            new Load("50", "-c 50 XADD s * f"),
+            new Load("many", "-c 8 -P 128 -r 100000 XADD s:__rand_int__ * f"));
+
+    private static final List<String> ROWS = LOADS.stream().map(Load::name).toList();
+
+    @Mixin
+    private final ExperimentOptions options = new ExperimentOptions(ROWS, 40, 0.2, ExperimentOptions.NO_REDIS);
+
+    /** @param arguments those of {@code redis-benchmark}, without the value at their end */
+    private record Load(String name, String arguments) {}
+
+    private ReleaseMain() {}
+
+    public static void main(final String[] arguments) {
+        System.exit(Program.run("release", new ReleaseMain(), arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try (options) {
+            final List<Contender> systems = options.launch(ROWS);
+            systems.add(options.launchThisBuild("control"));
+            for (final Contender system : systems) {
+                awaitIdle(system);
+            }
+            for (final Load load : LOADS) {
+                if (options.hasRow(load.name())) {
+                    measure(load, systems);
+                }
+            }
+        }
+        return 0;
+    }
+
+    /** Nodes warm up after their start. Otherwise only the first cluster would get its load meanwhile, and compile other code. */
+    private static void awaitIdle(final Contender system) throws IOException, InterruptedException {
+        final List<ProcessHandle> nodes = system.prepare().processes();
+        for (int second = 0; second < MAX_START_SECONDS; second++) {
+            final Sample sample = Sample.time(nodes, () -> {
+                TimeUnit.SECONDS.sleep(1);
+                return 0;
+            });
+            if (Collections.max(sample.cpuNs()) < IDLE_CPU_NS_PER_SECOND) {
+                return;
+            }
+        }
+    }
+
+    private void measure(final Load load, final List<Contender> systems) throws IOException, InterruptedException {
+        final String arguments = load.arguments() + " " + StreamLoad.PAYLOAD;
+        final List<Series> row = new ArrayList<>();
+        for (final Contender system : systems) {
+            row.add(new Series(system.name(), new RedisBenchmark(system.prepare(), arguments)));
+        }
+        options.run(row);
+        Series.printThroughput(load.name() + ": redis-benchmark " + load.arguments() + " VALUE", row);
+        Series.printRatios("leader's CPU time per request", row, Sample::leaderCpuNsPerRequest);
+    }
+}
