@@ -121,6 +121,7 @@
             <excludes>
               <!-- japicmp takes a new element of an annotation for an abstract method, although it has a default. -->
               <exclude>io.quorumlog.spring.JobListener#type()</exclude>
+              <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
             </excludes>
           </parameter>
         </configuration>
