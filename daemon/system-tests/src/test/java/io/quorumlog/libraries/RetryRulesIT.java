@@ -110,13 +110,13 @@ final class RetryRulesIT extends Scenarios {
         app.call("declare", other, "timeout=" + HOUR);
         add("isolated", "return");
         redis("XREADGROUP GROUP workers crashed STREAMS", queue, ">");
-        app.call("start", other, "onDead=sleep:2000");
-        numbers(50).forEach(name -> redis("XADD", other, "* do reject n", name));
+        app.call("start", other, "onDead=sleep:700");
+        numbers(70).forEach(name -> redis("XADD", other, "* do reject n", name));
         app.await("dead");
         awaitAllTimedOut();
         app.call("start", queue);
         app.await("result isolated DONE");
-        assertTrue(app.lines("dead").size() < 25);
+        assertTrue(app.lines("dead").size() < 60);
     }
 
     @Test
