@@ -117,7 +117,7 @@ function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPen
         ['Backoff', backoffMs ? `Doubles up to ${exactly(backoffMs)}` : 'None'],
         ['Attempts', maxDeliveries ? whole.format(maxDeliveries) : 'Unlimited'],
         ['Dead letters', deadLetters ? streamLink(deadLetters) : 'None'],
-        ['Limit in flight', maxPending ? whole.format(maxPending) : 'None'],
+        ['Running at most', maxPending ? whole.format(maxPending) : 'None'],
         ['Rate limit', rate ?? 'None'],
         ['Order by', orderBy ? named(orderBy) : 'None'],
     ];

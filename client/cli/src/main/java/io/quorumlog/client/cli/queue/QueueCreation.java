@@ -112,7 +112,7 @@ final class QueueCreation {
         final StreamSettings settings = StreamSettings.of(client, stream);
         require(
                 settings.scheduleTarget() == null,
-                "'" + escaped(stream) + "' is a stream for delayed jobs; create the queue on its target");
+                "'" + escaped(stream) + "' is a stream for scheduled jobs; create the queue on its target");
         if (!hasGroup) {
             commands.add(words("XGROUP", "CREATE", stream, group, 0, "MKSTREAM"));
         }
@@ -318,16 +318,16 @@ final class QueueCreation {
             return;
         }
         final String name = "'" + escaped(later) + "'";
-        require(target == null, name + " has the delayed jobs of another stream");
+        require(target == null, name + " has the scheduled jobs of another stream");
         final List<GroupReader.Group> groups = new GroupReader(client, later).groups();
         final boolean isEmpty = StreamReplies.number(client.command(words("XLEN", later))) == 0;
         require(
                 groups == null || (groups.isEmpty() && isEmpty),
-                name + " has groups or messages; choose a new stream for delayed jobs");
+                name + " has groups or messages; choose a new stream for scheduled jobs");
         require(
                 !leadsTo(stream, later, new HashSet<>())
                         && commands.stream().noneMatch(command -> Arrays.equals(command[command.length - 1], later)),
-                name + " is the queue, or gets its dead letters; choose a new stream for delayed jobs");
+                name + " is the queue, or gets its dead letters; choose a new stream for scheduled jobs");
         commands.add(words(Stream.concat(Stream.of("XCFGSET", later), Arrays.stream(settings))
                 .toArray()));
     }

@@ -80,7 +80,7 @@ final class QueueList {
         } else if (printer.isForPerson()) {
             if (!hasPrinted) {
                 printer.line(COLUMNS.formatted(
-                        "queue", "group", "ready", "in flight", "retrying", "delayed", "dead", "state"));
+                        "queue", "group", "ready", "running", "retrying", "scheduled", "dead", "state"));
             }
             printer.line(COLUMNS.formatted(columns)
                     + (counts.rate().isOn() ? ", rate " + counts.rate().text() : "")

@@ -103,7 +103,7 @@ final class WaitingCommand {
                     name,
                     "maxpending",
                     group.inFlight(),
-                    group.inFlight() + " in flight, so MAXPENDING holds back all other messages",
+                    group.inFlight() + " running, so MAXPENDING holds back all other messages",
                     List.of(),
                     json -> {});
         }
