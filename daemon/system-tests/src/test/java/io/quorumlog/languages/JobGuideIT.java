@@ -1,6 +1,7 @@
 package io.quorumlog.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -66,6 +67,8 @@ class JobGuideIT {
         assertReply("orderby, account", "XINFO CONFIG payments workers");
         assertReply("digest", "XRANGE mail:scheduled - +");
         assertEquals("1", call("XLEN mail:scheduled"));
+        assertEquals("0", call("XLEN reminders:scheduled"));
+        assertReply("booking-17, job-state, canceled", "XRANGE reminders:outcomes - +");
     }
 
     @ParameterizedTest
@@ -91,12 +94,44 @@ class JobGuideIT {
     @ParameterizedTest
     @EnumSource(names = {"JAVA", "PYTHON", "JAVASCRIPT"})
     void trackedJobIsAwaitedAndAnotherIsCanceled(final JobApplication language) throws IOException {
-        final String connection = blocks(language, page()).lines().findFirst().orElseThrow();
-        final String tasks = blocks(language, Files.readString(Version.ROOT.resolve("docs/develop/tracked-jobs.md")));
-        final String lines = preamble(language) + connection + "\n" + tasks + "deliver(url);\njobs.close();";
+        final String lines = trackedProgram(language, "## Wait for a batch") + "deliver(url);\njobs.close();";
         final JobApplication.Built guide = language.buildLines(cluster.directory(), lines);
         try (RunningProgram program = guide.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
             assertEquals(List.of("to 18", "to /exports/17.csv"), program.awaitEnd());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "PYTHON", "JAVASCRIPT"})
+    void batchFinishesOnlyOnceAllItsPartsAreDone(final JobApplication language) throws IOException {
+        final String lines = trackedProgram(language, "## How many jobs fit") + pause(language) + "jobs.close();";
+        final JobApplication.Built guide = language.buildLines(cluster.directory(), lines);
+        try (RunningProgram program = guide.start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            program.awaitLines("the page's batch", all -> all.contains("to march"));
+
+            call("XJOBADD exports late-1 AT +1h FIELDS user 1");
+            call("XJOBADD exports late-2 FIELDS user 2");
+            awaitReply("late-2, job-state, done", "XRANGE exports:outcomes - +");
+            call("XADD batches * batch late size 2");
+            awaitReply(", 0, delayed,", "XINFO PENDING batches workers - 9");
+            assertFalse(program.lines().contains("to late"));
+            call("XJOBRETRY exports key:late-1");
+            program.awaitLines("the late batch", all -> all.contains("to late"));
+
+            call("XGROUP POLICY exports workers REDELIVER 30000 MAXDELIVER 1 DEADLETTER exports:dead");
+            call("XJOBADD exports dead-1 FIELDS without user");
+            call("XJOBADD exports canceled-1 AT +1h FIELDS user 1");
+            call("XJOBCANCEL exports key:canceled-1");
+            for (final String state : List.of("dead", "canceled", "unknown")) {
+                call("XADD batches * batch " + state + " size 1");
+                awaitReply("(?i)" + state + "-1 is " + state, "XRANGE batches:dead - +");
+            }
+            Files.createFile(guide.directory().resolve("stop"));
+            assertEquals(
+                    List.of("to 18", "to march", "to late"),
+                    program.awaitEnd().stream()
+                            .filter(line -> line.startsWith("to "))
+                            .toList());
         }
     }
 
@@ -154,13 +189,23 @@ class JobGuideIT {
     /** Starts the first worker in the background, as the page says, and waits for a file before the shutdown. */
     private static String program(final JobApplication language) throws IOException {
         final String[] parts = page().replace(".run(send", ".start(send").split("## Shut down", -1);
-        final String pause = switch (language) {
+        return preamble(language) + blocks(language, parts[0]) + "deliver(\"started\");\n" + pause(language)
+                + blocks(language, parts[1]) + "deliver(\"ended\");";
+    }
+
+    /** Returns the guide's client, and the lines of the page on tracked jobs before a heading. */
+    private static String trackedProgram(final JobApplication language, final String heading) throws IOException {
+        final String connection = blocks(language, page()).lines().findFirst().orElseThrow();
+        final String tasks = Files.readString(Version.ROOT.resolve("docs/develop/tracked-jobs.md"));
+        return preamble(language) + connection + "\n" + blocks(language, tasks.substring(0, tasks.indexOf(heading)));
+    }
+
+    private static String pause(final JobApplication language) {
+        return switch (language) {
             case PYTHON -> "while not os.path.exists('stop'): time.sleep(0.1)\n";
             case JAVASCRIPT -> "while (!fs.existsSync('stop')) await new Promise(wake => setTimeout(wake, 100));";
             default -> "while (!new java.io.File(\"stop\").exists()) Thread.sleep(100);";
         };
-        return preamble(language) + blocks(language, parts[0]) + "deliver(\"started\");\n" + pause
-                + blocks(language, parts[1]) + "deliver(\"ended\");";
     }
 
     static String blocks(final JobApplication language, final String text) {
@@ -178,6 +223,12 @@ class JobGuideIT {
     private void assertReply(final String regex, final String command) {
         final String reply = call(command);
         assertTrue(Pattern.compile(regex).matcher(reply).find(), reply);
+    }
+
+    private void awaitReply(final String regex, final String command) {
+        ProcessCluster.untilTrue(
+                regex + " in the reply to " + command,
+                () -> Pattern.compile(regex).matcher(call(command)).find());
     }
 
     private String call(final String command) {
