@@ -46,7 +46,11 @@ class TranscriptsIT {
                             .filter(line -> line.contains(" has failed: ValueError: invalid literal"))
                             .count());
         }
-        checkErrors(page("develop/streams.md"));
+        final String streams = page("develop/streams.md");
+        final MatchResult exact = BLOCK.matcher(streams).results().findFirst().orElseThrow();
+        checkErrors(streams.substring(0, exact.start()));
+        follow(exact.group());
+        checkErrors(streams.substring(exact.end()));
         follow(page("develop/work-queues.md"));
         follow(page("develop/languages.md"));
     }
@@ -70,6 +74,18 @@ class TranscriptsIT {
             assertEquals(
                     2,
                     output.stream().filter(line -> line.startsWith("resizing")).count());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void readmesTrackedJobPrintsItsResult() throws IOException {
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RunningProgram demo = JobApplication.JAVASCRIPT
+                .buildLines(cluster.directory(), inReadme("(?s)```javascript\n(.*?)```"))
+                .start(Map.of("QUORUMLOG_SERVERS", cluster.servers()))) {
+            assertEquals(List.of("march.pdf"), demo.awaitEnd());
         }
     }
 
