@@ -28,7 +28,7 @@ final class JobStateNamesTest {
             "XINFO CONFIG",
             array("redeliver 1 backoff 0 maxdeliver 5 deadletter q:dead"),
             "XINFO WAITING",
-            array("ready 1 in-flight 2 retrying 3 delayed-retries 0 exhausted 0 paused-since 0"),
+            array("ready 1 in-flight 2 retrying 3 delayed-retries 0 exhausted 4 paused-since 0"),
             "XINFO STREAM",
             "-ERR no such key\r\n",
             "XLEN",
@@ -54,7 +54,7 @@ final class JobStateNamesTest {
     @Test
     void terminalShowsRunningAndScheduled() {
         assertEquals(
-                List.of("queue group ready running retrying scheduled dead state", "q workers 1 2 3 0 0 active"),
+                List.of("queue group ready running retrying scheduled dead state", "q workers 1 2 3 0 4 active"),
                 run(true, "queue list").replaceAll(" +", " ").lines().limit(2).toList());
         assertEquals(
                 "purged group 'workers' of 'q'; running, scheduled and dead jobs remain\n",
@@ -63,7 +63,7 @@ final class JobStateNamesTest {
 
     @Test
     void scriptsGetTheReleasedOutput() {
-        assertEquals("q\tworkers\t1\t2\t3\t0\t0\tactive\n", run(false, "queue list"));
+        assertEquals("q\tworkers\t1\t2\t3\t0\t4\tactive\n", run(false, "queue list"));
         final String json = run(true, "queue list --json");
         assertTrue(json.contains("\"ready\":1,\"in_flight\":2,\"retrying\":3,\"delayed\":0,"), json);
         assertEquals(
