@@ -29,7 +29,7 @@ public enum JobState {
         return this == DONE || this == CANCELED;
     }
 
-    /** Also accepts the names that {@code queue list --json} uses. */
+    /** Also accepts the synonyms delayed, in-flight and cancelled. */
     public static Optional<JobState> parse(final String text) {
         final String name = text.toLowerCase(Locale.ROOT);
         return switch (name) {
