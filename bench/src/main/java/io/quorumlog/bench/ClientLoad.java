@@ -16,6 +16,7 @@ import java.util.List;
  */
 public record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
     public static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
+    static final ClientLoad FIFTY = new ClientLoad("50", "50 clients, one append each", 50, 50, 0);
     public static final ClientLoad PIPELINES = new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0);
     static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, no consumers", 1, 0, 0);
 
@@ -25,7 +26,7 @@ public record ClientLoad(String name, String title, int writers, int inFlight, i
     /** The rows of a group share their rounds, because their figures are divided by each other. */
     static final List<List<ClientLoad>> GROUPS = List.of(
             List.of(new ClientLoad("1000", "1,000 clients, one append each", 1000, 1000, 0)),
-            List.of(new ClientLoad("50", "50 clients, one append each", 50, 50, 0)),
+            List.of(FIFTY),
             List.of(ONE),
             List.of(
                     UNREAD,

@@ -3,6 +3,7 @@ package io.quorumlog.bench;
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.bench.load.Append;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,13 +19,20 @@ import picocli.CommandLine.Option;
         name = "scripts/bench clients",
         description = {
             "Measures many clients and many tails on three nodes with durability=fsync, alternating with one Redis"
-                    + " (appendfsync always) if it is installed. Prints medians and ratios."
+                    + " (appendfsync always) if it is installed. Prints medians and ratios.",
+            "The further row ramp compares the first four turns of load on new clusters with the later throughput (3 min per"
+                    + " round). Its parts are ramp-append-LOAD and ramp-xadd-LOAD, where LOAD is 1, 50 or pipelines."
         },
         sortOptions = false)
 final class ClientsMain implements Callable<Integer> {
     private static final List<String> ROWS = Stream.concat(
                     ClientLoad.GROUPS.stream().flatMap(List::stream).map(ClientLoad::name),
                     Stream.of(RestingClients.NAME))
+            .toList();
+
+    private static final List<String> ALL_ROWS = Stream.of(
+                    ROWS.stream(), RampRow.ALL.stream().map(RampRow::name), Stream.of(RampRow.NAME_OF_ALL))
+            .flatMap(names -> names)
             .toList();
 
     @Mixin
@@ -41,30 +49,41 @@ final class ClientsMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (options) {
-            final List<Contender> systems = options.launch(ROWS);
-            if (hasWriters) {
-                systems.add(
-                        1,
-                        ClusterContender.launch(
-                                "APPENDONCE", LocalCluster.root(), Append.once(Contender.PAYLOAD_BYTES)));
+        final Map<String, Path> builds = options.builds(ALL_ROWS);
+        if (ROWS.stream().anyMatch(options::hasRow)) {
+            try (options) {
+                measureWarmSystems(options.launch(ALL_ROWS));
             }
-            final Experiment experiment = options.experiment();
-            experiment.warmUp(options.takeWarmUpNs(), ClientLoad.WARM_UP.at(systems));
-            for (final List<ClientLoad> group : ClientLoad.GROUPS) {
-                measure(group, systems);
-            }
-            if (options.hasRow(RestingClients.NAME)) {
-                System.out.println(RestingClients.TITLE);
-                for (final Contender system : systems) {
-                    System.out.printf(
-                            "  %-16s %s%n",
-                            system.name(),
-                            RestingClients.run(system.prepare(), experiment.rounds() * experiment.turnNs()));
-                }
+        } else {
+            System.out.println(Statistics.LEGEND);
+        }
+        for (final RampRow row : RampRow.ALL) {
+            if (options.hasRow(RampRow.NAME_OF_ALL) || options.hasRow(row.name())) {
+                row.measure(builds, options);
             }
         }
         return 0;
+    }
+
+    private void measureWarmSystems(final List<Contender> systems) throws IOException, InterruptedException {
+        if (hasWriters) {
+            systems.add(
+                    1,
+                    ClusterContender.launch("APPENDONCE", LocalCluster.root(), Append.once(Contender.PAYLOAD_BYTES)));
+        }
+        final Experiment experiment = options.experiment();
+        experiment.warmUp(options.takeWarmUpNs(), ClientLoad.WARM_UP.at(systems));
+        for (final List<ClientLoad> group : ClientLoad.GROUPS) {
+            measure(group, systems);
+        }
+        if (options.hasRow(RestingClients.NAME)) {
+            System.out.println(RestingClients.TITLE);
+            for (final Contender system : systems) {
+                System.out.printf(
+                        "  %-16s %s%n",
+                        system.name(), RestingClients.run(system.prepare(), experiment.rounds() * experiment.turnNs()));
+            }
+        }
     }
 
     private void measure(final List<ClientLoad> group, final List<Contender> systems)

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,24 +63,32 @@ public final class ExperimentOptions implements AutoCloseable {
         this.redis = redis;
     }
 
-    /** Checks the options, and starts this build, the other builds and Redis. The list takes further systems. */
-    public List<Contender> launch(final List<String> knownRows) throws IOException {
+    /** Checks the options, and returns the clones to measure by their names, starting with this one. */
+    Map<String, Path> builds(final List<String> knownRows) {
         Program.check(spec, knownRows.containsAll(rows), "--rows", "must be among " + String.join(", ", knownRows));
         Program.check(spec, rounds > 0, "--rounds", "must be positive");
         Program.check(spec, members > 0, "--members", "must be positive");
         Program.check(spec, seconds > 0, "--seconds", "must be positive");
+        final Map<String, Path> builds = new LinkedHashMap<>(Map.of("quorumlog", LocalCluster.root()));
         for (final Path clone : clones) {
             Program.check(
                     spec,
                     Files.isExecutable(clone.resolve("scripts/node")),
                     "--against",
                     clone + " has no scripts/node");
+            final Path absolute = clone.toAbsolutePath().normalize();
+            builds.put(absolute.toString(), absolute);
         }
-        systems.add(launchThisBuild("quorumlog"));
-        clones.stream()
-                .map(clone -> clone.toAbsolutePath().normalize())
-                .distinct()
-                .forEach(clone -> systems.add(ClusterContender.launch(clone.toString(), clone, members)));
+        return builds;
+    }
+
+    int members() {
+        return members;
+    }
+
+    /** Checks the options, and starts this build, the other builds and Redis. The list takes further systems. */
+    public List<Contender> launch(final List<String> knownRows) throws IOException {
+        builds(knownRows).forEach((name, clone) -> systems.add(ClusterContender.launch(name, clone, members)));
         try {
             if (!redis.equals(NO_REDIS)) {
                 systems.add(new RedisContender(redis));
@@ -109,7 +119,12 @@ public final class ExperimentOptions implements AutoCloseable {
     long takeWarmUpNs() {
         final double share = isWarm ? 0.25 : 1;
         isWarm = true;
-        return (long) (share * 1e9 * (warmUpSeconds == null ? 4 * rounds * seconds : warmUpSeconds));
+        return (long) (share * fullWarmUpNs());
+    }
+
+    /** The time of a new system's warm-up. */
+    long fullWarmUpNs() {
+        return (long) (1e9 * (warmUpSeconds == null ? 4 * rounds * seconds : warmUpSeconds));
     }
 
     /** Measures one row. */

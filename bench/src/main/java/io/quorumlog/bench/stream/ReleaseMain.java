@@ -7,10 +7,8 @@ import io.quorumlog.bench.Sample;
 import io.quorumlog.bench.Series;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,9 +22,6 @@ import picocli.CommandLine.Mixin;
         },
         sortOptions = false)
 final class ReleaseMain implements Callable<Integer> {
-    private static final int MAX_START_SECONDS = 60;
-    private static final long IDLE_CPU_NS_PER_SECOND = TimeUnit.MILLISECONDS.toNanos(100);
-
     /** The many streams come last, because gathering them would disturb later rows. */
     private static final List<Load> LOADS = List.of(
             new Load("append", "-c 8 -P 128 APPEND"),
@@ -53,8 +48,9 @@ final class ReleaseMain implements Callable<Integer> {
         try (options) {
             final List<Contender> systems = options.launch(ROWS);
             systems.add(options.launchThisBuild("control"));
+            // Otherwise only the first cluster would get its load during its warm-up, and compile other code.
             for (final Contender system : systems) {
-                awaitIdle(system);
+                system.awaitIdle();
             }
             for (final Load load : LOADS) {
                 if (options.hasRow(load.name())) {
@@ -63,20 +59,6 @@ final class ReleaseMain implements Callable<Integer> {
             }
         }
         return 0;
-    }
-
-    /** Nodes warm up after their start. Otherwise only the first cluster would get its load meanwhile, and compile other code. */
-    private static void awaitIdle(final Contender system) throws IOException, InterruptedException {
-        final List<ProcessHandle> nodes = system.prepare().processes();
-        for (int second = 0; second < MAX_START_SECONDS; second++) {
-            final Sample sample = Sample.time(nodes, () -> {
-                TimeUnit.SECONDS.sleep(1);
-                return 0;
-            });
-            if (Collections.max(sample.cpuNs()) < IDLE_CPU_NS_PER_SECOND) {
-                return;
-            }
-        }
     }
 
     private void measure(final Load load, final List<Contender> systems) throws IOException, InterruptedException {
