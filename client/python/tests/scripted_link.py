@@ -12,7 +12,7 @@ from unittest.mock import patch
 from quorumlog import Job, Jobs, JobsError, Middleware, Worker
 from quorumlog._connection.link import Link, checked, require_before
 from quorumlog._connection.settings import Settings
-from quorumlog._fields import Command
+from quorumlog._values.fields import Command
 
 FIELDS = {"to": "ada"}
 REPORTS = "XACK|XNACK|MULTI"
@@ -131,7 +131,7 @@ class ScriptedTest(unittest.TestCase):
         self.connect()
 
     def connect(self, *middleware: Middleware) -> None:
-        with patch("quorumlog._jobs.Link", return_value=self.link):
+        with patch("quorumlog._client.jobs.Link", return_value=self.link):
             self.jobs = Jobs(middleware=middleware)
         self.addCleanup(self.jobs.close)
         self.mail = self.jobs.queue("mail")

@@ -12,7 +12,7 @@ from quorumlog._connection.cluster import Cluster
 from quorumlog._connection.connection import Connection, pack
 from quorumlog._connection.pool import Pool
 from quorumlog._connection.settings import Address, Settings
-from quorumlog._fields import Command
+from quorumlog._values.fields import Command
 
 
 class ConnectionTest(unittest.TestCase):

@@ -80,7 +80,7 @@ class FakeJobsTest(unittest.TestCase):
             self.assertNotEqual("0-99", job.id)
             job.follow_up("mail", FIELDS)
 
-        with patch("quorumlog.testing._MAX_ADDED_RUNS", 5):
+        with patch("quorumlog.testing._fake_jobs._MAX_ADDED_RUNS", 5):
             self.mail.send_all([FIELDS] * 10)
             self.assertEqual(10, self.jobs.drain("mail", lambda job: None))
             self.mail.send(FIELDS)

@@ -14,9 +14,9 @@ from unittest.mock import patch
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest, until
 
 from quorumlog import JobsError, Middleware, OutgoingJob, SendError
-from quorumlog._fields import Command, NewJob
 from quorumlog._producer.producer_names import ProducerNames
 from quorumlog._producer.send_pipeline import Send, SendPipeline
+from quorumlog._values.fields import Command, NewJob
 
 NAME = 4
 
@@ -89,7 +89,7 @@ class SharedSendsTest(OneConnectionTest):
     def test_name_gets_no_more_ids_than_a_lowered_setting_allows(self) -> None:
         sends = [*map(self.begin, "abc")]
         self.link.always("XINFO CONFIG mail$", ["idmp-duration", 100, "idmp-maxsize", 1])
-        patch("quorumlog._queues.setup.REFRESH", 0).start()
+        patch("quorumlog._setup.setup.REFRESH", 0).start()
         self.finish(sends)
         self.assertEqual(3, len({request.split()[NAME] for request in self.link.requests("XADD .* [abc]$")}))
 

@@ -3,7 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 from scripted_link import FIELDS, RELEASED, ScriptedTest, delivery, wait
 
 from quorumlog import JobsError
-from quorumlog._queues.setup import Policy
+from quorumlog._setup.setup import Policy
 
 OUTAGE = JobsError("NOLEADER none")
 

@@ -156,7 +156,7 @@ class KeyCancellationTest(TrackedTest):
         self.link.always("XCANCEL", 0)
 
     def test_tracking_is_noticed_after_a_second(self) -> None:
-        with patch("quorumlog._queues.key_cancellation.time") as clock:
+        with patch("quorumlog._setup.key_cancellation.time") as clock:
             clock.monotonic.return_value = 5
             self.assertFalse(self.mail.cancel("k"))
             self.link.always("XINFO CONFIG mail$", TRACKED_CONFIG)

@@ -5,11 +5,11 @@ from scripted_link import FIELDS, LOST_REPLY, until
 from scripted_tracking import OLD_LEVEL, OLD_NODE, TrackedTest, brief
 
 from quorumlog import Job, JobsError
-from quorumlog._job import Handler
-from quorumlog._tracked.progress_reporter import ProgressReporter
+from quorumlog._values.job import Handler
 from quorumlog._worker.held_job import HeldJob, PendingReport
 from quorumlog._worker.ledger import Ledger
 from quorumlog._worker.policies import Policies
+from quorumlog._worker.progress_reporter import ProgressReporter
 from quorumlog._worker.report import Report
 from quorumlog._worker.reporter import _next_batches
 
@@ -125,7 +125,7 @@ class ProgressTest(TrackedTest):
         self.ledger.on_delivered([HeldJob("mail", "1-0", {}, self.ledger.begin_read())])
 
     def sent_after_steps_at(self, *times: float) -> list[str]:
-        with patch("quorumlog._tracked.progress_reporter.time") as clock:
+        with patch("quorumlog._worker.progress_reporter.time") as clock:
             for now in times:
                 clock.monotonic.return_value = now
                 self.reporter.wake()

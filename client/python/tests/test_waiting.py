@@ -19,8 +19,8 @@ from scripted_tracking import UNKNOWN, TrackedTest, brief, done, full
 from quorumlog import JobHandle, JobNotDone, JobsError, JobStatus, WaitTimeout
 from quorumlog._tracked.job_poller import _Loop
 from quorumlog._tracked.job_record import JobRecord
-from quorumlog._tracked.reference import Reference
 from quorumlog._tracked.wait import Wait
+from quorumlog._values.reference import Reference
 
 DONE = [done("job-result", "1")]
 

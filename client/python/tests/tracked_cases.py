@@ -26,7 +26,7 @@ from quorumlog import (
     Submission,
     WaitTimeout,
 )
-from quorumlog._fields import as_map
+from quorumlog._values.fields import as_map
 from quorumlog.testing import FakeJobs
 
 HUGE = "x" * 70_000

@@ -9,9 +9,18 @@ A job is added once, and runs at least once, so a handler must be safe to repeat
 of seconds. The library logs to the logger "quorumlog".
 """
 
+from ._client.jobs import Jobs
+from ._client.queue import Queue
 from ._counts import JobCounts
 from ._death import Death
-from ._errors import (
+from ._producer.outbox import Outbox
+from ._retry_policy import RetryPolicy
+from ._tracked.bulk_actions import BulkResult
+from ._tracked.job_handle import JobHandle
+from ._tracked.job_record import JobState
+from ._tracked.job_status import JobStatus
+from ._tracked.submission import Submission
+from ._values.errors import (
     Canceled,
     ErrorKind,
     JobNotDone,
@@ -23,20 +32,11 @@ from ._errors import (
     SendError,
     WaitTimeout,
 )
-from ._fields import as_json
-from ._job import DeadJob, Job, JobResult, ScheduledJob
-from ._job_type import JobType
-from ._jobs import Jobs
-from ._middleware import Middleware, OutgoingJob
-from ._producer.outbox import Outbox
-from ._queues.queue import Queue
-from ._retry_policy import RetryPolicy
-from ._router import JobRouter
-from ._tracked.bulk_actions import BulkResult
-from ._tracked.job_handle import JobHandle
-from ._tracked.job_record import JobState
-from ._tracked.job_status import JobStatus
-from ._tracked.submission import Submission
+from ._values.fields import as_json
+from ._values.job import DeadJob, Job, JobResult, ScheduledJob
+from ._values.job_type import JobType
+from ._values.middleware import Middleware, OutgoingJob
+from ._worker.router import JobRouter
 from ._worker.worker import Worker
 
 __all__ = [

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from ._connection.link import Link
-from ._fields import as_map, scheduled_stream
+from ._values.fields import as_map, scheduled_stream
 
 
 @dataclass(frozen=True)

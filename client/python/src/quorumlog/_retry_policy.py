@@ -5,8 +5,8 @@ import math
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
-from ._errors import Retry
-from ._fields import Duration, millis, seconds
+from ._values.errors import Retry
+from ._values.fields import Duration, millis, seconds
 
 LONGEST_DELAY = 366 * 86_400
 _MAX_DOUBLINGS = 64  # So many take any delay beyond the longest one.

@@ -18,7 +18,7 @@ from kombu import asynchronous, pools
 from scripted_link import ScriptedLink, until
 
 from quorumlog import JobsError
-from quorumlog._fields import Command
+from quorumlog._values.fields import Command
 from quorumlog.celery._options import warn_once
 
 NO_LEADER = JobsError("NOLEADER the cluster is down")
@@ -78,7 +78,7 @@ class StreamLink(ScriptedLink):
 class CeleryTest(unittest.TestCase):
     def setUp(self) -> None:
         self.link = StreamLink()
-        patch("quorumlog._jobs.Link", self._new_link).start()
+        patch("quorumlog._client.jobs.Link", self._new_link).start()
         self.addCleanup(patch.stopall)
         self.addCleanup(pools.reset)
         warn_once.cache_clear()

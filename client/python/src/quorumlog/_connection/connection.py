@@ -12,8 +12,8 @@ from typing import Any
 import redis
 from redis import exceptions
 
-from .._errors import JobsError, checked
-from .._fields import Command
+from .._values.errors import JobsError, checked
+from .._values.fields import Command
 from .settings import Address, Settings
 from .status import Status
 

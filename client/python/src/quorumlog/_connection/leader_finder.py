@@ -6,7 +6,7 @@ import time
 
 from redis import exceptions
 
-from .._errors import JobsError, is_retriable
+from .._values.errors import JobsError, is_retriable
 from .cluster import Cluster
 from .connection import BROKEN, Connection
 from .patience import USUAL

@@ -6,7 +6,7 @@ import time
 
 from redis import exceptions
 
-from .._errors import JobsError
+from .._values.errors import JobsError
 from .cluster import Cluster
 from .connection import BROKEN, Connection
 from .leader_finder import LeaderFinder

@@ -9,10 +9,10 @@ from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from typing import Any, TypeVar
 
-from .._errors import JobsError, is_retriable
-from .._errors import checked as checked
-from .._errors import require_before as require_before
-from .._fields import Command, Word
+from .._values.errors import JobsError, is_retriable
+from .._values.errors import checked as checked
+from .._values.errors import require_before as require_before
+from .._values.fields import Command, Word
 from .cluster import Cluster
 from .connection import translate
 from .pool import Pool

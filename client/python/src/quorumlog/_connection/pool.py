@@ -10,8 +10,8 @@ from typing import Any
 
 from redis import exceptions
 
-from .._errors import JobsError, has_code, require_before
-from .._fields import Command, Word
+from .._values.errors import JobsError, has_code, require_before
+from .._values.fields import Command, Word
 from .cluster import Cluster
 from .connection import BROKEN, Connection
 from .connection_limit import ConnectionLimit

@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 
 from .._connection.link import Link, back_off
-from .._errors import JobsError, is_retriable, send_error
+from .._values.errors import JobsError, is_retriable, send_error
 from .calls import Calls
 from .send_pipeline import Result, Send
 from .shared_sends import SharedSends

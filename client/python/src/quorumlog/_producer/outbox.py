@@ -5,8 +5,8 @@ from collections.abc import Callable
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
-from .._fields import Duration, Fields, millis, time_text
-from .._middleware import Chain
+from .._values.fields import Duration, Fields, millis, time_text
+from .._values.middleware import Chain
 from .outbox_callback import CallbackWriter, is_callback
 from .outbox_connection import ConnectionWriter, is_connection
 from .outbox_row import Row

@@ -6,9 +6,9 @@ from collections.abc import Awaitable, Sequence
 from typing import Any, NamedTuple
 
 from .._connection.link import Link, checked
-from .._errors import JobsError, has_code, send_error
-from .._fields import Command, NewJob
-from .._queues.setup import Setup, missing
+from .._setup.setup import Setup, missing
+from .._values.errors import JobsError, has_code, send_error
+from .._values.fields import Command, NewJob
 from .awaited_sends import AwaitedSends
 from .calls import Calls
 from .producer_names import Name, ProducerNames, last_safe_repeat

@@ -4,7 +4,7 @@ import time
 import uuid
 from typing import Any
 
-from .._fields import Command, NewJob
+from .._values.fields import Command, NewJob
 
 _LONGEST_REQUEST = 5
 

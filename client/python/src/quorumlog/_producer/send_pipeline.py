@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._connection.link import Link
-from .._errors import JobsError, UnsafeRepeatError, has_code
-from .._fields import Command, NewJob
-from .._queues.setup import Setup, missing
+from .._setup.setup import Setup, missing
+from .._values.errors import JobsError, UnsafeRepeatError, has_code
+from .._values.fields import Command, NewJob
 from .producer_names import Name, ProducerNames, last_safe_repeat
 
 FORKED = "the process has forked, and only the parent continues this send"

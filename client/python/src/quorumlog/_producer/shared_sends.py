@@ -12,8 +12,8 @@ from typing import Protocol
 
 from .._connection.link import Link, connection_deadline, with_deadline
 from .._connection.pool import SEND_CONNECTIONS
-from .._errors import JobsError
-from .._queues.setup import Setup
+from .._setup.setup import Setup
+from .._values.errors import JobsError
 from .daemon_threads import DaemonThreads
 from .producer_names import ProducerNames
 from .send_pipeline import Result, Send, SendPipeline

@@ -5,10 +5,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from .._connection.link import Link, log
-from .._errors import JobsError
-from .._fields import NewJob, as_map
-from .._middleware import running_job
-from .._queues.setup import Setup, unless
+from .._setup.setup import Setup, unless
+from .._values.errors import JobsError
+from .._values.fields import NewJob, as_map
+from .._values.middleware import running_job
 
 _MAX_QUEUES = 10_000
 _MAX_GROUPS = 10

@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from .._errors import JobsError, checked
+from .._values.errors import JobsError, checked
+from .._values.reference import Reference
 from .job_record import RETRIABLE, JobState, check_states
 from .job_store import CHANGED, UNCERTAIN, JobStore, Verdict
-from .reference import Reference
 from .remedies import REFUSALS
 
 _SUPERSEDED = "superseded"

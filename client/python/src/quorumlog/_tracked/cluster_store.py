@@ -5,12 +5,12 @@ from functools import partial
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._errors import JobsError, has_code
-from .._fields import Command, Word
-from .._queues.setup import Setup
+from .._setup.setup import Setup
+from .._values.errors import JobsError, has_code
+from .._values.fields import Command, Word
+from .._values.reference import Reference
 from .job_record import CANCELABLE, JobRecord, JobState, parse_record
 from .job_store import CHANGED, MAX_RECORDS, UNCERTAIN, JobStore, Verdict
-from .reference import Reference
 from .remedies import explained, with_remedy
 
 _FIRST_AND_LAST_CURSOR = b"0"

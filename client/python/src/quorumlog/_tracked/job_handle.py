@@ -4,18 +4,18 @@ import math
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from .._awaitables import awaitable
-from .._errors import JobRefused, JobsError, WaitTimeout, checked
-from .._fields import Duration, seconds
+from .._producer.awaitables import awaitable
+from .._values.errors import JobRefused, JobsError, WaitTimeout, checked
+from .._values.fields import Duration, seconds
+from .._values.reference import Reference
 from .job_record import RETRIABLE, JobRecord, JobState, check_states
 from .job_status import JobStatus
 from .job_store import CHANGED, UNCERTAIN, Verdict
-from .reference import Reference
 from .remedies import REFUSALS
 from .wait import Wait
 
 if TYPE_CHECKING:
-    from .._queues.queue import Queue
+    from .._client.queue import Queue
 
 _Action = Callable[[Sequence[Reference], Sequence[JobState]], list[Verdict]]
 

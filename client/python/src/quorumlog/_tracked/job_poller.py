@@ -7,8 +7,8 @@ import threading
 import time
 from collections import defaultdict, deque
 
-from .._errors import JobsError
 from .._producer.daemon_threads import DaemonThreads
+from .._values.errors import JobsError
 from .job_store import MAX_RECORDS
 from .wait import Wait
 

@@ -6,9 +6,9 @@ from datetime import datetime
 from typing import Any, Literal
 
 from .._death import split_dead_letter
-from .._fields import KEY, TYPE, as_map, split_serial
-from .._job import utc
-from .reference import Reference
+from .._values.fields import KEY, TYPE, as_map, split_serial
+from .._values.job import utc
+from .._values.reference import Reference
 
 JobState = Literal["scheduled", "ready", "running", "retrying", "dead", "done", "canceled", "unknown"]
 

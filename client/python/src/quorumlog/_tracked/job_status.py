@@ -3,8 +3,8 @@
 import json
 from typing import TYPE_CHECKING, Any
 
-from .._errors import JobNotDone, JobsError
-from .._job import Job
+from .._values.errors import JobNotDone, JobsError
+from .._values.job import Job
 from .job_record import JobRecord, JobState
 from .remedies import REFUSALS
 

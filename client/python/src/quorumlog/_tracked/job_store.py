@@ -4,9 +4,9 @@ import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 
-from .._errors import JobsError
+from .._values.errors import JobsError
+from .._values.reference import Reference
 from .job_record import JobRecord, JobState
-from .reference import Reference
 
 MAX_RECORDS = 100  # The most that one command returns.
 

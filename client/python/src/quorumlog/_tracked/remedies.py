@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from .._errors import JobsError, SendError, send_error
+from .._values.errors import JobsError, SendError, send_error
 
 OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 

@@ -5,9 +5,9 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
 
-from .._fields import Command, Duration, Fields, NewJob, Word, as_text, millis, time_text
+from .._values.fields import Command, Duration, Fields, NewJob, Word, as_text, millis, time_text
+from .._values.reference import Reference
 from .job_record import DEAD_REASON
-from .reference import Reference
 
 Until = Literal["ended", "started"]
 

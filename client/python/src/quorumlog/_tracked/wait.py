@@ -8,11 +8,11 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 
-from .._errors import is_retriable
-from .._middleware import running_job
+from .._values.errors import is_retriable
+from .._values.middleware import running_job
+from .._values.reference import Reference
 from .job_record import UNFINISHED, JobRecord
 from .job_store import JobStore
-from .reference import Reference
 
 _SHORTEST_PAUSE = 0.01
 _LONGEST_PAUSE = 1

@@ -5,13 +5,13 @@ from contextlib import suppress
 
 from .._connection.link import log
 from .._death import split_dead_letter
-from .._errors import JobsError, Postpone, Reject
-from .._fields import DEAD_SUFFIX
-from .._job import DeadJob
+from .._values.errors import JobsError, Postpone, Reject
+from .._values.fields import DEAD_SUFFIX
+from .._values.job import DeadJob
+from .._values.reasons import describe
 from .dead_letter_groups import MAX_CALLS
 from .dispatcher import Dispatcher
 from .held_job import HeldJob
-from .reasons import describe
 from .receiver import Receiver
 from .report import COMPLETE
 from .run import JobRun, attempt_reader

@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._errors import JobsError, has_code
-from .._fields import DEAD_SUFFIX, Command, as_map, millis
-from .._queues.setup import DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS, Policy, Setup, unless
+from .._setup.setup import DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS, Policy, Setup, unless
+from .._values.errors import JobsError, has_code
+from .._values.fields import DEAD_SUFFIX, Command, as_map, millis
 
 MAX_CALLS = 10  # A letter is given up after so many calls, because each may crash the process with its other jobs.
 

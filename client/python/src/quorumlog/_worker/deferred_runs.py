@@ -4,7 +4,7 @@ import threading
 import time
 
 from .._connection.link import log
-from .._errors import JobsError
+from .._values.errors import JobsError
 from .ledger import Ledger
 from .run import JobRun
 

@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from functools import partial
 
 from .._connection.link import log
-from .._job import Handler, Job
-from .._queues.setup import Policy
 from .._retry_policy import RetryPolicy
-from .._router import JobRouter
+from .._setup.setup import Policy
+from .._values.job import Handler, Job
 from .handler_options import HandlerOptions
+from .router import JobRouter
 
 
 class Dispatcher:

@@ -8,8 +8,8 @@ import os
 import threading
 from collections.abc import Awaitable, Callable
 
-from .._errors import Canceled, Postpone
-from .._job import Handler, Job
+from .._values.errors import Canceled, Postpone
+from .._values.job import Handler, Job
 
 _LOOP_CHECK = 1  # A loop does not announce that it closes, so a waiting thread checks that after so many seconds.
 

@@ -5,8 +5,8 @@ from collections.abc import Callable
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._errors import JobsError, has_code
-from .._fields import Command, Word, split_serial
+from .._values.errors import JobsError, has_code
+from .._values.fields import Command, Word, split_serial
 from .call_breaks import PROCESS_BREAKS
 from .held_job import HeldJob
 from .ledger import Ledger

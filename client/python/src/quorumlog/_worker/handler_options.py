@@ -2,9 +2,9 @@
 
 from collections.abc import Callable
 
-from .._fields import Duration, seconds
-from .._job import Job
 from .._retry_policy import RetryPolicy, refuse_async
+from .._values.fields import Duration, seconds
+from .._values.job import Job
 
 RetryOption = RetryPolicy | Callable[[Job], RetryPolicy | None] | None
 TimeLimitOption = Duration | Callable[[Job], Duration | None] | None

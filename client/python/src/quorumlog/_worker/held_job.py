@@ -3,8 +3,8 @@
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
-from .._fields import Command
-from .._job import Job
+from .._values.fields import Command
+from .._values.job import Job
 from .report import Report
 
 State = Literal["waiting", "running", "canceled", "hung", "finishing", "deferred", "reporting", "removed"]

@@ -3,12 +3,12 @@
 from functools import partial
 
 from .._connection.link import log
-from .._errors import Postpone, Reject, Retry
-from .._fields import millis
-from .._job import Job, Outcome
 from .._retry_policy import LONGEST_DELAY, RetryPolicy
+from .._values.errors import Postpone, Reject, Retry
+from .._values.fields import millis
+from .._values.job import Job, Outcome
+from .._values.reasons import describe, with_details
 from .held_job import Cancellation
-from .reasons import describe, with_details
 from .report import RELEASE, Report
 
 

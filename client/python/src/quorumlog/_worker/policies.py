@@ -4,8 +4,8 @@ import math
 import time
 from collections.abc import Callable, Mapping
 
-from .._errors import JobsError
-from .._queues.setup import LEVEL_0_8, REFRESH, Policy, Setup
+from .._setup.setup import LEVEL_0_8, REFRESH, Policy, Setup
+from .._values.errors import JobsError
 from .dead_letter_groups import DeadLetterGroups
 
 _RENEWALS_PER_TIMEOUT = 3

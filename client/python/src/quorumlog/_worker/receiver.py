@@ -4,16 +4,16 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
+from .._client.queue import Queue
 from .._connection.link import back_off, log
-from .._errors import JobsError, is_retriable
-from .._fields import DEAD_SUFFIX
-from .._queues.queue import Queue
+from .._values.errors import JobsError, is_retriable
+from .._values.fields import DEAD_SUFFIX
+from .._values.reasons import describe
 from .dead_letter_groups import DeadLetterGroups
 from .fetcher import Fetcher
 from .ledger import Ledger
 from .outages import Outages
 from .policies import Policies
-from .reasons import describe
 from .renewer import Renewer
 from .reporter import Reporter
 from .watchdog import Watchdog

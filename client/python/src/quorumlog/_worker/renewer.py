@@ -4,7 +4,7 @@ import time
 from collections import defaultdict
 
 from .._connection.link import Link, checked
-from .._fields import Command
+from .._values.fields import Command
 from .held_job import HeldJob, Renewal, parse_attempt
 from .ledger import Ledger
 from .policies import Policies

@@ -4,11 +4,11 @@ from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
 from .._connection.link import log
-from .._errors import JobsError, has_code
-from .._fields import Command, Word
-from .._queues.setup import Policy
+from .._setup.setup import Policy
 from .._tracked.remedies import lacks_tracked_jobs
-from .reasons import MAX_BYTES
+from .._values.errors import JobsError, has_code
+from .._values.fields import Command, Word
+from .._values.reasons import MAX_BYTES
 
 _XNACK_MODES = {"fail": "FAIL", "release": "SILENT", "reject": "FATAL"}
 

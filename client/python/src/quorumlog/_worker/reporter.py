@@ -4,8 +4,8 @@ import random
 from collections import defaultdict
 
 from .._connection.link import Link
-from .._errors import JobsError, has_code, is_retriable
-from .._fields import Command
+from .._values.errors import JobsError, has_code, is_retriable
+from .._values.fields import Command
 from .held_job import PendingReport, parse_attempt
 from .ledger import Ledger
 from .policies import Policies

@@ -4,12 +4,12 @@ import time
 from collections.abc import Callable
 
 from .._connection.link import back_off, log
-from .._errors import JobsError, has_code, is_retriable
-from .._job import Job, JobResult, Outcome
+from .._values.errors import JobsError, has_code, is_retriable
+from .._values.job import Job, JobResult, Outcome
+from .._values.reasons import describe
 from .dispatcher import Dispatcher
 from .held_job import Cancellation, HeldJob, parse_attempt
 from .outcome import failure
-from .reasons import describe
 from .receiver import Receiver
 from .report import COMPLETE, FAIL, RELEASE, Report
 

@@ -2,7 +2,7 @@
 
 import time
 
-from .._errors import JobsError
+from .._values.errors import JobsError
 from .ledger import Ledger
 from .policies import Policies
 from .renewer import TICK

@@ -11,12 +11,11 @@ from functools import partial
 from queue import SimpleQueue
 from typing import Literal
 
-from .._awaitables import in_own_thread
-from .._errors import JobsError
-from .._job import Handler, Job, check_handler
-from .._queues.queue import Queue
-from .._queues.setup import Policy, unless
-from .._tracked.progress_reporter import ProgressReporter
+from .._client.queue import Queue
+from .._producer.awaitables import in_own_thread
+from .._setup.setup import Policy, unless
+from .._values.errors import JobsError
+from .._values.job import Handler, Job, check_handler
 from .dead_job_run import DeadJobRun
 from .dead_letter_groups import DeadLetterGroups
 from .deferred_runs import DeferredRuns
@@ -24,6 +23,7 @@ from .dispatcher import Dispatcher
 from .event_loop import HandlerCaller, running_loop
 from .held_job import ACTIVE, HeldJob
 from .ledger import Ledger
+from .progress_reporter import ProgressReporter
 from .receiver import Receiver, spawn
 from .run import JobRun
 from .worker_options import WorkerOptions

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from .._job import Handler, JobResult
+from .._values.job import Handler, JobResult
 from .handler_options import HandlerOptions
 
 _DEFAULT_DEAD_TIME_LIMIT = 300

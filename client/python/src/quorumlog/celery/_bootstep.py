@@ -11,8 +11,8 @@ from celery.worker.consumer import Consumer, Mingle
 from celery.worker.request import Request
 
 from .._connection.link import log
-from .._errors import JobsError
-from .._worker.reasons import describe
+from .._values.errors import JobsError
+from .._values.reasons import describe
 from ._calls import caller, shutdown
 from ._channel import UNSUPPORTED
 from ._pool import Pool

@@ -14,7 +14,7 @@ from celery.worker import state
 from kombu.exceptions import EncodeError, OperationalError
 
 from .._connection.link import T, back_off, log
-from .._errors import JobsError, has_code, is_retriable
+from .._values.errors import JobsError, has_code, is_retriable
 
 Caller = Literal["application", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")

@@ -7,7 +7,7 @@ from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 from kombu.utils import json
 
-from .._errors import JobsError
+from .._values.errors import JobsError
 from .._worker.report import COMPLETE, Report
 from ._calls import celery_errors
 from ._deliveries import Deliveries

@@ -14,10 +14,10 @@ from kombu.exceptions import OperationalError
 from kombu.utils import json
 
 from .._connection.link import checked, log
-from .._job import Job
+from .._values.job import Job
+from .._values.reasons import describe
 from .._worker.held_job import HeldJob
 from .._worker.ledger import Ledger
-from .._worker.reasons import describe
 from .._worker.receiver import Receiver, spawn
 from .._worker.report import COMPLETE, RELEASE, Report
 from ._calls import shutdown

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .._connection.link import Link, back_off
-from .._errors import JobsError
+from .._values.errors import JobsError
 from .._worker.outages import Outages
 from .._worker.receiver import spawn
 from ._broadcaster import REFUSAL_PAUSE

@@ -5,8 +5,8 @@ from typing import Any
 
 from celery import _state
 
+from .._client.jobs import Jobs
 from .._connection.link import log
-from .._jobs import Jobs
 from ._url import parse_url, refuse_exposed_password
 
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")

@@ -6,11 +6,11 @@ from typing import Any
 
 from kombu.utils import json
 
+from .._client.jobs import Jobs
+from .._client.queue import Queue
 from .._connection.link import log
-from .._errors import JobsError, SendError
-from .._fields import as_map, scheduled_stream
-from .._jobs import Jobs
-from .._queues.queue import Queue
+from .._values.errors import JobsError, SendError
+from .._values.fields import as_map, scheduled_stream
 from ._calls import TaskTooLargeError, outlasts
 from ._options import Options
 

@@ -8,8 +8,8 @@ from typing import Any
 from kombu.utils import json
 
 from .._connection.link import Link, log
-from .._errors import JobsError
-from .._worker.reasons import describe
+from .._values.errors import JobsError
+from .._values.reasons import describe
 from ._listener import Listener
 from ._options import Options, is_command
 

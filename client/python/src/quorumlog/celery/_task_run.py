@@ -12,7 +12,7 @@ from celery.exceptions import Reject, Retry
 from celery.worker import state
 
 from .._connection.link import log
-from .._worker.reasons import describe
+from .._values.reasons import describe
 from .._worker.report import RELEASE, Report
 from ._calls import TaskNotSentError, TaskTooLargeError, caller, give_up_at
 from ._deliveries import Deliveries

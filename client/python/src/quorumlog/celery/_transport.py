@@ -14,7 +14,7 @@ from kombu import Connection
 from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 
-from .._errors import JobsError, is_retriable
+from .._values.errors import JobsError, is_retriable
 from ._broadcaster import Broadcaster
 from ._calls import retry_through_outage
 from ._channel import Channel

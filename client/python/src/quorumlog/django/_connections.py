@@ -7,8 +7,8 @@ from asgiref.sync import ThreadSensitiveContext, sync_to_async
 from django.core.cache import caches
 from django.db import connections
 
-from .._job import Job
-from .._middleware import Middleware
+from .._values.job import Job
+from .._values.middleware import Middleware
 
 
 class DatabaseConnections(Middleware):

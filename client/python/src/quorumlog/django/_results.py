@@ -14,10 +14,10 @@ from django.tasks.base import TaskError
 from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .._errors import JobsError, Reject
-from .._job import Job
 from .._tracked.job_status import JobStatus
-from .._worker.reasons import MAX_DETAIL_BYTES
+from .._values.errors import JobsError, Reject
+from .._values.job import Job
+from .._values.reasons import MAX_DETAIL_BYTES
 
 UNKNOWN_WORKER = "unknown"
 

@@ -18,13 +18,13 @@ from django.tasks.base import DEFAULT_TASK_PRIORITY, TaskError
 from django.utils import timezone
 from django.utils.module_loading import autodiscover_modules
 
-from .._fields import TYPE, Fields, as_json
-from .._job import Job, check_handler
-from .._job_type import JobType
-from .._payloads import to_json
-from .._router import JobRouter
 from .._tracked.job_status import JobStatus
+from .._values.fields import TYPE, Fields, as_json
+from .._values.job import Job, check_handler
+from .._values.job_type import JobType
+from .._values.payloads import to_json
 from .._worker.event_loop import HandlerCaller
+from .._worker.router import JobRouter
 from ._results import UNKNOWN_WORKER, TrackedResult, UnusableValue, store_error, store_start, store_value, with_status
 
 

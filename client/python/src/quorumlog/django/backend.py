@@ -23,12 +23,12 @@ from django.tasks.exceptions import TaskResultDoesNotExist
 from django.utils import timezone
 from django.utils.module_loading import import_string
 
-from .._errors import JobsError
-from .._fields import as_text
-from .._jobs import Jobs
-from .._queues.queue import Queue
-from .._queues.setup import unless
+from .._client.jobs import Jobs
+from .._client.queue import Queue
+from .._setup.setup import unless
 from .._tracked.job_status import JobStatus
+from .._values.errors import JobsError
+from .._values.fields import as_text
 from ._connections import DatabaseConnections
 from ._results import TrackedResult
 from ._tasks import discover_tasks, job_fields, new_result, stored_result

@@ -8,9 +8,9 @@ from functools import partial
 from typing import Any, Literal
 
 from .._connection.link import Link, T, log
-from .._errors import ErrorKind, JobsError, has_code
-from .._fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .._tracked.remedies import OLD_CLUSTER
+from .._values.errors import ErrorKind, JobsError, has_code
+from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .key_cancellation import KeyCancellation
 from .read_ahead import ReadAhead
 

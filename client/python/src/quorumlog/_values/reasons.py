@@ -3,7 +3,7 @@
 from contextlib import suppress
 from itertools import islice
 
-from .._errors import Reject, Retry
+from .errors import Reject, Retry
 
 MAX_BYTES = 1024  # The server keeps no more.
 MAX_DETAIL_BYTES = 800

@@ -5,15 +5,15 @@ from dataclasses import replace
 from datetime import datetime
 
 from .._death import Death
-from .._errors import JobsError
-from .._fields import KEY, TIME, NewJob
-from .._job import DeadJob, Job, utc
-from .._queues.recording import RecordedJob, Recording, is_scheduled, to_recorded
-from .._worker.follow_ups import encoded_size
-from .job_record import UNFINISHED, JobRecord, JobState
-from .job_store import CHANGED
-from .reference import Reference
-from .submission import HolderId, NewTrackedJob
+from .._tracked.job_record import UNFINISHED, JobRecord, JobState
+from .._tracked.job_store import CHANGED
+from .._tracked.submission import HolderId, NewTrackedJob
+from .._values.errors import JobsError
+from .._values.fields import KEY, TIME, NewJob
+from .._values.follow_ups import encoded_size
+from .._values.job import DeadJob, Job, utc
+from .._values.reference import Reference
+from ._recording import RecordedJob, Recording, is_scheduled, to_recorded
 
 _MAX_KEPT_FIELD_BYTES = 64 * 1024
 _SERIALS_PER_MS = 1000

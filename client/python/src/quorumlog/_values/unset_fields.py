@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from enum import Enum
 from typing import Any
 
-from ._payloads import PRIMITIVES, dataclass_members, is_pydantic
+from .payloads import PRIMITIVES, dataclass_members, is_pydantic
 
 Description = tuple[Any, ...]
 

@@ -6,13 +6,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from .._connection.link import Link, log
-from .._errors import JobsError
-from .._fields import Command
-from .._worker.held_job import IN_HANDLER, HeldJob
-from .._worker.ledger import Ledger
-from .._worker.policies import Policies
-from .job_output import JobOutput
-from .remedies import lacks_tracked_jobs
+from .._tracked.remedies import lacks_tracked_jobs
+from .._values.errors import JobsError
+from .._values.fields import Command
+from .._values.job_output import JobOutput
+from .held_job import IN_HANDLER, HeldJob
+from .ledger import Ledger
+from .policies import Policies
 
 _INTERVAL = 1
 _TICK = 0.1

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._fields import Command, Word, scheduled_stream
+from .._values.fields import Command, Word, scheduled_stream
 
 
 class ReadAhead(threading.local):

@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from .._errors import SendError
-from .._fields import KEY, TIME, NewJob
-from .._job import Job, utc
+from .._values.errors import SendError
+from .._values.fields import KEY, TIME, NewJob
+from .._values.job import Job, utc
 
 
 @dataclass(frozen=True)

@@ -9,17 +9,17 @@ from contextvars import copy_context
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from .._job import Job, JobResult, Outcome
-from .._queues.queue import Queue
-from .dead_letter_groups import MAX_CALLS
-from .held_job import Cancellation
-from .outcome import failure
-from .report import Report
-from .worker import Worker
-from .worker_options import WorkerOptions
+from .._client.queue import Queue
+from .._values.job import Job, JobResult, Outcome
+from .._worker.dead_letter_groups import MAX_CALLS
+from .._worker.held_job import Cancellation
+from .._worker.outcome import failure
+from .._worker.report import Report
+from .._worker.worker import Worker
+from .._worker.worker_options import WorkerOptions
 
 if TYPE_CHECKING:
-    from ..testing import FakeJobs
+    from ._fake_jobs import FakeJobs
 
 _MAX_RUNS = 10_000
 

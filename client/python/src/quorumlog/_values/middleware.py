@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Generic
 
-from ._connection.link import T
-from ._errors import Postpone, Reject, Retry
-from ._fields import Fields, Value, encode
+from .._connection.link import T
+from .errors import Postpone, Reject, Retry
+from .fields import Fields, Value, encode
 
 if TYPE_CHECKING:
-    from ._job import Handler, Job
+    from .job import Handler, Job
 
 # Each run has a context of its own.
 running_job: "ContextVar[Job | None]" = ContextVar("running_job", default=None)

@@ -6,13 +6,13 @@ from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from .job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
-from .job_store import MAX_RECORDS, JobStore, Verdict
-from .reference import Reference
-from .tracked_recording import TrackedRecording
+from .._tracked.job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
+from .._tracked.job_store import MAX_RECORDS, JobStore, Verdict
+from .._values.reference import Reference
+from ._tracked_recording import TrackedRecording
 
 if TYPE_CHECKING:
-    from ..testing import FakeJobs
+    from ._fake_jobs import FakeJobs
 
 
 class MemoryStore(JobStore):

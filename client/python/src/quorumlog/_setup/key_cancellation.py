@@ -3,9 +3,9 @@
 import time
 
 from .._connection.link import Link, checked
-from .._errors import JobsError
-from .._fields import Command, as_map, as_text, scheduled_stream
-from .._tracked.reference import MAX_KEY_BYTES, Reference
+from .._values.errors import JobsError
+from .._values.fields import Command, as_map, as_text, scheduled_stream
+from .._values.reference import MAX_KEY_BYTES, Reference
 
 _RECHECK = 1  # Another process may turn tracking on at any time.
 _MAX_REMEMBERED = 10_000

@@ -10,8 +10,8 @@ from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar
 
-from ._connection.link import T
-from ._producer.producer import Producer
+from .._connection.link import T
+from .producer import Producer
 
 
 class _Sender(Protocol):

@@ -7,16 +7,13 @@ from datetime import datetime
 from functools import partial
 from typing import Any, get_args
 
-from .._awaitables import awaitable, awaitable_send
 from .._connection.link import Link, checked
 from .._counts import JobCounts, read_counts
-from .._errors import JobsError, has_code, send_error
-from .._fields import Duration, Fields, NewJob, as_map, encode, scheduled_stream, split_serial, time_text, with_units
-from .._job import Job, ScheduledJob, utc
-from .._middleware import Chain
+from .._producer.awaitables import awaitable, awaitable_send
 from .._producer.outbox import Outbox
 from .._producer.outbox_row import Row
 from .._producer.producer import Producer
+from .._setup.setup import LEVEL_0_8, Overlap, Setup
 from .._tracked.bulk_actions import BulkActions, BulkResult
 from .._tracked.cluster_store import ClusterStore
 from .._tracked.job_handle import JobHandle, status_of
@@ -24,10 +21,23 @@ from .._tracked.job_poller import JobPoller
 from .._tracked.job_record import JobRecord, JobState, check_states
 from .._tracked.job_status import JobStatus
 from .._tracked.job_store import JobStore
-from .._tracked.reference import Reference
 from .._tracked.remedies import explained, with_remedy
 from .._tracked.submission import HolderId, Submission, Until
-from .setup import LEVEL_0_8, Overlap, Setup
+from .._values.errors import JobsError, has_code, send_error
+from .._values.fields import (
+    Duration,
+    Fields,
+    NewJob,
+    as_map,
+    encode,
+    scheduled_stream,
+    split_serial,
+    time_text,
+    with_units,
+)
+from .._values.job import Job, ScheduledJob, utc
+from .._values.middleware import Chain
+from .._values.reference import Reference
 
 
 class Queue:

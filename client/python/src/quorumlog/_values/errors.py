@@ -4,10 +4,10 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Literal
 
-from ._fields import Duration, seconds
+from .fields import Duration, seconds
 
 if TYPE_CHECKING:
-    from ._tracked.job_status import JobStatus
+    from .._tracked.job_status import JobStatus
 
 ErrorKind = Literal["unavailable", "full", "unauthenticated", "forbidden", "missing", "closed", "other"]
 

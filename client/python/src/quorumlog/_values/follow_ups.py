@@ -1,7 +1,7 @@
 """The follow-up jobs of one run, within the limits of the largest transaction that a node accepts."""
 
-from .._errors import JobsError
-from .._fields import Command, NewJob
+from .errors import JobsError
+from .fields import Command, NewJob
 
 _MAX_JOBS = 19_999  # The acknowledgment is the transaction's 20,000th command.
 _MAX_BYTES = 10 << 20

@@ -1,10 +1,4 @@
-"""Lets an application test the code that sends jobs, without a cluster.
-
-jobs = FakeJobs()
-sign_up(jobs, "ada")
-assert jobs.recorded("mail")[0].job.text("to") == "ada"
-jobs.drain("mail", send_mail)
-"""
+"""The test client."""
 
 import asyncio
 import json
@@ -17,32 +11,30 @@ from contextvars import copy_context
 from datetime import datetime, timedelta, timezone
 from typing import Any, get_args
 
-from ._awaitables import in_own_thread
-from ._connection.link import Link
-from ._counts import JobCounts
-from ._errors import ErrorKind, JobsError, send_error
-from ._fields import Command, Duration, NewJob, as_text, encode, time_text
-from ._job import Handler, Job, ScheduledJob, check_handler
-from ._jobs import Jobs
-from ._middleware import Middleware
-from ._producer.outbox_row import Row
-from ._queues.queue import Queue
-from ._queues.recording import RecordedJob, is_scheduled, parse_time
-from ._queues.setup import Options, Overlap, Policy, check_options, declared_policy
-from ._tracked.job_record import CANCELABLE, JobState
-from ._tracked.job_store import CHANGED
-from ._tracked.memory_store import MemoryStore
-from ._tracked.reference import Reference
-from ._tracked.remedies import not_tracked
-from ._tracked.submission import NewTrackedJob
-from ._tracked.tracked_recording import TrackedRecording
-from ._worker.event_loop import HandlerCaller, running_loop
-from ._worker.fake_worker import FakeWorker, RecordedAttempt
-from ._worker.reasons import describe, with_details
-from ._worker.worker import Worker
-from ._worker.worker_options import WorkerOptions
-
-__all__ = ["FakeJobs", "RecordedAttempt", "RecordedJob"]
+from .._client.jobs import Jobs
+from .._client.queue import Queue
+from .._connection.link import Link
+from .._counts import JobCounts
+from .._producer.awaitables import in_own_thread
+from .._producer.outbox_row import Row
+from .._setup.setup import Options, Overlap, Policy, check_options, declared_policy
+from .._tracked.job_record import CANCELABLE, JobState
+from .._tracked.job_store import CHANGED
+from .._tracked.remedies import not_tracked
+from .._tracked.submission import NewTrackedJob
+from .._values.errors import ErrorKind, JobsError, send_error
+from .._values.fields import Command, Duration, NewJob, as_text, encode, time_text
+from .._values.job import Handler, Job, ScheduledJob, check_handler
+from .._values.middleware import Middleware
+from .._values.reasons import describe, with_details
+from .._values.reference import Reference
+from .._worker.event_loop import HandlerCaller, running_loop
+from .._worker.worker import Worker
+from .._worker.worker_options import WorkerOptions
+from ._fake_worker import FakeWorker, RecordedAttempt
+from ._memory_store import MemoryStore
+from ._recording import RecordedJob, is_scheduled, parse_time
+from ._tracked_recording import TrackedRecording
 
 _MAX_ADDED_RUNS = 100_000
 

@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable
 
 from .._connection.link import log
-from .._payloads import to_json
+from .payloads import to_json
 
 _MAX_RESULT_BYTES = 64 * 1024
 _MAX_PROGRESS_BYTES = 256

@@ -12,18 +12,18 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING, Any, Literal
 
-from ._awaitables import in_own_thread
-from ._death import Death
-from ._errors import Canceled
-from ._fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
-from ._middleware import Chain
-from ._retry_policy import RetryPolicy
-from ._tracked.job_output import JobOutput, encode_json
-from ._worker.follow_ups import FollowUps
-from ._worker.reasons import is_caused_by
+from .._death import Death
+from .._producer.awaitables import in_own_thread
+from .._retry_policy import RetryPolicy
+from .errors import Canceled
+from .fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
+from .follow_ups import FollowUps
+from .job_output import JobOutput, encode_json
+from .middleware import Chain
+from .reasons import is_caused_by
 
 if TYPE_CHECKING:
-    from ._worker.handler_options import HandlerOptions
+    from .._worker.handler_options import HandlerOptions
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
 Handler = Callable[["Job"], object]

@@ -4,11 +4,11 @@ import json
 from collections.abc import Callable
 from typing import Any, Generic
 
-from ._connection.link import T
-from ._fields import TYPE, UNSET, Fields, Value, as_json
-from ._job import Job
-from ._payloads import from_json, require_same, to_json
-from ._unset_fields import find_unset, restore_unset
+from .._connection.link import T
+from .fields import TYPE, UNSET, Fields, Value, as_json
+from .job import Job
+from .payloads import from_json, require_same, to_json
+from .unset_fields import find_unset, restore_unset
 
 
 class JobType(Generic[T]):

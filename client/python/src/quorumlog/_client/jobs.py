@@ -8,19 +8,19 @@ import weakref
 from collections.abc import Callable, Sequence
 from typing import TypeVar, cast
 
-from ._awaitables import awaitable, in_own_thread
-from ._connection.link import Link
-from ._connection.settings import Settings
-from ._fields import Duration, millis, seconds
-from ._job import DeadJob, Handler, JobResult, check_handler
-from ._middleware import Chain, Middleware
-from ._producer.producer import Producer
-from ._queues.queue import Queue
-from ._queues.setup import Options, Setup, check_tracking, warn_of_mistakes
-from ._tracked.job_poller import JobPoller
-from ._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
-from ._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
-from ._worker.worker_options import WorkerOptions
+from .._connection.link import Link
+from .._connection.settings import Settings
+from .._producer.awaitables import awaitable, in_own_thread
+from .._producer.producer import Producer
+from .._setup.setup import Options, Setup, check_tracking, warn_of_mistakes
+from .._tracked.job_poller import JobPoller
+from .._values.fields import Duration, millis, seconds
+from .._values.job import DeadJob, Handler, JobResult, check_handler
+from .._values.middleware import Chain, Middleware
+from .._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
+from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
+from .._worker.worker_options import WorkerOptions
+from .queue import Queue
 
 _Self = TypeVar("_Self", bound="Jobs")
 

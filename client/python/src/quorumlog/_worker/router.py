@@ -3,10 +3,10 @@
 from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol, TypeVar, overload
 
-from ._connection.link import T
-from ._job import DeadJob, Handler, Job, check_handler
-from ._job_type import JobType
-from ._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
+from .._connection.link import T
+from .._values.job import DeadJob, Handler, Job, check_handler
+from .._values.job_type import JobType
+from .handler_options import HandlerOptions, RetryOption, TimeLimitOption
 
 _Payload = TypeVar("_Payload", covariant=True)
 

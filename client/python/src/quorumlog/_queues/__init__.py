@@ -1,1 +1,0 @@
-"""Creates queues, and implements their calls. Start reading at `queue`."""

@@ -1,0 +1,1 @@
+"""Creates queues, and remembers their settings. Start reading at `setup`."""
