@@ -10,13 +10,14 @@ from typing import TypeVar, cast
 
 from .._connection.link import Link
 from .._connection.settings import Settings
-from .._producer.awaitables import awaitable, in_own_thread
+from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
 from .._setup.setup import Options, Setup, check_tracking, warn_of_mistakes
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
 from .._values.job import DeadJob, Handler, JobResult, check_handler
 from .._values.middleware import Chain, Middleware
+from .._values.own_thread import in_own_thread
 from .._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
 from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
 from .._worker.worker_options import WorkerOptions

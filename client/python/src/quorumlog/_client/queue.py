@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, get_args
 
 from .._connection.link import Link, checked
-from .._counts import JobCounts, read_counts
+from .._counts import JobCounts
 from .._producer.awaitables import awaitable, awaitable_send
 from .._producer.outbox import Outbox
 from .._producer.outbox_row import Row
@@ -38,6 +38,7 @@ from .._values.fields import (
 from .._values.job import Job, ScheduledJob, utc
 from .._values.middleware import Chain
 from .._values.reference import Reference
+from .counts import read_counts
 
 
 class Queue:

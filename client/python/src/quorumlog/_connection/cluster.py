@@ -1,10 +1,10 @@
 """What a client knows of its cluster: the ID, the members and the leader. It does no I/O, and is thread-safe."""
 
-import logging
 import threading
 import time
 from collections.abc import Sequence
 
+from .._values.log import log
 from .settings import Address
 from .status import Status
 
@@ -76,7 +76,7 @@ class Cluster:
         self._new_ids[node] = cluster_id
         if len(self._new_ids) == len(self._given) and set(self._new_ids.values()) - {""} == {cluster_id}:
             message = "the cluster was re-created: %s has cluster ID %s instead of %s"
-            logging.getLogger("quorumlog").warning(message, node, cluster_id, self._id)
+            log.warning(message, node, cluster_id, self._id)
             self._follow(cluster_id)
 
     def _has_left_given(self) -> bool:

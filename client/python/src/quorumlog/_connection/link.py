@@ -1,7 +1,6 @@
 """Sends commands to the leader. Only `retry` repeats one that may have run, so callers see every lost reply."""
 
 import itertools
-import logging
 import os
 import random
 import time
@@ -18,7 +17,6 @@ from .connection import translate
 from .pool import Pool
 from .settings import Settings
 
-log = logging.getLogger("quorumlog")
 T = TypeVar("T")
 
 # For how many seconds an awaited call has waited for a thread, which counts toward its timeout.

@@ -1,13 +1,14 @@
 """Checks the TLS files, and loads them again when they are renewed."""
 
 import errno
-import logging
 import math
 import os
 import re
 import ssl
 import time
 from pathlib import Path
+
+from .._values.log import log
 
 # For so many seconds after a change, the files may be valid and yet incomplete, such as a chain without its end.
 _RENEWAL = 30
@@ -69,9 +70,7 @@ class Tls:
             try:
                 self._context = self._load()
             except (OSError, ValueError) as error:
-                logging.getLogger("quorumlog").warning(
-                    "TLS reload failed, keeping the previous certificates: %s", error
-                )
+                log.warning("TLS reload failed, keeping the previous certificates: %s", error)
             self._seen = found
         return self._context
 

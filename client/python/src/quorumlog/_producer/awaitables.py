@@ -4,10 +4,8 @@ They avoid the loop's default executor, because during an outage they would fill
 """
 
 import asyncio
-import contextvars
 import functools
 from collections.abc import Callable, Coroutine
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar
 
 from .._connection.link import T
@@ -56,11 +54,3 @@ def awaitable_send(
         return await without_thread(self, *args, **kwargs)
 
     return call
-
-
-async def in_own_thread(call: Callable[[], T]) -> T:
-    """Runs a call that must not queue behind sends. It runs to its end even if the caller is canceled."""
-    executor = ThreadPoolExecutor(1, "quorumlog-call")
-    future = executor.submit(contextvars.copy_context().run, call)
-    executor.shutdown(wait=False)
-    return await asyncio.shield(asyncio.wrap_future(future))

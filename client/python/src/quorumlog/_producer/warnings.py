@@ -4,10 +4,11 @@ import re
 from collections.abc import Sequence
 from contextlib import suppress
 
-from .._connection.link import Link, log
+from .._connection.link import Link
 from .._setup.setup import Setup, unless
 from .._values.errors import JobsError
 from .._values.fields import NewJob, as_map
+from .._values.log import log
 from .._values.middleware import running_job
 
 _MAX_QUEUES = 10_000

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Literal
 
-from .._connection.link import Link, T, log
-from .._tracked.remedies import OLD_CLUSTER
+from .._connection.link import Link, T
 from .._values.errors import ErrorKind, JobsError, has_code
 from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
+from .._values.log import log
 from .key_cancellation import KeyCancellation
 from .read_ahead import ReadAhead
 
@@ -23,6 +23,8 @@ _TRACKING_LEVEL = 11
 _MAX_REMEMBERED = 10_000
 _OF_STREAM = ("trimacked", "tracked", "jobs-maxage")
 _OUTSIDE_POLICY = ("rate", "rate-ms", *_OF_STREAM)
+
+OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 

@@ -2,7 +2,6 @@
 
 import math
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
 
 from .._producer.awaitables import awaitable
 from .._values.errors import JobRefused, JobsError, WaitTimeout, checked
@@ -12,10 +11,8 @@ from .job_record import RETRIABLE, JobRecord, JobState, check_states
 from .job_status import JobStatus
 from .job_store import CHANGED, UNCERTAIN, Verdict
 from .remedies import REFUSALS
+from .tracked_queue import TrackedQueue
 from .wait import Wait
-
-if TYPE_CHECKING:
-    from .._client.queue import Queue
 
 _Action = Callable[[Sequence[Reference], Sequence[JobState]], list[Verdict]]
 
@@ -25,7 +22,7 @@ class JobHandle:
 
     __slots__ = ("__dict__", "_added", "_producer", "_queue", "_reference")  # vars() must not lead to the password.
 
-    def __init__(self, queue: "Queue", reference: Reference, added: bool | None = None) -> None:
+    def __init__(self, queue: TrackedQueue, reference: Reference, added: bool | None = None) -> None:
         self.key = reference.key
         self._queue = queue
         self._producer = queue._producer
@@ -125,11 +122,11 @@ class JobHandle:
         return f"job {self._reference} of {self._queue.name!r}"
 
 
-def status_of(queue: "Queue", record: JobRecord) -> JobStatus:
+def status_of(queue: TrackedQueue, record: JobRecord) -> JobStatus:
     _warn_of_id_as_key(queue, record)
     return JobStatus(record, JobHandle(queue, record.reference))
 
 
-def _warn_of_id_as_key(queue: "Queue", record: JobRecord) -> None:
+def _warn_of_id_as_key(queue: TrackedQueue, record: JobRecord) -> None:
     if record.state == "unknown" and record.reference.is_key:
         queue._producer.warnings.on_unknown_key(queue.name, str(record.reference.key))

@@ -4,9 +4,8 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from .._setup.setup import OLD_CLUSTER
 from .._values.errors import JobsError, SendError, send_error
-
-OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 
 # Any other reason for which a job stays unchanged is its state.
 REFUSALS = {

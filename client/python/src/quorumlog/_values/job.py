@@ -10,25 +10,35 @@ from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal, Protocol
 
 from .._death import Death
-from .._producer.awaitables import in_own_thread
 from .._retry_policy import RetryPolicy
 from .errors import Canceled
 from .fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
 from .follow_ups import FollowUps
 from .job_output import JobOutput, encode_json
-from .middleware import Chain
+from .own_thread import in_own_thread
 from .reasons import is_caused_by
-
-if TYPE_CHECKING:
-    from .._worker.handler_options import HandlerOptions
 
 Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
 Handler = Callable[["Job"], object]
 
-_NO_MIDDLEWARE = Chain()
+
+class AttemptOptions(Protocol):
+    """The options of a worker or a route, which choose an attempt's retry policy and time limit."""
+
+    owner: str
+
+    def retry_of(self, job: "Job") -> RetryPolicy | None: ...
+
+    def time_limit_of(self, job: "Job") -> float | None: ...
+
+
+class _SendChain(Protocol):
+    """The middleware that a follow-up job passes."""
+
+    def send(self, queue: str, fields: Fields, action: Callable[[dict[str, bytes]], None]) -> None: ...
 
 
 def check_handler(handler: object) -> None:
@@ -63,8 +73,8 @@ class Job:
     _retry: RetryPolicy | None = None
     _time_limit = math.inf
     _queue_attempts = math.inf
-    _chosen_options: "HandlerOptions | None" = None
-    _on_route: "Callable[[Job, HandlerOptions], None] | None" = None
+    _chosen_options: AttemptOptions | None = None
+    _on_route: Callable[["Job", AttemptOptions], None] | None = None
 
     def __init__(
         self, queue: str, job_id: str, stored: dict[str, bytes], attempt: Callable[[], int], serial: str | None = None
@@ -84,7 +94,7 @@ class Job:
         self._is_unhandled = False  # Whether its type has no handler, or its payload could not be decoded.
         self._json_error: Exception | None = None  # The handler may recover from it.
         self._failure_details: str | None = None  # Django adds these to the reason.
-        self._chain = _NO_MIDDLEWARE
+        self._chain: _SendChain | None = None
         self._async_scope: Callable[[], AbstractAsyncContextManager[None]] = nullcontext  # It wraps an async handler.
 
     @staticmethod
@@ -186,7 +196,14 @@ class Job:
         if not isinstance(queue, str):
             raise TypeError("a follow-up job needs the name of its queue")
         time = None if delay is None else time_text(delay)
-        self._chain.send(queue, fields, lambda encoded: self._follow_ups.add(NewJob(queue, encoded, time)))
+
+        def add(encoded: dict[str, bytes]) -> None:
+            self._follow_ups.add(NewJob(queue, encoded, time))
+
+        if self._chain is None:
+            add(encode(fields))
+        else:
+            self._chain.send(queue, fields, add)
 
     @property
     def follow_ups(self) -> list["Job"]:

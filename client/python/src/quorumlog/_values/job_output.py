@@ -3,7 +3,7 @@
 import json
 from collections.abc import Callable
 
-from .._connection.link import log
+from .log import log
 from .payloads import to_json
 
 _MAX_RESULT_BYTES = 64 * 1024

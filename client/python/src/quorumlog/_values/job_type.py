@@ -2,13 +2,14 @@
 
 import json
 from collections.abc import Callable
-from typing import Any, Generic
+from typing import Any, Generic, TypeVar
 
-from .._connection.link import T
 from .fields import TYPE, UNSET, Fields, Value, as_json
 from .job import Job
 from .payloads import from_json, require_same, to_json
 from .unset_fields import find_unset, restore_unset
+
+T = TypeVar("T")
 
 
 class JobType(Generic[T]):

@@ -7,17 +7,16 @@ from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Generic
+from typing import Generic, TypeVar
 
-from .._connection.link import T
 from .errors import Postpone, Reject, Retry
 from .fields import Fields, Value, encode
+from .job import Handler, Job
 
-if TYPE_CHECKING:
-    from .job import Handler, Job
+T = TypeVar("T")
 
 # Each run has a context of its own.
-running_job: "ContextVar[Job | None]" = ContextVar("running_job", default=None)
+running_job: ContextVar[Job | None] = ContextVar("running_job", default=None)
 
 
 @dataclass
@@ -45,7 +44,7 @@ class Middleware:
         """
         call_next()
 
-    def run(self, job: "Job", call_next: Callable[[], None]) -> None:
+    def run(self, job: Job, call_next: Callable[[], None]) -> None:
         """Wraps a handler. If this catches its error and returns, the job is done.
 
         That excludes Retry, Postpone and Reject, a canceled run, an unknown type and an undecodable payload.
@@ -85,7 +84,7 @@ class Chain:
             raise call.error
         return call.result
 
-    def run(self, job: "Job", handler: "Handler") -> None:
+    def run(self, job: Job, handler: Handler) -> None:
         running_job.set(job)
         if not self._middleware:
             handler(job)

@@ -3,11 +3,11 @@
 import random
 from contextlib import suppress
 
-from .._connection.link import log
 from .._death import split_dead_letter
 from .._values.errors import JobsError, Postpone, Reject
 from .._values.fields import DEAD_SUFFIX
 from .._values.job import DeadJob
+from .._values.log import log
 from .._values.reasons import describe
 from .dead_letter_groups import MAX_CALLS
 from .dispatcher import Dispatcher

@@ -3,8 +3,8 @@
 import threading
 import time
 
-from .._connection.link import log
 from .._values.errors import JobsError
+from .._values.log import log
 from .ledger import Ledger
 from .run import JobRun
 

@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 from functools import partial
 
-from .._connection.link import log
 from .._retry_policy import RetryPolicy
 from .._setup.setup import Policy
-from .._values.job import Handler, Job
+from .._values.job import AttemptOptions, Handler, Job
+from .._values.log import log
 from .handler_options import HandlerOptions
 from .router import JobRouter
 
@@ -54,12 +54,12 @@ class Dispatcher:
         self._choose(job, policy, [self._defaults] if route is None else [route.options, self._defaults])
         self._wrapped(job)
 
-    def _on_route(self, policy: Policy, job: Job, options: HandlerOptions) -> None:
+    def _on_route(self, policy: Policy, job: Job, options: AttemptOptions) -> None:
         """A router inside another handler shows its route only when the job reaches it."""
         if options is not job._chosen_options:
             self._choose(job, policy, [options])
 
-    def _choose(self, job: Job, policy: Policy, sources: Sequence[HandlerOptions]) -> None:
+    def _choose(self, job: Job, policy: Policy, sources: Sequence[AttemptOptions]) -> None:
         """Takes each option from the first source that has it."""
         job._chosen_options = sources[0]
         retry = None

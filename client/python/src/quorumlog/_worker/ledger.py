@@ -8,8 +8,9 @@ import uuid
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 
-from .._connection.link import T, log
+from .._connection.link import T
 from .._values.job import Job
+from .._values.log import log
 from .held_job import EXPLANATIONS, IN_HANDLER, WITH_SLOT, Cancellation, HeldJob, PendingReport, Renewal, State
 from .permit import PROCESS_PERMIT, Permit
 from .report import RELEASE, Report

@@ -2,7 +2,7 @@
 
 import threading
 
-from .._connection.link import log
+from .._values.log import log
 
 
 class Outages:

@@ -2,11 +2,11 @@
 
 from functools import partial
 
-from .._connection.link import log
 from .._retry_policy import LONGEST_DELAY, RetryPolicy
 from .._values.errors import Postpone, Reject, Retry
 from .._values.fields import millis
 from .._values.job import Job, Outcome
+from .._values.log import log
 from .._values.reasons import describe, with_details
 from .held_job import Cancellation
 from .report import RELEASE, Report

@@ -5,11 +5,12 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 
-from .._connection.link import Link, log
+from .._connection.link import Link
 from .._tracked.remedies import lacks_tracked_jobs
 from .._values.errors import JobsError
 from .._values.fields import Command
 from .._values.job_output import JobOutput
+from .._values.log import log
 from .held_job import IN_HANDLER, HeldJob
 from .ledger import Ledger
 from .policies import Policies

@@ -4,10 +4,10 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
-from .._client.queue import Queue
-from .._connection.link import back_off, log
+from .._connection.link import back_off
 from .._values.errors import JobsError, is_retriable
 from .._values.fields import DEAD_SUFFIX
+from .._values.log import log
 from .._values.reasons import describe
 from .dead_letter_groups import DeadLetterGroups
 from .fetcher import Fetcher
@@ -16,6 +16,7 @@ from .outages import Outages
 from .policies import Policies
 from .renewer import Renewer
 from .reporter import Reporter
+from .source_queue import SourceQueue
 from .watchdog import Watchdog
 
 
@@ -28,7 +29,7 @@ def spawn(name: str, task: Callable[[], object]) -> threading.Thread:
 class Receiver:
     def __init__(
         self,
-        queues: Sequence[Queue],
+        queues: Sequence[SourceQueue],
         ledger: Ledger,
         rotates: bool,
         longest_hang: float | None = None,

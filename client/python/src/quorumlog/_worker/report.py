@@ -3,11 +3,11 @@
 from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
-from .._connection.link import log
 from .._setup.setup import Policy
 from .._tracked.remedies import lacks_tracked_jobs
 from .._values.errors import JobsError, has_code
 from .._values.fields import Command, Word
+from .._values.log import log
 from .._values.reasons import MAX_BYTES
 
 _XNACK_MODES = {"fail": "FAIL", "release": "SILENT", "reject": "FATAL"}

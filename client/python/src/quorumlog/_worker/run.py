@@ -3,9 +3,10 @@
 import time
 from collections.abc import Callable
 
-from .._connection.link import back_off, log
+from .._connection.link import back_off
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.job import Job, JobResult, Outcome
+from .._values.log import log
 from .._values.reasons import describe
 from .dispatcher import Dispatcher
 from .held_job import Cancellation, HeldJob, parse_attempt

@@ -11,11 +11,10 @@ from functools import partial
 from queue import SimpleQueue
 from typing import Literal
 
-from .._client.queue import Queue
-from .._producer.awaitables import in_own_thread
 from .._setup.setup import Policy, unless
 from .._values.errors import JobsError
 from .._values.job import Handler, Job, check_handler
+from .._values.own_thread import in_own_thread
 from .dead_job_run import DeadJobRun
 from .dead_letter_groups import DeadLetterGroups
 from .deferred_runs import DeferredRuns
@@ -26,6 +25,7 @@ from .ledger import Ledger
 from .progress_reporter import ProgressReporter
 from .receiver import Receiver, spawn
 from .run import JobRun
+from .source_queue import SourceQueue
 from .worker_options import WorkerOptions
 
 DEFAULT_GRACE_PERIOD = 20
@@ -51,7 +51,7 @@ class Worker:
     _dispatcher: Dispatcher  # It exists once the worker has started.
 
     def __init__(
-        self, queues: Sequence[Queue], options: WorkerOptions, dead_letter_groups: DeadLetterGroups | None = None
+        self, queues: Sequence[SourceQueue], options: WorkerOptions, dead_letter_groups: DeadLetterGroups | None = None
     ) -> None:
         self._queues = queues
         self._options = options

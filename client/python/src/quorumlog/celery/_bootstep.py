@@ -10,8 +10,8 @@ from celery.worker import state
 from celery.worker.consumer import Consumer, Mingle
 from celery.worker.request import Request
 
-from .._connection.link import log
 from .._values.errors import JobsError
+from .._values.log import log
 from .._values.reasons import describe
 from ._calls import caller, shutdown
 from ._channel import UNSUPPORTED

@@ -7,9 +7,10 @@ import uuid
 from collections import deque
 from typing import NamedTuple
 
-from .._connection.link import Link, back_off, log
+from .._connection.link import Link, back_off
 from .._values.errors import JobsError, is_retriable
 from .._values.fields import Command
+from .._values.log import log
 from ._options import Options, is_command, is_control, is_reply
 
 REFUSAL_PAUSE = 60  # A node logs each refusal, so a missing right is checked again only after this many seconds.

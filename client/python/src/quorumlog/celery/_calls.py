@@ -13,8 +13,9 @@ from celery.exceptions import Reject
 from celery.worker import state
 from kombu.exceptions import EncodeError, OperationalError
 
-from .._connection.link import T, back_off, log
+from .._connection.link import T, back_off
 from .._values.errors import JobsError, has_code, is_retriable
+from .._values.log import log
 
 Caller = Literal["application", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")

@@ -13,8 +13,9 @@ from typing import Any
 from kombu.exceptions import OperationalError
 from kombu.utils import json
 
-from .._connection.link import checked, log
+from .._connection.link import checked
 from .._values.job import Job
+from .._values.log import log
 from .._values.reasons import describe
 from .._worker.held_job import HeldJob
 from .._worker.ledger import Ledger

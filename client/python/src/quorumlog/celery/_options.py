@@ -6,7 +6,7 @@ from typing import Any
 from celery import _state
 
 from .._client.jobs import Jobs
-from .._connection.link import log
+from .._values.log import log
 from ._url import parse_url, refuse_exposed_password
 
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")

@@ -8,9 +8,9 @@ from kombu.utils import json
 
 from .._client.jobs import Jobs
 from .._client.queue import Queue
-from .._connection.link import log
 from .._values.errors import JobsError, SendError
 from .._values.fields import as_map, scheduled_stream
+from .._values.log import log
 from ._calls import TaskTooLargeError, outlasts
 from ._options import Options
 

@@ -7,8 +7,9 @@ from typing import Any
 
 from kombu.utils import json
 
-from .._connection.link import Link, log
+from .._connection.link import Link
 from .._values.errors import JobsError
+from .._values.log import log
 from .._values.reasons import describe
 from ._listener import Listener
 from ._options import Options, is_command

@@ -11,7 +11,7 @@ from billiard.einfo import ExceptionInfo
 from celery.exceptions import Reject, Retry
 from celery.worker import state
 
-from .._connection.link import log
+from .._values.log import log
 from .._values.reasons import describe
 from .._worker.report import RELEASE, Report
 from ._calls import TaskNotSentError, TaskTooLargeError, caller, give_up_at

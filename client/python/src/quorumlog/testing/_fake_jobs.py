@@ -15,7 +15,6 @@ from .._client.jobs import Jobs
 from .._client.queue import Queue
 from .._connection.link import Link
 from .._counts import JobCounts
-from .._producer.awaitables import in_own_thread
 from .._producer.outbox_row import Row
 from .._setup.setup import Options, Overlap, Policy, check_options, declared_policy
 from .._tracked.job_record import CANCELABLE, JobState
@@ -26,6 +25,7 @@ from .._values.errors import ErrorKind, JobsError, send_error
 from .._values.fields import Command, Duration, NewJob, as_text, encode, time_text
 from .._values.job import Handler, Job, ScheduledJob, check_handler
 from .._values.middleware import Middleware
+from .._values.own_thread import in_own_thread
 from .._values.reasons import describe, with_details
 from .._values.reference import Reference
 from .._worker.event_loop import HandlerCaller, running_loop

@@ -1,0 +1,5 @@
+"""The library's only logger. Applications configure it by its name."""
+
+import logging
+
+log = logging.getLogger("quorumlog")
