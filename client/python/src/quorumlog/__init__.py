@@ -13,25 +13,14 @@ from ._client.jobs import Jobs
 from ._client.queue import Queue
 from ._counts import JobCounts
 from ._death import Death
+from ._errors import Canceled, JobNotDone, JobRefused, JobsError, Postpone, Reject, Retry, SendError, WaitTimeout
 from ._producer.outbox import Outbox
 from ._retry_policy import RetryPolicy
 from ._tracked.bulk_actions import BulkResult
-from ._tracked.job_handle import JobHandle
+from ._tracked.job_handle import JobHandle, JobStatus
 from ._tracked.job_record import JobState
-from ._tracked.job_status import JobStatus
 from ._tracked.submission import Submission
-from ._values.errors import (
-    Canceled,
-    ErrorKind,
-    JobNotDone,
-    JobRefused,
-    JobsError,
-    Postpone,
-    Reject,
-    Retry,
-    SendError,
-    WaitTimeout,
-)
+from ._values.errors import ErrorKind
 from ._values.fields import as_json
 from ._values.job import DeadJob, Job, JobResult, ScheduledJob
 from ._values.job_type import JobType

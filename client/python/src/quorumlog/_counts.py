@@ -1,4 +1,7 @@
-"""The numbers of a queue's jobs in each state."""
+"""The numbers of a queue's jobs in each state.
+
+This module must keep its name, because a pickled JobCounts contains it.
+"""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,7 @@
-"""Reads what the cluster has added to a dead letter."""
+"""Reads what the cluster has added to a dead letter.
+
+This module must keep its name, because a pickled Death contains it.
+"""
 
 import re
 from dataclasses import dataclass

@@ -1,4 +1,7 @@
-"""Decides how often, and after which delays, a handler's failures are retried."""
+"""Decides how often, and after which delays, a handler's failures are retried.
+
+This module must keep its name, because a pickled RetryPolicy contains it.
+"""
 
 import inspect
 import math

@@ -16,10 +16,9 @@ from .._producer.producer import Producer
 from .._setup.setup import LEVEL_0_8, Overlap, Setup
 from .._tracked.bulk_actions import BulkActions, BulkResult
 from .._tracked.cluster_store import ClusterStore
-from .._tracked.job_handle import JobHandle, status_of
+from .._tracked.job_handle import JobHandle, JobStatus, status_of
 from .._tracked.job_poller import JobPoller
 from .._tracked.job_record import JobRecord, JobState, check_states
-from .._tracked.job_status import JobStatus
 from .._tracked.job_store import JobStore
 from .._tracked.remedies import explained, with_remedy
 from .._tracked.submission import HolderId, Submission, Until

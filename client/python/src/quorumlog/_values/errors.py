@@ -2,12 +2,9 @@
 
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from .fields import Duration, seconds
-
-if TYPE_CHECKING:
-    from .._tracked.job_status import JobStatus
 
 ErrorKind = Literal["unavailable", "full", "unauthenticated", "forbidden", "missing", "closed", "other"]
 
@@ -61,28 +58,6 @@ class SendError(JobsError):
         super().__init__(message, kind=kind)
         self.added = list(added)
         self.uncertain = uncertain
-
-
-class _WithStatus(JobsError):
-    def __reduce__(self) -> tuple[Any, ...]:
-        """A status belongs to its client, so it can't follow the error to another process."""
-        return _restore, (type(self), self.args), {**self.__dict__, "status": None}
-
-
-class JobNotDone(_WithStatus):
-    """A job has no result, because it is not done. Its `status` has the state, and a dead job's error."""
-
-    def __init__(self, message: str, status: "JobStatus") -> None:
-        super().__init__(message, kind="other")
-        self.status = status
-
-
-class WaitTimeout(_WithStatus):
-    """A wait has ended before its job. `status` is that of the last poll, or None if no poll was answered."""
-
-    def __init__(self, message: str, status: "JobStatus | None" = None) -> None:
-        super().__init__(message, kind="unavailable" if status is None else "other")
-        self.status = status
 
 
 class JobRefused(JobsError):

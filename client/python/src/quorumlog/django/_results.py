@@ -14,7 +14,7 @@ from django.tasks.base import TaskError
 from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .._tracked.job_status import JobStatus
+from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError, Reject
 from .._values.job import Job
 from .._values.reasons import MAX_DETAIL_BYTES

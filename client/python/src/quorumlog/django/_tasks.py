@@ -18,7 +18,7 @@ from django.tasks.base import DEFAULT_TASK_PRIORITY, TaskError
 from django.utils import timezone
 from django.utils.module_loading import autodiscover_modules
 
-from .._tracked.job_status import JobStatus
+from .._tracked.job_handle import JobStatus
 from .._values.fields import TYPE, Fields, as_json
 from .._values.job import Job, check_handler
 from .._values.job_type import JobType

@@ -26,7 +26,7 @@ from django.utils.module_loading import import_string
 from .._client.jobs import Jobs
 from .._client.queue import Queue
 from .._setup.setup import unless
-from .._tracked.job_status import JobStatus
+from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError
 from .._values.fields import as_text
 from ._connections import DatabaseConnections
