@@ -4,10 +4,9 @@ import asyncio
 import math
 import os
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextvars import copy_context
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from .._client.queue import Queue
 from .._values.job import Job, JobResult, Outcome
@@ -17,9 +16,7 @@ from .._worker.outcome import failure
 from .._worker.report import Report
 from .._worker.worker import Worker
 from .._worker.worker_options import WorkerOptions
-
-if TYPE_CHECKING:
-    from ._fake_jobs import FakeJobs
+from ._recorder import Recorder
 
 _MAX_RUNS = 10_000
 
@@ -40,15 +37,23 @@ class RecordedAttempt:
 
 
 class FakeWorker(Worker):
-    def __init__(self, queues: Sequence[Queue], options: WorkerOptions, client: "FakeJobs") -> None:
+    def __init__(
+        self,
+        queues: Sequence[Queue],
+        options: WorkerOptions,
+        recorder: Recorder,
+        started: Mapping[str, list["FakeWorker"]],
+    ) -> None:
+        """When it starts, it adds itself to the list of each of its queues in `started`."""
         super().__init__(queues, options)
-        self._client = client
+        self._recorder = recorder
+        self._started = started
 
     def _launch(self) -> None:
         self._pid = os.getpid()
         for queue in self._queues:
-            self._dispatcher.check_attempts(self._client._policy(queue.name))
-            self._client._started_workers[queue.name].append(self)
+            self._dispatcher.check_attempts(self._recorder.policy(queue.name))
+            self._started[queue.name].append(self)
 
     def stop(self) -> None:
         super().stop()
@@ -62,19 +67,19 @@ class FakeWorker(Worker):
             if attempt.delay is None or not self._is_running(job):
                 return
             number = attempt.attempt + 1 if attempt.outcome == "failed" else attempt.attempt
-            with self._client._lock:
-                job = self._client._recording(job.queue).restart(job, number)
+            with self._recorder.lock:
+                job = self._recorder.recording(job.queue).restart(job, number)
         raise RuntimeError(f"{job} has run {_MAX_RUNS} times; check whether it is always postponed")
 
     def _run_attempt(self, job: Job) -> RecordedAttempt:
-        policy = self._client._policy(job.queue)
+        policy = self._recorder.policy(job.queue)
         number = job.attempt()
         started = time.monotonic()
         error = self._call(job)
         outcome: Outcome = "done"
         report: Report | None = None
         if error is None:
-            self._client._finish(job)
+            self._recorder.finish(job)
         else:
             outcome, report = failure(job, error, self._cancellation(job))
         self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
@@ -89,10 +94,10 @@ class FakeWorker(Worker):
         return RecordedAttempt(job, number, outcome, error, delay, time_limit)
 
     def _call(self, job: Job) -> BaseException | None:
-        if self._client._take_planned_timeout():
+        if self._recorder.take_planned_timeout():
             job.canceled.set()
         try:
-            copy_context().run(self._dispatcher.call, job, self._client._policy(job.queue))
+            copy_context().run(self._dispatcher.call, job, self._recorder.policy(job.queue))
         except (Exception, SystemExit, asyncio.CancelledError) as error:  # Ctrl-C and pytest.fail end the test.
             return error
         finally:
@@ -100,8 +105,8 @@ class FakeWorker(Worker):
         return None
 
     def _is_running(self, job: Job) -> bool:
-        with self._client._lock:
-            return self._client._recording(job.queue).is_running(job)
+        with self._recorder.lock:
+            return self._recorder.recording(job.queue).is_running(job)
 
     def _cancellation(self, job: Job) -> Cancellation | None:
         if not self._is_running(job):
@@ -109,13 +114,13 @@ class FakeWorker(Worker):
         return "time-limit" if job.canceled.is_set() else None
 
     def _end_as_dead(self, job: Job, reason: str | None) -> None:
-        with self._client._lock:
-            dead = self._client._recording(job.queue).end_as_dead(job, self._client._now(), reason)
+        with self._recorder.lock:
+            dead = self._recorder.recording(job.queue).end_as_dead(job, self._recorder.now(), reason)
         if dead is None or self._options.on_dead is None:
             return
         dispatcher = self._new_dispatcher(self._options.on_dead, self._options.for_dead_jobs())
         if dispatcher.has_handler_for(dead):
-            policy = replace(self._client._policy(job.queue), attempts=MAX_CALLS, dead_letters=None)
+            policy = replace(self._recorder.policy(job.queue), attempts=MAX_CALLS, dead_letters=None)
             copy_context().run(dispatcher.call, dead, policy)
             dead._has_ended = True
-            self._client._record(dead._follow_ups.jobs)
+            self._recorder.record(dead._follow_ups.jobs)

@@ -4,24 +4,21 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from .._tracked.job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
 from .._tracked.job_store import MAX_RECORDS, JobStore, Verdict
 from .._values.reference import Reference
+from ._recorder import Recorder
 from ._tracked_recording import TrackedRecording
-
-if TYPE_CHECKING:
-    from ._fake_jobs import FakeJobs
 
 
 class MemoryStore(JobStore):
     longest_wait = 0.9
     timeout_advice = "; the test client runs jobs only in drain"
 
-    def __init__(self, queue: str, client: "FakeJobs") -> None:
+    def __init__(self, queue: str, recorder: Recorder) -> None:
         super().__init__(queue)
-        self._client = client
+        self._recorder = recorder
 
     def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
         with self._locked() as (recording, now):
@@ -36,7 +33,7 @@ class MemoryStore(JobStore):
 
     def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
         with self._locked() as (recording, now):
-            is_ordered = self.queue in self._client._ordered_queues
+            is_ordered = self.queue in self._recorder.ordered_queues
             return [recording.cancel_job(each, states or CANCELABLE, now, is_ordered) for each in references]
 
     def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
@@ -45,7 +42,7 @@ class MemoryStore(JobStore):
 
     @contextmanager
     def _locked(self) -> Iterator[tuple[TrackedRecording, datetime]]:
-        with self._client._lock:
-            self._client._require_open()
-            self._client._require_tracked(self.queue)
-            yield self._client._recording(self.queue), self._client._now()
+        with self._recorder.lock:
+            self._recorder.require_open()
+            self._recorder.require_tracked(self.queue)
+            yield self._recorder.recording(self.queue), self._recorder.now()
