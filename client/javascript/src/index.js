@@ -3,22 +3,22 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-const {ClusterBackend} = require('./queues/cluster-backend.js');
-const {JobsError, Postpone, Reject, Retry, SendError} = require('./errors.js');
-const {asJson} = require('./fields.js');
-const {Job} = require('./job.js');
+const {ClusterBackend} = require('./client/cluster-backend.js');
+const {JobsError, Postpone, Reject, Retry, SendError} = require('./values/errors.js');
+const {asJson} = require('./values/fields.js');
+const {Job} = require('./values/job.js');
 const {JobNotDone, JobRefused, WaitTimeout} = require('./tracked/errors.js');
-const {JobRouter} = require('./job-router.js');
+const {JobRouter} = require('./worker/job-router.js');
 const {callingRun} = require('./worker/job-run.js');
-const {JobType} = require('./job-type.js');
+const {JobType} = require('./values/job-type.js');
 const {Link} = require('./connection/link.js');
-const {MiddlewareChain} = require('./middleware.js');
+const {MiddlewareChain} = require('./values/middleware.js');
 const {Producer} = require('./producer/producer.js');
-const {Queue} = require('./queues/queue.js');
-const {checkNames, checkQueueOptions, warnOfMistakes} = require('./queues/queue-options.js');
+const {Queue} = require('./client/queue.js');
+const {checkNames, checkQueueOptions, warnOfMistakes} = require('./setup/queue-options.js');
 const {readSettings} = require('./connection/settings.js');
-const {Setup} = require('./queues/setup.js');
-const {TestJobs} = require('./testing.js');
+const {Setup} = require('./setup/setup.js');
+const {TestJobs} = require('./testing/test-jobs.js');
 const {CLOSING_END_MS, HANDLERS_END_MS, Worker} = require('./worker/worker.js');
 const {checkedQueues, DEFAULT_GRACE_MS} = require('./worker/worker-options.js');
 

@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../api.js' */
-/** @import {Command} from '../src/fields.js' */
+/** @import {Command} from '../src/values/fields.js' */
 const assert = require('node:assert/strict');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {Jobs, JobsError} = require('../src/index.js');

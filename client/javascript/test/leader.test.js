@@ -8,7 +8,7 @@ const {Connection} = require('../src/connection/connection.js');
 const {LeaderFinder} = require('../src/connection/leader-finder.js');
 const {readSettings} = require('../src/connection/settings.js');
 const {parseStatus} = require('../src/connection/status.js');
-const {JobsError} = require('../src/errors.js');
+const {JobsError} = require('../src/values/errors.js');
 const {sharedCases} = require('../test-support/shared-cases.js');
 
 const NAMES = ['a', 'b', 'c', 'd'];

@@ -4,7 +4,7 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {JobRouter, JobsError, Postpone, Reject, Retry} = require('../src/index.js');
-const {RetryPolicy} = require('../src/worker/retry-policy.js');
+const {RetryPolicy} = require('../src/values/retry-policy.js');
 const {fail, IMPORT, REPORTS, retrying} = require('../test-support/retries.js');
 const {LOST_REPLY, until, wait} = require('../test-support/scripted-link.js');
 const {sharedLines} = require('../test-support/shared-cases.js');

@@ -5,7 +5,7 @@ const assert = require('node:assert/strict');
 const {once} = require('node:events');
 const {test} = require('node:test');
 const {Job, JobRouter, Postpone, TestJobs} = require('../src/index.js');
-const {contextOf} = require('../src/job.js');
+const {contextOf} = require('../src/values/job.js');
 const {fail, IMPORT} = require('../test-support/retries.js');
 
 /** @param {api.QueueOptions} options */

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {setImmediate: nextTurn, setTimeout: sleep} = require('node:timers/promises');
 const {JobsError} = require('quorumlog');
-const {RecordingBackend} = require('../src/queues/recording-backend.js');
+const {RecordingBackend} = require('../src/testing/recording-backend.js');
 const {Waiter} = require('../src/tracked/waiter.js');
 const {LOST_REPLY, record, scripted, until} = require('../test-support/scripted-link.js');
 

@@ -2,11 +2,11 @@
 
 'use strict';
 
-/** @import {Command} from '../fields.js' */
+/** @import {Command} from '../values/fields.js' */
 /** @import {Settings} from './settings.js' */
 const {isIP} = require('node:net');
 const {ErrorReply, RedisClient, RESP_TYPES} = require('@redis/client');
-const {JobsError} = require('../errors.js');
+const {JobsError} = require('../values/errors.js');
 const {parseStatus} = require('./status.js');
 
 const AS_BUFFERS = {typeMapping: {[RESP_TYPES.BLOB_STRING]: Buffer}, timeout: 0};

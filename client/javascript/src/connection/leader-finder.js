@@ -4,7 +4,7 @@
 
 const {Cluster} = require('./cluster.js');
 const {Connection} = require('./connection.js');
-const {clientClosed, hasCode, isRetriable, JobsError} = require('../errors.js');
+const {clientClosed, hasCode, isRetriable, JobsError} = require('../values/errors.js');
 const {LeaderWatch} = require('./leader-watch.js');
 const {USUAL_MS} = require('./patience.js');
 

@@ -4,10 +4,10 @@
 'use strict';
 
 /** @import {Connection} from './connection.js' */
-/** @import {Command} from '../fields.js' */
+/** @import {Command} from '../values/fields.js' */
 const {setTimeout: sleep} = require('node:timers/promises');
 const {checked} = require('./connection.js');
-const {hasCode, isRetriable, UnsafeRepeatError} = require('../errors.js');
+const {hasCode, isRetriable, UnsafeRepeatError} = require('../values/errors.js');
 const {LeaderFinder} = require('./leader-finder.js');
 const {Patience, USUAL_MS} = require('./patience.js');
 

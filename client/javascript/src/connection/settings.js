@@ -2,8 +2,8 @@
 
 'use strict';
 
-const {checkOptions, millis} = require('../fields.js');
-const {Log} = require('../log.js');
+const {checkOptions, millis} = require('../values/fields.js');
+const {Log} = require('../values/log.js');
 const {Tls} = require('./tls.js');
 
 /** @typedef {ReturnType<typeof readSettings>} Settings */

@@ -2,7 +2,7 @@
 
 'use strict';
 
-const {LONGEST_TIMER_MS} = require('../condition.js');
+const {LONGEST_TIMER_MS} = require('../values/condition.js');
 
 class Calls {
     /** @type {Set<Promise<unknown>>} */

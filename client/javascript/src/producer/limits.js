@@ -9,7 +9,7 @@ const REQUEST_BYTES = 256 * 1024;
 
 /**
  * An upper bound on the bytes of its command.
- * @param {import('../fields.js').NewJob} job
+ * @param {import('../values/fields.js').NewJob} job
  */
 function sizeOf({fields, key = ''}) {
     return fields.reduce((sum, [name, value]) => sum + 32 + 3 * name.length + value.length, 512 + 3 * key.length);

@@ -5,7 +5,7 @@
 /** @import * as api from '../../api.js' */
 /** @import {Row} from './outbox.js' */
 const {randomUUID} = require('node:crypto');
-const {withCauses} = require('../worker/reasons.js');
+const {withCauses} = require('../values/reasons.js');
 
 const VERSION = 1;
 const MAX_SEARCHED_VALUES = 1000;

@@ -4,7 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 const {isUtf8} = require('node:buffer');
-const {checkOptions, millis, refuseExtra, required} = require('../fields.js');
+const {checkOptions, millis, refuseExtra, required} = require('../values/fields.js');
 const {insertWithCallback, isCallback} = require('./outbox-callback.js');
 const {insertWithClient, isClient, tableIn} = require('./outbox-client.js');
 
@@ -31,7 +31,7 @@ class Outbox {
 
     /**
      * @param {string} queue
-     * @param {import('../middleware.js').MiddlewareChain} middleware
+     * @param {import('../values/middleware.js').MiddlewareChain} middleware
      * @param {api.PostgresClient | api.OutboxCallback} target
      * @param {api.OutboxOptions} options
      * @param {(row: Row) => void} onInserted

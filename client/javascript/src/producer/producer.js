@@ -2,16 +2,16 @@
 
 'use strict';
 
-/** @import {Command, NewJob} from '../fields.js' */
+/** @import {Command, NewJob} from '../values/fields.js' */
 /** @import {Link} from '../connection/link.js' */
-/** @import {Setup} from '../queues/setup.js' */
+/** @import {Setup} from '../setup/setup.js' */
 const {Calls} = require('./calls.js');
 const {checked} = require('../connection/connection.js');
-const {hasCode, SendError} = require('../errors.js');
-const {addCommand, addedId, streamOf} = require('../fields.js');
+const {hasCode, SendError} = require('../values/errors.js');
+const {addCommand, addedId, streamOf} = require('../values/fields.js');
 const {REQUEST_BYTES, safeRepeatMs, sizeOf} = require('./limits.js');
 const {newName, nextId, ProducerNames} = require('./producer-names.js');
-const {missing} = require('../queues/setup.js');
+const {missing} = require('../setup/setup.js');
 const {Send, SendPipeline} = require('./send-pipeline.js');
 const {Warnings} = require('./warnings.js');
 

@@ -2,12 +2,12 @@
 
 'use strict';
 
-/** @import {Command, NewJob} from '../fields.js' */
+/** @import {Command, NewJob} from '../values/fields.js' */
 /** @import {ProducerName, ProducerNames} from './producer-names.js' */
 const {backOff} = require('../connection/link.js');
-const {hasCode, isRetriable, SendError, UnsafeRepeatError} = require('../errors.js');
-const {addCommand, addedId, streamOf} = require('../fields.js');
-const {missing} = require('../queues/setup.js');
+const {hasCode, isRetriable, SendError, UnsafeRepeatError} = require('../values/errors.js');
+const {addCommand, addedId, streamOf} = require('../values/fields.js');
+const {missing} = require('../setup/setup.js');
 const {safeRepeatMs} = require('./limits.js');
 const {newName, nextId} = require('./producer-names.js');
 

@@ -2,9 +2,9 @@
 
 'use strict';
 
-/** @import {NewJob} from '../fields.js' */
-const {asMap, hasField} = require('../fields.js');
-const {unless} = require('../queues/setup.js');
+/** @import {NewJob} from '../values/fields.js' */
+const {asMap, hasField} = require('../values/fields.js');
+const {unless} = require('../setup/setup.js');
 
 const MAX_QUEUES = 10_000;
 const MAX_GROUPS = 10;
@@ -20,7 +20,7 @@ class Warnings {
     #hasWarnedOfTrackedId = false;
     #hasWarnedOfOwnKey = false;
 
-    /** @param {import('../connection/link.js').Link} link @param {import('../queues/setup.js').Setup} setup */
+    /** @param {import('../connection/link.js').Link} link @param {import('../setup/setup.js').Setup} setup */
     constructor(link, setup) {
         this.#link = link;
         this.#setup = setup;

@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import {JobRecord, JobStore} from './job-store.js' */
-const {JobsError, kindOf} = require('../errors.js');
+const {JobsError, kindOf} = require('../values/errors.js');
 const {isRefusal} = require('./errors.js');
 const {isJobId, keyReference, MAX_RECORDS, pages, suffixOf} = require('./job-store.js');
 const {checkedState, RETRIABLE, STORED} = require('./states.js');

@@ -4,13 +4,13 @@
 
 /** @import {Link} from '../connection/link.js' */
 /** @import {JobStore, Query, Verdict} from './job-store.js' */
-const {hasCode, isRetriable} = require('../errors.js');
+const {hasCode, isRetriable} = require('../values/errors.js');
 const {explained} = require('./errors.js');
 const {isJobId, isKey, suffixOf} = require('./job-store.js');
 const {parseRecord} = require('./records.js');
 const {WAITING} = require('./states.js');
 
-/** @param {Link} link @param {string} name @param {string} queue @param {import('../fields.js').Command} words */
+/** @param {Link} link @param {string} name @param {string} queue @param {import('../values/fields.js').Command} words */
 async function read(link, name, queue, words) {
     try {
         return await link.call(name, queue, ...words);

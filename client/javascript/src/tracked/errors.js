@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {JobsError, kindOf} = require('../errors.js');
+const {JobsError, kindOf} = require('../values/errors.js');
 
 const TRACKING_LEVEL = 11;
 

@@ -5,8 +5,8 @@
 /** @import * as api from '../../api.js' */
 /** @import {JobRecord, JobStore} from './job-store.js' */
 const {inspect} = require('node:util');
-const {JobsError} = require('../errors.js');
-const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../fields.js');
+const {JobsError} = require('../values/errors.js');
+const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../values/fields.js');
 const {isRefusal, JobNotDone, JobRefused, REFUSALS, WaitTimeout} = require('./errors.js');
 const {JobStatus} = require('./job-status.js');
 const {isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');

@@ -3,8 +3,8 @@
 'use strict';
 
 /** @import {Waiter} from './waiter.js' */
-const {Condition} = require('../condition.js');
-const {clientClosed, isRetriable} = require('../errors.js');
+const {Condition} = require('../values/condition.js');
+const {clientClosed, isRetriable} = require('../values/errors.js');
 const {lookUp} = require('./cluster-store.js');
 const {MAX_RECORDS} = require('./job-store.js');
 
@@ -28,7 +28,7 @@ class JobPoller {
 
     /**
      * @param {import('../connection/link.js').Link} link which nothing else uses
-     * @param {import('../queues/lazy-queues.js').LazyQueues} lazyQueues
+     * @param {import('../setup/lazy-queues.js').LazyQueues} lazyQueues
      */
     constructor(link, lazyQueues) {
         this.#link = link;

@@ -3,9 +3,9 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {JobsError} = require('../errors.js');
-const {KEY} = require('../fields.js');
-const {HandlerContext, Job} = require('../job.js');
+const {JobsError} = require('../values/errors.js');
+const {KEY} = require('../values/fields.js');
+const {HandlerContext, Job} = require('../values/job.js');
 const {JobNotDone} = require('./errors.js');
 const {namesOf} = require('./job-store.js');
 

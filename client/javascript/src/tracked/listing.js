@@ -2,7 +2,7 @@
 
 'use strict';
 
-const {checkOptionsObject} = require('../fields.js');
+const {checkOptionsObject} = require('../values/fields.js');
 const {statusOf} = require('./job-handle.js');
 const {MAX_RECORDS, pages} = require('./job-store.js');
 const {checkedStates, LISTED, STORED} = require('./states.js');

@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import {JobRecord} from './job-store.js' */
-const {asMap, KEY, TYPE} = require('../fields.js');
+const {asMap, KEY, TYPE} = require('../values/fields.js');
 const {isJobId, suffixOf} = require('./job-store.js');
 
 const SERIAL = Buffer.from('job-serial');

@@ -3,9 +3,9 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Command, NewJob} from '../fields.js' */
+/** @import {Command, NewJob} from '../values/fields.js' */
 const {randomUUID} = require('node:crypto');
-const {checkOptionsObject, millis, required, timeText} = require('../fields.js');
+const {checkOptionsObject, millis, required, timeText} = require('../values/fields.js');
 const {REASON} = require('./records.js');
 
 /** @typedef {NewJob & {submission: Submission}} SubmittedJob */

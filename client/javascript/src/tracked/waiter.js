@@ -5,8 +5,8 @@
 /** @import {JobRecord, JobStore} from './job-store.js' */
 // Unlike the global ones, these timers still end a wait after a test has installed fake ones.
 const {clearTimeout, setTimeout} = require('node:timers');
-const {LONGEST_TIMER_MS} = require('../condition.js');
-const {isRetriable} = require('../errors.js');
+const {LONGEST_TIMER_MS} = require('../values/condition.js');
+const {isRetriable} = require('../values/errors.js');
 const {UNFINISHED} = require('./states.js');
 
 const SHORTEST_PAUSE_MS = 10;

@@ -2,8 +2,8 @@
 
 'use strict';
 
-const {Postpone, Reject} = require('../errors.js');
-const {DEAD_SUFFIX} = require('../fields.js');
+const {Postpone, Reject} = require('../values/errors.js');
+const {DEAD_SUFFIX} = require('../values/fields.js');
 const {splitDeadLetter} = require('../tracked/records.js');
 const {MAX_CALLS} = require('./dead-letter-groups.js');
 const {JobRun} = require('./job-run.js');

@@ -2,11 +2,11 @@
 
 'use strict';
 
-/** @import {Policy, Setup} from '../queues/setup.js' */
-const {hasCode, JobsError} = require('../errors.js');
-const {asMap, DEAD_SUFFIX} = require('../fields.js');
-const {DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS} = require('../queues/queue-options.js');
-const {unless} = require('../queues/setup.js');
+/** @import {Policy, Setup} from '../setup/setup.js' */
+const {hasCode, JobsError} = require('../values/errors.js');
+const {asMap, DEAD_SUFFIX} = require('../values/fields.js');
+const {DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS} = require('../setup/queue-options.js');
+const {unless} = require('../setup/setup.js');
 
 /** A letter is given up after so many calls, because each may crash the process with its other jobs. */
 const MAX_CALLS = 10;

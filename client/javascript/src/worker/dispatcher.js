@@ -3,11 +3,11 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {HandlerOptions} from './handler-options.js' */
-/** @import {HandlerContext} from '../job.js' */
-/** @import {Policy} from '../queues/setup.js' */
-const {markUnhandled} = require('../job.js');
-const {asFunction, routesOf} = require('../job-router.js');
+/** @import {HandlerOptions} from '../values/handler-options.js' */
+/** @import {HandlerContext} from '../values/job.js' */
+/** @import {Policy} from '../setup/setup.js' */
+const {markUnhandled} = require('../values/job.js');
+const {asFunction, routesOf} = require('./job-router.js');
 
 class Dispatcher {
     #handler;
@@ -20,7 +20,7 @@ class Dispatcher {
      * @param {api.Handler | api.JobRouter} handler
      * @param {HandlerOptions} defaults the worker's
      * @param {(handler: api.Handler) => api.Handler} wrap adds the middleware
-     * @param {import('../log.js').Log} log
+     * @param {import('../values/log.js').Log} log
      */
     constructor(handler, defaults, wrap, log) {
         this.#handler = wrap(asFunction(handler));

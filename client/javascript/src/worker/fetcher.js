@@ -6,7 +6,7 @@
 /** @import {Link} from '../connection/link.js' */
 /** @import {Policies} from './policies.js' */
 const {checked} = require('../connection/connection.js');
-const {hasCode} = require('../errors.js');
+const {hasCode} = require('../values/errors.js');
 const {parseMessage} = require('../tracked/records.js');
 const {PROCESS_BREAKS} = require('./call-breaks.js');
 const {HeldJob} = require('./held-job.js');
@@ -129,7 +129,7 @@ class Fetcher {
         this.#ledger.onDelivered(jobs);
     }
 
-    /** @param {string} consumer @param {import('../fields.js').Command} options @param {string[]} queues */
+    /** @param {string} consumer @param {import('../values/fields.js').Command} options @param {string[]} queues */
     async #read(consumer, options, queues) {
         const streams = [...queues, ...queues.map(() => '>')];
         const command = ['XREADGROUP', 'GROUP', this.#policies.group, consumer, ...options, 'STREAMS', ...streams];

@@ -6,12 +6,12 @@
 /** @import {Dispatcher} from './dispatcher.js' */
 /** @import {Ending} from './outcome.js' */
 const {AsyncLocalStorage} = require('node:async_hooks');
-const {hasCode, isRetriable} = require('../errors.js');
-const {addCommand, streamOf} = require('../fields.js');
-const {HandlerContext, Job} = require('../job.js');
+const {hasCode, isRetriable} = require('../values/errors.js');
+const {addCommand, streamOf} = require('../values/fields.js');
+const {HandlerContext, Job} = require('../values/job.js');
 const {backOff} = require('../connection/link.js');
-const {Completion} = require('../tracked/completion.js');
-const {ProgressReporter} = require('../tracked/progress-reporter.js');
+const {Completion} = require('./completion.js');
+const {ProgressReporter} = require('./progress-reporter.js');
 const {failure, underPolicy} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 

@@ -6,7 +6,7 @@
 /** @import {Report} from './report.js' */
 const {randomBytes} = require('node:crypto');
 const {hostname} = require('node:os');
-const {Condition} = require('../condition.js');
+const {Condition} = require('../values/condition.js');
 const {EXPLANATIONS} = require('./held-job.js');
 const {RELEASE} = require('./report.js');
 

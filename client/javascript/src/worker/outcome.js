@@ -2,9 +2,9 @@
 
 'use strict';
 
-const {Postpone, Reject, Retry} = require('../errors.js');
-const {isUnreadable} = require('../job.js');
-const {reasonOf} = require('./reasons.js');
+const {Postpone, Reject, Retry} = require('../values/errors.js');
+const {isUnreadable} = require('../values/job.js');
+const {reasonOf} = require('../values/reasons.js');
 const {LONGEST_DELAY_MS, RELEASE} = require('./report.js');
 
 /**
@@ -41,8 +41,8 @@ function failure(error, cancellation) {
 /**
  * Applies the attempt's retry policy. A job that this worker can't read keeps the queue's, so that a newer one can get it.
  * @param {Ending} ending
- * @param {{job: import('../../api.js').Job, context: import('../job.js').HandlerContext}} run
- * @param {import('../log.js').Log} log
+ * @param {{job: import('../../api.js').Job, context: import('../values/job.js').HandlerContext}} run
+ * @param {import('../values/log.js').Log} log
  * @returns {Ending}
  */
 function underPolicy(ending, {job, context}, log) {

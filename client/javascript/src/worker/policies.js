@@ -2,9 +2,9 @@
 
 'use strict';
 
-/** @import {Policy, Setup} from '../queues/setup.js' */
-const {JobsError} = require('../errors.js');
-const {LEVEL_0_8, REFRESH_MS} = require('../queues/setup.js');
+/** @import {Policy, Setup} from '../setup/setup.js' */
+const {JobsError} = require('../values/errors.js');
+const {LEVEL_0_8, REFRESH_MS} = require('../setup/setup.js');
 const {DeadLetterGroups} = require('./dead-letter-groups.js');
 
 const RENEWAL_MS = 1000;

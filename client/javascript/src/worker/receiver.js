@@ -3,7 +3,7 @@
 'use strict';
 
 const {DeferredRuns} = require('./deferred-runs.js');
-const {isRetriable} = require('../errors.js');
+const {isRetriable} = require('../values/errors.js');
 const {Fetcher} = require('./fetcher.js');
 const {backOff, Link} = require('../connection/link.js');
 const {Outages} = require('./outages.js');

@@ -8,7 +8,7 @@
  * @property {'complete' | 'fail' | 'release' | 'reject'} kind
  * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
  * @property {string} [reason]
- * @property {import('../tracked/completion.js').Completion} [completion] for the success of one tracked job
+ * @property {import('./completion.js').Completion} [completion] for the success of one tracked job
  * @property {(attempt: number, random: number) => Report} [forAttempt] applies a retry policy once the attempt is known
  */
 
@@ -25,7 +25,7 @@ const XNACK_MODES = {fail: 'FAIL', release: 'SILENT', reject: 'FATAL'};
 
 /**
  * @param {Report} report
- * @param {import('../queues/setup.js').Policy} policy
+ * @param {import('../setup/setup.js').Policy} policy
  * @param {string} consumer
  * @param {string[]} ids
  */
@@ -38,7 +38,7 @@ function reportCommand(report, policy, consumer, ids) {
         }
         return ['XACK', policy.queue, policy.group, ...ownerCheck, ...ids];
     }
-    /** @type {import('../fields.js').Command} */
+    /** @type {import('../values/fields.js').Command} */
     const words = ['XNACK', policy.queue, policy.group, XNACK_MODES[report.kind]];
     if (report.delayMs !== undefined) {
         words.push('DELAY', report.delayMs);

@@ -7,8 +7,8 @@
 /** @import {Link} from '../connection/link.js' */
 /** @import {Policies} from './policies.js' */
 const {checked} = require('../connection/connection.js');
-const {hasCode, isRetriable} = require('../errors.js');
-const {encodedSize} = require('../fields.js');
+const {hasCode, isRetriable} = require('../values/errors.js');
+const {encodedSize} = require('../values/fields.js');
 const {reportCommand} = require('./report.js');
 
 const MAX_REPORTS = 1000;

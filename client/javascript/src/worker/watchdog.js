@@ -3,7 +3,7 @@
 'use strict';
 
 const {setTimeout: sleep} = require('node:timers/promises');
-const {JobsError} = require('../errors.js');
+const {JobsError} = require('../values/errors.js');
 const {TICK_MS} = require('./renewer.js');
 
 /** @typedef {{concurrency: number, failWhenHung: boolean, gracePeriod: number}} Limits */

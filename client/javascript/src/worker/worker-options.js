@@ -3,10 +3,10 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {checkOptions, millis, refuseExtra} = require('../fields.js');
-const {asFunction} = require('../job-router.js');
-const {Queue} = require('../queues/queue.js');
-const {HandlerOptions} = require('./handler-options.js');
+const {checkOptions, millis, refuseExtra} = require('../values/fields.js');
+const {asFunction} = require('./job-router.js');
+const {Queue} = require('../client/queue.js');
+const {HandlerOptions} = require('../values/handler-options.js');
 
 const DEFAULT_GRACE_MS = 20_000;
 const DEFAULT_DEAD_TIME_LIMIT_MS = 300_000;

@@ -3,9 +3,9 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {JobsError, kindOf} = require('../errors.js');
-const {DEAD_SUFFIX, refuseExtra} = require('../fields.js');
-const {unless} = require('../queues/setup.js');
+const {JobsError, kindOf} = require('../values/errors.js');
+const {DEAD_SUFFIX, refuseExtra} = require('../values/fields.js');
+const {unless} = require('../setup/setup.js');
 const {DeadJobRun} = require('./dead-job-run.js');
 const {DeadLetterGroups} = require('./dead-letter-groups.js');
 const {Dispatcher} = require('./dispatcher.js');
@@ -19,9 +19,9 @@ const {forDeadJobs, withDefaults} = require('./worker-options.js');
  * What a client shares with its workers.
  * @typedef {object} ClientParts
  * @property {import('../connection/link.js').Link} link
- * @property {import('../queues/setup.js').Setup} setup
+ * @property {import('../setup/setup.js').Setup} setup
  * @property {import('../producer/warnings.js').Warnings} warnings
- * @property {import('../middleware.js').MiddlewareChain} middleware
+ * @property {import('../values/middleware.js').MiddlewareChain} middleware
  */
 
 // When the steps of closing end, after the grace period.
@@ -118,7 +118,7 @@ class Worker {
         this.#dispatcher = dispatcher;
     }
 
-    /** @param {import('../queues/setup.js').Policy[]} policies */
+    /** @param {import('../setup/setup.js').Policy[]} policies */
     async #beforeFirstRead(policies) {
         policies.forEach(policy => this.#dispatcher?.checkAttempts(policy));
         if (this.#options.onDead) {

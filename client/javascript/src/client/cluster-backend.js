@@ -4,11 +4,11 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {Backend} from './queue.js' */
-const {hasCode, SendError} = require('../errors.js');
-const {asMap, required, scheduledStream, TIME} = require('../fields.js');
-const {Job} = require('../job.js');
+const {hasCode, SendError} = require('../values/errors.js');
+const {asMap, required, scheduledStream, TIME} = require('../values/fields.js');
+const {Job} = require('../values/job.js');
 const {Link} = require('../connection/link.js');
-const {LEVEL_0_8} = require('./setup.js');
+const {LEVEL_0_8} = require('../setup/setup.js');
 const {ClusterStore} = require('../tracked/cluster-store.js');
 const {explained, isUnsupported} = require('../tracked/errors.js');
 const {JobPoller} = require('../tracked/job-poller.js');
@@ -31,7 +31,7 @@ class ClusterBackend {
 
     /**
      * @param {Link} link
-     * @param {import('./setup.js').Setup} setup
+     * @param {import('../setup/setup.js').Setup} setup
      * @param {import('../producer/producer.js').Producer} producer
      */
     constructor(link, setup, producer) {
@@ -46,7 +46,7 @@ class ClusterBackend {
         return this.#producer.calls.track(call);
     }
 
-    /** @param {import('../fields.js').NewJob[]} jobs @param {string} [deduplicationId] */
+    /** @param {import('../values/fields.js').NewJob[]} jobs @param {string} [deduplicationId] */
     add(jobs, deduplicationId) {
         return this.#producer.send(jobs, deduplicationId);
     }
@@ -69,7 +69,7 @@ class ClusterBackend {
         return new ClusterStore(queue, this.#producer, this.poller);
     }
 
-    /** @param {import('../fields.js').NewJob} job @param {api.Overlap} [chosen] */
+    /** @param {import('../values/fields.js').NewJob} job @param {api.Overlap} [chosen] */
     async addRecurring(job, chosen) {
         let overlap;
         try {

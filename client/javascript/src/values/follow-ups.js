@@ -2,9 +2,9 @@
 
 'use strict';
 
-/** @import {NewJob} from '../fields.js' */
-const {JobsError} = require('../errors.js');
-const {addCommand, encode, encodedSize} = require('../fields.js');
+/** @import {NewJob} from './fields.js' */
+const {JobsError} = require('./errors.js');
+const {addCommand, encode, encodedSize} = require('./fields.js');
 
 /** The acknowledgment is the transaction's 20,000th command. */
 const MAX_JOBS = 19_999;
@@ -18,7 +18,7 @@ class FollowUps {
     /** The jobs that went to middleware, in the order of the calls. @type {Promise<NewJob>[]} */
     #inMiddleware = [];
 
-    /** @param {import('../middleware.js').MiddlewareChain} [middleware] */
+    /** @param {import('./middleware.js').MiddlewareChain} [middleware] */
     constructor(middleware) {
         this.#middleware = middleware;
     }

@@ -12,7 +12,7 @@ const {kindOf} = require('./json.js');
  * @property {[string, Buffer][]} fields
  * @property {string} [time]
  * @property {string} [key]
- * @property {import('./tracked/submission.js').Submission} [submission] if it is tracked
+ * @property {import('../tracked/submission.js').Submission} [submission] if it is tracked
  */
 
 const TIME = 'job-at';
@@ -95,7 +95,7 @@ function checkObject(fields) {
     }
 }
 
-/** @param {import('../api.js').Fields} fields @returns {[string, Buffer][]} */
+/** @param {import('../../api.js').Fields} fields @returns {[string, Buffer][]} */
 function encode(fields) {
     checkObject(fields);
     return Object.entries(fields).map(([name, value]) => {

@@ -2,11 +2,11 @@
 
 'use strict';
 
-/** @import {Entry} from '../queues/recording-backend.js' */
-/** @import {Content, JobRecord} from './job-store.js' */
-const {encodedSize, KEY, TIME, TYPE} = require('../fields.js');
-const {MAX_RESULT_BYTES} = require('./completion.js');
-const {contentOf, FIELD_PREFIX} = require('./records.js');
+/** @import {Entry} from './recording-backend.js' */
+/** @import {Content, JobRecord} from '../tracked/job-store.js' */
+const {encodedSize, KEY, TIME, TYPE} = require('../values/fields.js');
+const {MAX_RESULT_BYTES} = require('../worker/completion.js');
+const {contentOf, FIELD_PREFIX} = require('../tracked/records.js');
 
 const SERIALS_PER_MS = 1000;
 const MAX_KEPT_FIELD_BYTES = 64 * 1024;

@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import * as api from '../api.js' */
+/** @import * as api from '../../api.js' */
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');

@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {HandlerContext, Job} = require('../job.js');
+const {HandlerContext, Job} = require('../values/job.js');
 
 class RecordedRun {
     #entry;
@@ -13,7 +13,7 @@ class RecordedRun {
     /**
      * @param {import('./recording-backend.js').Entry} entry
      * @param {import('./recording-backend.js').RecordingBackend} backend
-     * @param {import('../middleware.js').MiddlewareChain} middleware
+     * @param {import('../values/middleware.js').MiddlewareChain} middleware
      * @param {{attempt?: number, death?: api.Death}} details
      */
     constructor(entry, backend, middleware, {attempt = 1, death} = {}) {

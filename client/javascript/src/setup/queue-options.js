@@ -3,8 +3,8 @@
 'use strict';
 
 /** @import {QueueOptions} from '../../api.js' */
-const {JobsError} = require('../errors.js');
-const {checkOptions, DEAD_SUFFIX, required} = require('../fields.js');
+const {JobsError} = require('../values/errors.js');
+const {checkOptions, DEAD_SUFFIX, required} = require('../values/fields.js');
 
 const DEFAULT_GROUP = 'workers';
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -42,7 +42,7 @@ function backoffMistake(queue, options) {
  * These are no errors, because such a declaration works if the queue exists.
  * @param {string} queue
  * @param {QueueOptions} options
- * @param {import('../log.js').Log} log
+ * @param {import('../values/log.js').Log} log
  */
 function warnOfMistakes(queue, options, log) {
     const mistake = backoffMistake(queue, options);

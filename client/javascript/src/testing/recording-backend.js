@@ -3,14 +3,14 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {NewJob} from '../fields.js' */
+/** @import {NewJob} from '../values/fields.js' */
 /** @import {Row} from '../producer/outbox.js' */
-/** @import {Backend} from './queue.js' */
-const {clientClosed, JobsError, SendError} = require('../errors.js');
-const {encode, KEY, required, TIME} = require('../fields.js');
-const {Job} = require('../job.js');
-const {MemoryStore} = require('../tracked/memory-store.js');
-const {declaredPolicy} = require('./queue-options.js');
+/** @import {Backend} from '../client/queue.js' */
+const {clientClosed, JobsError, SendError} = require('../values/errors.js');
+const {encode, KEY, required, TIME} = require('../values/fields.js');
+const {Job} = require('../values/job.js');
+const {MemoryStore} = require('./memory-store.js');
+const {declaredPolicy} = require('../setup/queue-options.js');
 
 /**
  * @typedef {object} Entry
@@ -23,7 +23,7 @@ const {declaredPolicy} = require('./queue-options.js');
  * @property {string} [rule]
  * @property {string} [jobId] if it is tracked
  * @property {api.JobState} [state] once it no longer waits
- * @property {import('../job.js').HandlerContext} [run]
+ * @property {import('../values/job.js').HandlerContext} [run]
  * @property {number} [attempts] how many have started
  * @property {boolean} [isCounted] whether counts shows it as running or dead even in a plain queue
  * @property {string} [progress]
@@ -66,7 +66,7 @@ class RecordingBackend {
     failures = [];
     /** So many of the next attempts exceed their time limit. */
     plannedTimeouts = 0;
-    /** @type {Map<string, import('./setup.js').Policy>} */
+    /** @type {Map<string, import('../setup/setup.js').Policy>} */
     #policies = new Map();
     /** For each queue, in the order of sending. @type {Map<string, Set<Entry>>} */
     #entries = new Map();

@@ -3,10 +3,10 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {NewJob} from '../fields.js' */
+/** @import {NewJob} from '../values/fields.js' */
 /** @import {Row} from '../producer/outbox.js' */
 /** @import {SubmittedJob} from '../tracked/submission.js' */
-const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../fields.js');
+const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../values/fields.js');
 const {Outbox} = require('../producer/outbox.js');
 const {BulkActions} = require('../tracked/bulk-actions.js');
 const {JobHandle} = require('../tracked/job-handle.js');
@@ -41,7 +41,7 @@ class Queue {
      * @param {string} name
      * @param {string | undefined} group
      * @param {Backend} backend
-     * @param {import('../middleware.js').MiddlewareChain} middleware
+     * @param {import('../values/middleware.js').MiddlewareChain} middleware
      */
     constructor(name, group, backend, middleware) {
         if (typeof group === 'object') {

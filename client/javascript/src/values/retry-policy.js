@@ -3,10 +3,10 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {Retry} = require('../errors.js');
-const {checkOptions, millis} = require('../fields.js');
-const {kindOf} = require('../json.js');
-const {LONGEST_DELAY_MS} = require('./report.js');
+const {Retry} = require('./errors.js');
+const {checkOptions, millis} = require('./fields.js');
+const {kindOf} = require('./json.js');
+const {LONGEST_DELAY_MS} = require('../worker/report.js');
 
 /** So many doublings take any delay beyond the longest one. */
 const MAX_DOUBLINGS = 64;

@@ -2,10 +2,10 @@
 
 'use strict';
 
-/** @import {Command} from '../fields.js' */
+/** @import {Command} from '../values/fields.js' */
 /** @import {QueueOptions} from '../../api.js' */
-const {hasCode, JobsError} = require('../errors.js');
-const {asMap, KEY, scheduledStream, TIME} = require('../fields.js');
+const {hasCode, JobsError} = require('../values/errors.js');
+const {asMap, KEY, scheduledStream, TIME} = require('../values/fields.js');
 const {LazyQueues} = require('./lazy-queues.js');
 const {
     backoffMistake,

@@ -3,16 +3,16 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Entry} from '../queues/recording-backend.js' */
-/** @import {Ending} from './outcome.js' */
-const {refuseExtra} = require('../fields.js');
-const {contextOf} = require('../job.js');
-const {RecordedRun} = require('../queues/recorded-run.js');
-const {MAX_CALLS} = require('./dead-letter-groups.js');
-const {Dispatcher} = require('./dispatcher.js');
-const {failure, underPolicy} = require('./outcome.js');
-const {timeoutOf} = require('./policies.js');
-const {forDeadJobs, withDefaults} = require('./worker-options.js');
+/** @import {Entry} from './recording-backend.js' */
+/** @import {Ending} from '../worker/outcome.js' */
+const {refuseExtra} = require('../values/fields.js');
+const {contextOf} = require('../values/job.js');
+const {RecordedRun} = require('./recorded-run.js');
+const {MAX_CALLS} = require('../worker/dead-letter-groups.js');
+const {Dispatcher} = require('../worker/dispatcher.js');
+const {failure, underPolicy} = require('../worker/outcome.js');
+const {timeoutOf} = require('../worker/policies.js');
+const {forDeadJobs, withDefaults} = require('../worker/worker-options.js');
 
 const MAX_RUNS = 10_000;
 
@@ -34,9 +34,9 @@ class TestWorker {
     /**
      * @param {string[]} queues
      * @param {api.WorkerOptions} options
-     * @param {import('../queues/recording-backend.js').RecordingBackend} backend
-     * @param {import('../middleware.js').MiddlewareChain} middleware
-     * @param {import('../log.js').Log} log
+     * @param {import('./recording-backend.js').RecordingBackend} backend
+     * @param {import('../values/middleware.js').MiddlewareChain} middleware
+     * @param {import('../values/log.js').Log} log
      */
     constructor(queues, options, backend, middleware, log) {
         this.queues = queues;

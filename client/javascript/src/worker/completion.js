@@ -2,8 +2,8 @@
 
 'use strict';
 
-const {hasCode, JobsError} = require('../errors.js');
-const {isUnsupported} = require('./errors.js');
+const {hasCode, JobsError} = require('../values/errors.js');
+const {isUnsupported} = require('../tracked/errors.js');
 
 const MAX_RESULT_BYTES = 64 * 1024;
 
@@ -15,7 +15,7 @@ class Completion {
     #refusal;
     #isSupported = true;
 
-    /** @param {import('../worker/held-job.js').HeldJob} held @param {string} [result] */
+    /** @param {import('./held-job.js').HeldJob} held @param {string} [result] */
     constructor(held, result) {
         this.#held = held;
         this.#result = result;
@@ -25,7 +25,7 @@ class Completion {
         }
     }
 
-    /** @param {string} group @param {string[]} ownerCheck @returns {import('../fields.js').Command} */
+    /** @param {string} group @param {string[]} ownerCheck @returns {import('../values/fields.js').Command} */
     command(group, ownerCheck) {
         const {queue, id} = this.#held;
         if (!this.#isSupported) {
@@ -68,7 +68,7 @@ class Completion {
         this.#result = undefined;
     }
 
-    /** @param {import('../log.js').Log} log */
+    /** @param {import('../values/log.js').Log} log */
     warnIfDropped(log) {
         if (this.#refusal) {
             log.warn(`the result of ${this.#held} has ${this.#resultBytes} bytes, and is dropped: ${this.#refusal}`);

@@ -2,7 +2,7 @@
 
 'use strict';
 
-const {reasonOf, stacksOf} = require('./worker/reasons.js');
+const {reasonOf, stacksOf} = require('./reasons.js');
 
 /** pino and the console would replace such a placeholder with the whole error. */
 const PLACEHOLDER = /%(?=[%cdfijoOs])/g;
@@ -10,7 +10,7 @@ const PLACEHOLDER = /%(?=[%cdfijoOs])/g;
 class Log {
     #logger;
 
-    /** @param {import('../api.js').ConnectionOptions['logger']} logger */
+    /** @param {import('../../api.js').ConnectionOptions['logger']} logger */
     constructor(logger) {
         this.#logger = logger;
     }

@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import {ErrorKind} from '../api.js' */
+/** @import {ErrorKind} from '../../api.js' */
 const {shareAcrossCopies} = require('./copies.js');
 const {millis} = require('./fields.js');
 

@@ -2,12 +2,12 @@
 
 'use strict';
 
-/** @import * as api from '../api.js' */
-const {shareAcrossCopies} = require('./copies.js');
-const {checkOptionsObject} = require('./fields.js');
-const {contextOf, markUnhandled} = require('./job.js');
-const {JobType} = require('./job-type.js');
-const {HandlerOptions} = require('./worker/handler-options.js');
+/** @import * as api from '../../api.js' */
+const {shareAcrossCopies} = require('../values/copies.js');
+const {checkOptionsObject} = require('../values/fields.js');
+const {contextOf, markUnhandled} = require('../values/job.js');
+const {JobType} = require('../values/job-type.js');
+const {HandlerOptions} = require('../values/handler-options.js');
 
 /** Gives a worker of any copy of the package the routes of a router. */
 const ROUTES = Symbol.for('quorumlog.routes');

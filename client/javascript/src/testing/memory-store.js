@@ -2,16 +2,16 @@
 
 'use strict';
 
-/** @import {Entry, RecordingBackend} from '../queues/recording-backend.js' */
-/** @import {JobRecord, JobStore, Query} from './job-store.js' */
-/** @import {SubmittedJob} from './submission.js' */
-/** @import {Waiter} from './waiter.js' */
-const {clientClosed, JobsError} = require('../errors.js');
-const {notTracked} = require('./errors.js');
-const {isKey, isPosition, keyReference, NO_CURSOR, suffixOf} = require('./job-store.js');
+/** @import {Entry, RecordingBackend} from './recording-backend.js' */
+/** @import {JobRecord, JobStore, Query} from '../tracked/job-store.js' */
+/** @import {SubmittedJob} from '../tracked/submission.js' */
+/** @import {Waiter} from '../tracked/waiter.js' */
+const {clientClosed, JobsError} = require('../values/errors.js');
+const {notTracked} = require('../tracked/errors.js');
+const {isKey, isPosition, keyReference, NO_CURSOR, suffixOf} = require('../tracked/job-store.js');
 const {recordOf, SERIALS_PER_MS} = require('./memory-records.js');
-const {fitsAsProgress} = require('./progress-reporter.js');
-const {UNFINISHED, WAITING} = require('./states.js');
+const {fitsAsProgress} = require('../worker/progress-reporter.js');
+const {UNFINISHED, WAITING} = require('../tracked/states.js');
 
 const LONGEST_WAIT_MS = 900;
 
@@ -236,7 +236,7 @@ class MemoryStore {
         return 'changed';
     }
 
-    /** @param {Entry} entry @param {import('../job.js').HandlerContext} context @param {number} attempt */
+    /** @param {Entry} entry @param {import('../values/job.js').HandlerContext} context @param {number} attempt */
     start(entry, context, attempt) {
         entry.attempts = attempt;
         entry.progress = undefined;

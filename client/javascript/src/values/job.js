@@ -2,11 +2,11 @@
 
 'use strict';
 
-/** @import * as api from '../api.js' */
+/** @import * as api from '../../api.js' */
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {toJson} = require('./json.js');
-const {FollowUps} = require('./worker/follow-ups.js');
-const {withCauses} = require('./worker/reasons.js');
+const {FollowUps} = require('./follow-ups.js');
+const {withCauses} = require('./reasons.js');
 
 /** Marks a job whose type has no handler, or whose payload could not be decoded, for all copies of the package. */
 const UNHANDLED = Symbol.for('quorumlog.unhandled');
@@ -68,11 +68,11 @@ class HandlerContext {
     death;
 
     // The dispatcher sets these.
-    /** @type {import('./worker/retry-policy.js').RetryPolicy | undefined} */
+    /** @type {import('./retry-policy.js').RetryPolicy | undefined} */
     retry;
     timeLimit = Infinity;
     queueAttempts = Infinity;
-    /** @type {((options: import('./worker/handler-options.js').HandlerOptions) => void) | undefined} */
+    /** @type {((options: import('./handler-options.js').HandlerOptions) => void) | undefined} */
     onRoute;
 
     /** @param {import('./middleware.js').MiddlewareChain} [middleware] */

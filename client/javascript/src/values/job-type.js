@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import * as api from '../api.js' */
+/** @import * as api from '../../api.js' */
 const {shareAcrossCopies} = require('./copies.js');
 const {checkOptions, required, TYPE} = require('./fields.js');
 const {markUnhandled} = require('./job.js');

@@ -4,7 +4,7 @@
 
 const {Buffer} = require('node:buffer');
 const {inspect} = require('node:util');
-const {Reject, Retry} = require('../errors.js');
+const {Reject, Retry} = require('./errors.js');
 
 /** The server keeps no more. */
 const MAX_BYTES = 1024;

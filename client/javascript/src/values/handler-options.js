@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {millis} = require('../fields.js');
+const {millis} = require('./fields.js');
 const {refuseAsync, refusePromise, RetryPolicy} = require('./retry-policy.js');
 
 /** @param {number} limit */

@@ -2,18 +2,18 @@
 
 'use strict';
 
-/** @import * as api from '../api.js' */
-const {checkOptions, required} = require('./fields.js');
-const {asFunction} = require('./job-router.js');
-const {Log} = require('./log.js');
-const {MiddlewareChain} = require('./middleware.js');
-const {Queue} = require('./queues/queue.js');
-const {checkQueueOptions, warnOfMistakes} = require('./queues/queue-options.js');
-const {RecordedRun} = require('./queues/recorded-run.js');
-const {RecordingBackend} = require('./queues/recording-backend.js');
-const {reasonOf} = require('./worker/reasons.js');
-const {TestWorker} = require('./worker/test-worker.js');
-const {checkedQueues} = require('./worker/worker-options.js');
+/** @import * as api from '../../api.js' */
+const {checkOptions, required} = require('../values/fields.js');
+const {asFunction} = require('../worker/job-router.js');
+const {Log} = require('../values/log.js');
+const {MiddlewareChain} = require('../values/middleware.js');
+const {Queue} = require('../client/queue.js');
+const {checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
+const {RecordedRun} = require('./recorded-run.js');
+const {RecordingBackend} = require('./recording-backend.js');
+const {reasonOf} = require('../values/reasons.js');
+const {TestWorker} = require('./test-worker.js');
+const {checkedQueues} = require('../worker/worker-options.js');
 
 const KINDS = ['unavailable', 'full', 'unauthenticated', 'forbidden', 'missing', 'closed', 'other'];
 /** A test's timeout could not end an endless chain of jobs, because no timer fires between them. */
@@ -114,7 +114,7 @@ class TestJobs {
      * Returns the number of jobs.
      * @param {string} name
      * @param {Date | undefined} until
-     * @param {(entry: import('./queues/recording-backend.js').Entry) => Promise<void>} run
+     * @param {(entry: import('./recording-backend.js').Entry) => Promise<void>} run
      */
     async #runDue(name, until, run) {
         if (until !== undefined && !Number.isFinite(until.getTime?.())) {

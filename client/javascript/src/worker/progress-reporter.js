@@ -3,8 +3,8 @@
 'use strict';
 
 const timers = require('node:timers/promises');
-const {isRetriable} = require('../errors.js');
-const {isUnsupported} = require('./errors.js');
+const {isRetriable} = require('../values/errors.js');
+const {isUnsupported} = require('../tracked/errors.js');
 
 const MAX_PROGRESS_BYTES = 256;
 const INTERVAL_MS = 1000;
@@ -23,8 +23,8 @@ class ProgressReporter {
     #hasWarned = false;
 
     /**
-     * @param {import('../worker/held-job.js').HeldJob} held
-     * @param {import('../worker/receiver.js').Receiver} receiver
+     * @param {import('./held-job.js').HeldJob} held
+     * @param {import('./receiver.js').Receiver} receiver
      * @param {{hasEnded: boolean}} context
      */
     constructor(held, receiver, context) {
