@@ -4,7 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from '../values/fields.js' */
-/** @import {Row} from '../producer/outbox.js' */
+/** @import {Row} from '../producer/outbox-row.js' */
 /** @import {SubmittedJob} from '../tracked/submission.js' */
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../values/fields.js');
 const {Outbox} = require('../producer/outbox.js');
@@ -219,4 +219,23 @@ class Queue {
     }
 }
 
+/**
+ * Checks the arguments of a client's method `worker`, and returns its queues.
+ * @param {api.Queue | readonly api.Queue[]} queues
+ * @param {api.WorkerOptions} options
+ * @param {unknown[]} extra
+ */
+function checkedQueues(queues, options, extra) {
+    if (typeof options !== 'object') {
+        throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
+    }
+    refuseExtra(extra, 'pass the handler to start or run');
+    const all = [queues].flat();
+    if (!all.length || !all.every(queue => queue instanceof Queue)) {
+        throw new TypeError('a worker needs one or more results of queue() or await declare()');
+    }
+    return all;
+}
+
+exports.checkedQueues = checkedQueues;
 exports.Queue = Queue;

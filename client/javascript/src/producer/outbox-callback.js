@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Row} from './outbox.js' */
+/** @import {Row} from './outbox-row.js' */
 const {randomUUID} = require('node:crypto');
 const {withCauses} = require('../values/reasons.js');
 

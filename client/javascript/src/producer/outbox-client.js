@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Row} from './outbox.js' */
+/** @import {Row} from './outbox-row.js' */
 
 const MARK_TRANSACTION = "SELECT set_config('quorumlog.outbox', 'on', true)";
 const NO_MARK = 'quorumlog: no transaction';

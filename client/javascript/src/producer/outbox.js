@@ -3,16 +3,11 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+/** @import {Row, Timing} from './outbox-row.js' */
 const {isUtf8} = require('node:buffer');
 const {checkOptions, millis, refuseExtra, required} = require('../values/fields.js');
 const {insertWithCallback, isCallback} = require('./outbox-callback.js');
 const {insertWithClient, isClient, tableIn} = require('./outbox-client.js');
-
-/** @typedef {{time?: string, delayMs?: number, key?: string}} Timing */
-/**
- * A row without JSON cancels the job with its key.
- * @typedef {{queue: string, json: string | null} & Timing} Row
- */
 
 const MAX_BYTES = 999_999;
 const MAX_KEY_BYTES = 1024;

@@ -3,7 +3,7 @@
 
 'use strict';
 
-/** @import {Send} from './send-pipeline.js' */
+/** @import {Send} from './send.js' */
 const {randomUUID} = require('node:crypto');
 const {REQUEST_BYTES, sizeOf} = require('./limits.js');
 

@@ -12,7 +12,8 @@ const {addCommand, addedId, streamOf} = require('../values/fields.js');
 const {REQUEST_BYTES, safeRepeatMs, sizeOf} = require('./limits.js');
 const {newName, nextId, ProducerNames} = require('./producer-names.js');
 const {missing} = require('../setup/setup.js');
-const {Send, SendPipeline} = require('./send-pipeline.js');
+const {Send} = require('./send.js');
+const {SendPipeline} = require('./send-pipeline.js');
 const {Warnings} = require('./warnings.js');
 
 const MAX_POOLS = 10_000;

@@ -2,8 +2,8 @@
 
 'use strict';
 
-/** @import {Command, NewJob} from '../values/fields.js' */
 /** @import {ProducerName, ProducerNames} from './producer-names.js' */
+/** @import {Send} from './send.js' */
 const {backOff} = require('../connection/link.js');
 const {hasCode, isRetriable, SendError, UnsafeRepeatError} = require('../values/errors.js');
 const {addCommand, addedId, streamOf} = require('../values/fields.js');
@@ -11,22 +11,13 @@ const {missing} = require('../setup/setup.js');
 const {safeRepeatMs} = require('./limits.js');
 const {newName, nextId} = require('./producer-names.js');
 
-/** One call that adds one job. */
-class Send {
-    /** @type {PromiseWithResolvers<string>} */
-    result = Promise.withResolvers();
-    /** @type {Command} */
-    command = [];
-    /** It is finite once an attempt without a reply may have added the job. */
-    safeUntil = Infinity;
-
-    /** @param {NewJob} job @param {string | undefined} deduplicationId @param {number} deadline */
-    constructor(job, deduplicationId, deadline) {
-        this.job = job;
-        this.deduplicationId = deduplicationId;
-        this.deadline = deadline;
-    }
-}
+/**
+ * What all requests of a producer share.
+ * @typedef {object} ProducerParts
+ * @property {import('../connection/link.js').Link} link
+ * @property {import('../setup/setup.js').Setup} setup
+ * @property {Error | undefined} outage
+ */
 
 class SendPipeline {
     #producer;
@@ -38,7 +29,7 @@ class SendPipeline {
     #hasLostReply = false;
 
     /**
-     * @param {import('./producer.js').Producer} producer
+     * @param {ProducerParts} producer
      * @param {ProducerNames} names
      * @param {ProducerName} name
      * @param {Send[]} sends
@@ -141,5 +132,4 @@ class SendPipeline {
     }
 }
 
-exports.Send = Send;
 exports.SendPipeline = SendPipeline;

@@ -15,7 +15,7 @@ const {
     declaredPolicy,
     DEFAULT_GROUP,
 } = require('./queue-options.js');
-const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('../tracked/errors.js');
+const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('./remedies.js');
 
 /**
  * What a worker must know of a group.

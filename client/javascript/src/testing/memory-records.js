@@ -2,8 +2,8 @@
 
 'use strict';
 
-/** @import {Entry} from './recording-backend.js' */
-/** @import {Content, JobRecord} from '../tracked/job-store.js' */
+/** @import {Entry} from './entry.js' */
+/** @import {Content, JobRecord} from '../tracked/job-record.js' */
 const {encodedSize, KEY, TIME, TYPE} = require('../values/fields.js');
 const {MAX_RESULT_BYTES} = require('../worker/completion.js');
 const {contentOf, FIELD_PREFIX} = require('../tracked/records.js');

@@ -2,16 +2,29 @@
 
 'use strict';
 
-/** @import {Entry, RecordingBackend} from './recording-backend.js' */
-/** @import {JobRecord, JobStore, Query} from '../tracked/job-store.js' */
+/** @import {Entry} from './entry.js' */
+/** @import {JobRecord} from '../tracked/job-record.js' */
+/** @import {JobStore, Query} from '../tracked/job-store.js' */
 /** @import {SubmittedJob} from '../tracked/submission.js' */
 /** @import {Waiter} from '../tracked/waiter.js' */
 const {clientClosed, JobsError} = require('../values/errors.js');
-const {notTracked} = require('../tracked/errors.js');
+const {notTracked} = require('../setup/remedies.js');
 const {isKey, isPosition, keyReference, NO_CURSOR, suffixOf} = require('../tracked/job-store.js');
 const {recordOf, SERIALS_PER_MS} = require('./memory-records.js');
 const {fitsAsProgress} = require('../worker/progress-reporter.js');
 const {UNFINISHED, WAITING} = require('../tracked/states.js');
+
+/**
+ * What a store needs of the backend, which has the waiting jobs of all queues.
+ * @typedef {object} EntryStorage
+ * @property {boolean} isClosed
+ * @property {() => number} now
+ * @property {() => string} nextId
+ * @property {(job: import('../values/fields.js').NewJob, details: Partial<Entry>) => Entry} append
+ * @property {(queue: string) => Set<Entry>} entries
+ * @property {(queue: string, key: string) => Entry | undefined} findScheduled
+ * @property {(entry: Entry) => import('../../api.js').JobState} stateOf
+ */
 
 const LONGEST_WAIT_MS = 900;
 
@@ -31,7 +44,7 @@ class MemoryStore {
     #waiters = new Set();
     #lastSerial = 0;
 
-    /** @param {string} queue @param {RecordingBackend} backend */
+    /** @param {string} queue @param {EntryStorage} backend */
     constructor(queue, backend) {
         this.queue = queue;
         this.#backend = backend;

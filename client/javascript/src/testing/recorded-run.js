@@ -11,7 +11,7 @@ class RecordedRun {
     #store;
 
     /**
-     * @param {import('./recording-backend.js').Entry} entry
+     * @param {import('./entry.js').Entry} entry
      * @param {import('./recording-backend.js').RecordingBackend} backend
      * @param {import('../values/middleware.js').MiddlewareChain} middleware
      * @param {{attempt?: number, death?: api.Death}} details

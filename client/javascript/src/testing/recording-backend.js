@@ -4,32 +4,14 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from '../values/fields.js' */
-/** @import {Row} from '../producer/outbox.js' */
+/** @import {Row} from '../producer/outbox-row.js' */
 /** @import {Backend} from '../client/queue.js' */
+/** @import {Entry} from './entry.js' */
 const {clientClosed, JobsError, SendError} = require('../values/errors.js');
 const {encode, KEY, required, TIME} = require('../values/fields.js');
 const {Job} = require('../values/job.js');
 const {MemoryStore} = require('./memory-store.js');
 const {declaredPolicy} = require('../setup/queue-options.js');
-
-/**
- * @typedef {object} Entry
- * @property {string} queue
- * @property {string} id
- * @property {Record<string, Buffer>} stored
- * @property {number} readyAt
- * @property {number} [dueAt]
- * @property {string} [key]
- * @property {string} [rule]
- * @property {string} [jobId] if it is tracked
- * @property {api.JobState} [state] once it no longer waits
- * @property {import('../values/job.js').HandlerContext} [run]
- * @property {number} [attempts] how many have started
- * @property {boolean} [isCounted] whether counts shows it as running or dead even in a plain queue
- * @property {string} [progress]
- * @property {string} [error]
- * @property {number} [endedAt]
- */
 
 /**
  * Reads what timeText has written.

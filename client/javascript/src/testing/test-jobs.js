@@ -7,13 +7,12 @@ const {checkOptions, required} = require('../values/fields.js');
 const {asFunction} = require('../worker/job-router.js');
 const {Log} = require('../values/log.js');
 const {MiddlewareChain} = require('../values/middleware.js');
-const {Queue} = require('../client/queue.js');
+const {checkedQueues, Queue} = require('../client/queue.js');
 const {checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
 const {RecordedRun} = require('./recorded-run.js');
 const {RecordingBackend} = require('./recording-backend.js');
 const {reasonOf} = require('../values/reasons.js');
 const {TestWorker} = require('./test-worker.js');
-const {checkedQueues} = require('../worker/worker-options.js');
 
 const KINDS = ['unavailable', 'full', 'unauthenticated', 'forbidden', 'missing', 'closed', 'other'];
 /** A test's timeout could not end an endless chain of jobs, because no timer fires between them. */
@@ -114,7 +113,7 @@ class TestJobs {
      * Returns the number of jobs.
      * @param {string} name
      * @param {Date | undefined} until
-     * @param {(entry: import('./recording-backend.js').Entry) => Promise<void>} run
+     * @param {(entry: import('./entry.js').Entry) => Promise<void>} run
      */
     async #runDue(name, until, run) {
         if (until !== undefined && !Number.isFinite(until.getTime?.())) {

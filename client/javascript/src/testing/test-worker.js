@@ -3,7 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Entry} from './recording-backend.js' */
+/** @import {Entry} from './entry.js' */
 /** @import {Ending} from '../worker/outcome.js' */
 const {refuseExtra} = require('../values/fields.js');
 const {contextOf} = require('../values/job.js');

@@ -2,7 +2,8 @@
 
 'use strict';
 
-/** @import {JobRecord, JobStore} from './job-store.js' */
+/** @import {JobRecord} from './job-record.js' */
+/** @import {JobStore} from './job-store.js' */
 const {JobsError, kindOf} = require('../values/errors.js');
 const {isRefusal} = require('./errors.js');
 const {isJobId, keyReference, MAX_RECORDS, pages, suffixOf} = require('./job-store.js');

@@ -4,8 +4,9 @@
 
 /** @import {Link} from '../connection/link.js' */
 /** @import {JobStore, Query, Verdict} from './job-store.js' */
+/** @import {Waiter} from './waiter.js' */
 const {hasCode, isRetriable} = require('../values/errors.js');
-const {explained} = require('./errors.js');
+const {explained} = require('../setup/remedies.js');
 const {isJobId, isKey, suffixOf} = require('./job-store.js');
 const {parseRecord} = require('./records.js');
 const {WAITING} = require('./states.js');
@@ -63,7 +64,7 @@ class ClusterStore {
     /**
      * @param {string} queue
      * @param {import('../producer/producer.js').Producer} producer
-     * @param {import('./job-poller.js').JobPoller} poller
+     * @param {{add: (waiter: Waiter) => void}} poller
      */
     constructor(queue, {link, setup, calls, warnings}, poller) {
         this.queue = queue;
@@ -79,7 +80,7 @@ class ClusterStore {
         return this.#calls.track(call);
     }
 
-    /** @param {import('./waiter.js').Waiter} waiter */
+    /** @param {Waiter} waiter */
     watch(waiter) {
         this.#poller.add(waiter);
     }

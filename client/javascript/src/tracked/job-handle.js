@@ -3,7 +3,8 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {JobRecord, JobStore} from './job-store.js' */
+/** @import {JobRecord} from './job-record.js' */
+/** @import {JobStore} from './job-store.js' */
 const {inspect} = require('node:util');
 const {JobsError} = require('../values/errors.js');
 const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../values/fields.js');

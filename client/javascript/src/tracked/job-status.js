@@ -30,7 +30,7 @@ class JobStatus {
     #content;
     #handle;
 
-    /** @param {string} queue @param {import('./job-store.js').JobRecord} record @param {api.JobHandle} handle */
+    /** @param {string} queue @param {import('./job-record.js').JobRecord} record @param {api.JobHandle} handle */
     constructor(queue, record, handle) {
         const {id, key} = namesOf(record.reference);
         this.id = id;

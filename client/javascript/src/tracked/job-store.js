@@ -2,26 +2,8 @@
 
 'use strict';
 
-/**
- * @typedef {object} JobRecord
- * @property {import('../../api.js').JobState | 'untracked'} state
- * @property {string} reference its ID, a plain job's position, or else what was asked for
- * @property {string} [position]
- * @property {number} [attempts]
- * @property {string} [progress]
- * @property {string} [error]
- * @property {number} [submitted]
- * @property {number} [nextRun]
- * @property {number} [ended]
- * @property {Content} [content] only in a full record
- */
-/**
- * @typedef {object} Content
- * @property {string} [type]
- * @property {Record<string, Buffer>} [stored] unless the fields were dropped
- * @property {string} [result]
- * @property {boolean} [isResultDropped]
- */
+/** @import {JobRecord} from './job-record.js' */
+
 /**
  * "changed", "uncertain", the reason for a refusal, the job's state, or an error that affects this job.
  * @typedef {string | Error} Verdict

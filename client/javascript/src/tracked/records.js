@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import {JobRecord} from './job-store.js' */
+/** @import {JobRecord} from './job-record.js' */
 const {asMap, KEY, TYPE} = require('../values/fields.js');
 const {isJobId, suffixOf} = require('./job-store.js');
 

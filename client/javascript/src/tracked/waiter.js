@@ -2,7 +2,7 @@
 
 'use strict';
 
-/** @import {JobRecord, JobStore} from './job-store.js' */
+/** @import {JobRecord} from './job-record.js' */
 // Unlike the global ones, these timers still end a wait after a test has installed fake ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {LONGEST_TIMER_MS} = require('../values/condition.js');
@@ -30,7 +30,11 @@ class Waiter {
     /** @type {NodeJS.Timeout | undefined} */
     #timer;
 
-    /** @param {JobStore} store @param {string} reference @param {number} timeout */
+    /**
+     * @param {{queue: string, watch: (waiter: Waiter) => void}} store
+     * @param {string} reference
+     * @param {number} timeout
+     */
     constructor(store, reference, timeout) {
         this.store = store;
         this.reference = reference;

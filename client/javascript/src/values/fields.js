@@ -12,7 +12,13 @@ const {kindOf} = require('./json.js');
  * @property {[string, Buffer][]} fields
  * @property {string} [time]
  * @property {string} [key]
- * @property {import('../tracked/submission.js').Submission} [submission] if it is tracked
+ * @property {TrackedCommand} [submission] if it is tracked
+ */
+/**
+ * Replaces XADD for a tracked job.
+ * @typedef {object} TrackedCommand
+ * @property {(job: NewJob, options: Command) => Command} command
+ * @property {(reply: any) => string} onReply returns the job's ID
  */
 
 const TIME = 'job-at';

@@ -5,7 +5,7 @@
 /** @import * as api from '../../api.js' */
 const {shareAcrossCopies} = require('./copies.js');
 const {checkOptions, required, TYPE} = require('./fields.js');
-const {markUnhandled} = require('./job.js');
+const {markUnhandled} = require('./unreadable.js');
 const {kindOf, toJson} = require('./json.js');
 
 /**

@@ -6,31 +6,13 @@
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {toJson} = require('./json.js');
 const {FollowUps} = require('./follow-ups.js');
-const {withCauses} = require('./reasons.js');
-
-/** Marks a job whose type has no handler, or whose payload could not be decoded, for all copies of the package. */
-const UNHANDLED = Symbol.for('quorumlog.unhandled');
-
-/** @param {api.Job} job */
-const markUnhandled = job => Reflect.defineProperty(job, UNHANDLED, {value: true});
+const {noteJsonError} = require('./unreadable.js');
 
 /** Gives a router of any copy of the package the context of a job. */
 const CONTEXT = Symbol.for('quorumlog.context');
 
 /** @param {api.Job} job @returns {HandlerContext | undefined} */
 const contextOf = job => Reflect.get(job, CONTEXT);
-
-/** The latest error of each job's `json`, from which a handler may recover. @type {WeakMap<api.Job, unknown>} */
-const jsonErrors = new WeakMap();
-
-/**
- * Tells whether an attempt has failed because the job's type or payload does not fit this worker.
- * @param {api.Job} job
- * @param {unknown} error
- */
-function isUnreadable(job, error) {
-    return UNHANDLED in job || (jsonErrors.has(job) && withCauses(error).includes(jsonErrors.get(job)));
-}
 
 /** @param {string} subject @param {unknown} value */
 function encodeValue(subject, value) {
@@ -161,7 +143,7 @@ class Job {
         try {
             return JSON.parse(this.text('data'));
         } catch (error) {
-            jsonErrors.set(this, error);
+            noteJsonError(this, error);
             throw error;
         }
     }
@@ -216,6 +198,4 @@ class Job {
 
 exports.contextOf = contextOf;
 exports.HandlerContext = HandlerContext;
-exports.isUnreadable = isUnreadable;
 exports.Job = Job;
-exports.markUnhandled = markUnhandled;

@@ -6,7 +6,7 @@
 /** @import {NewJob} from './fields.js' */
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
-const {isUnreadable} = require('./job.js');
+const {isUnreadable} = require('./unreadable.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {

@@ -6,8 +6,8 @@
 const {Retry} = require('./errors.js');
 const {checkOptions, millis} = require('./fields.js');
 const {kindOf} = require('./json.js');
-const {LONGEST_DELAY_MS} = require('../worker/report.js');
 
+const LONGEST_DELAY_MS = 366 * 86_400_000;
 /** So many doublings take any delay beyond the longest one. */
 const MAX_DOUBLINGS = 64;
 
@@ -103,6 +103,7 @@ class RetryPolicy {
     }
 }
 
+exports.LONGEST_DELAY_MS = LONGEST_DELAY_MS;
 exports.refuseAsync = refuseAsync;
 exports.refusePromise = refusePromise;
 exports.RetryPolicy = RetryPolicy;

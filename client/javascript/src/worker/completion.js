@@ -3,7 +3,7 @@
 'use strict';
 
 const {hasCode, JobsError} = require('../values/errors.js');
-const {isUnsupported} = require('../tracked/errors.js');
+const {isUnsupported} = require('../setup/remedies.js');
 
 const MAX_RESULT_BYTES = 64 * 1024;
 
@@ -15,7 +15,7 @@ class Completion {
     #refusal;
     #isSupported = true;
 
-    /** @param {import('./held-job.js').HeldJob} held @param {string} [result] */
+    /** @param {{queue: string, id: string, toString: () => string}} held @param {string} [result] */
     constructor(held, result) {
         this.#held = held;
         this.#result = result;

@@ -20,7 +20,7 @@ class DeadJobRun extends JobRun {
     /**
      * @param {import('./held-job.js').HeldJob} held
      * @param {import('./receiver.js').Receiver} receiver
-     * @param {import('./worker.js').ClientParts} client
+     * @param {import('./job-run.js').ClientParts} client
      * @param {string} jobGroup
      */
     constructor(held, receiver, client, jobGroup) {

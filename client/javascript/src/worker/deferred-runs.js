@@ -2,16 +2,24 @@
 
 'use strict';
 
-/** @import {JobRun} from './job-run.js' */
+/** @import {Ending} from './outcome.js' */
 const {setTimeout: sleep} = require('node:timers/promises');
 const {RELEASE} = require('./report.js');
+
+/**
+ * @typedef {object} DeferredRun
+ * @property {import('../values/job.js').Job} job
+ * @property {string} targets names the streams that its follow-ups go to
+ * @property {() => Promise<Ending>} storeFollowUps
+ * @property {(ending: Ending) => void} end
+ */
 
 const PAUSE_MS = 250;
 
 class DeferredRuns {
     /** @type {string | undefined} */
     problem;
-    /** The run that was refused last is at the end. @type {Set<JobRun>} */
+    /** The run that was refused last is at the end. @type {Set<DeferredRun>} */
     #runs = new Set();
     #ledger;
     #log;
@@ -22,7 +30,7 @@ class DeferredRuns {
         this.#log = log;
     }
 
-    /** @param {JobRun} run @param {Error} refusal */
+    /** @param {DeferredRun} run @param {Error} refusal */
     onRefused(run, refusal) {
         this.problem = `the follow-ups of ${run.job} must wait: ${refusal.message}`;
         if (this.#runs.size === 0) {
@@ -51,7 +59,7 @@ class DeferredRuns {
         }
     }
 
-    /** @param {JobRun} run @param {import('./outcome.js').Ending} ending */
+    /** @param {DeferredRun} run @param {Ending} ending */
     #end(run, ending) {
         this.#runs.delete(run);
         if (this.#runs.size === 0) {

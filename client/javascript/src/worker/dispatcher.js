@@ -6,7 +6,7 @@
 /** @import {HandlerOptions} from '../values/handler-options.js' */
 /** @import {HandlerContext} from '../values/job.js' */
 /** @import {Policy} from '../setup/setup.js' */
-const {markUnhandled} = require('../values/job.js');
+const {markUnhandled} = require('../values/unreadable.js');
 const {asFunction, routesOf} = require('./job-router.js');
 
 class Dispatcher {

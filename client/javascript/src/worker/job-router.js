@@ -5,7 +5,8 @@
 /** @import * as api from '../../api.js' */
 const {shareAcrossCopies} = require('../values/copies.js');
 const {checkOptionsObject} = require('../values/fields.js');
-const {contextOf, markUnhandled} = require('../values/job.js');
+const {contextOf} = require('../values/job.js');
+const {markUnhandled} = require('../values/unreadable.js');
 const {JobType} = require('../values/job-type.js');
 const {HandlerOptions} = require('../values/handler-options.js');
 

@@ -15,6 +15,15 @@ const {ProgressReporter} = require('./progress-reporter.js');
 const {failure, underPolicy} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
+/**
+ * What a client shares with its workers.
+ * @typedef {object} ClientParts
+ * @property {import('../connection/link.js').Link} link
+ * @property {import('../setup/setup.js').Setup} setup
+ * @property {import('../producer/warnings.js').Warnings} warnings
+ * @property {import('../values/middleware.js').MiddlewareChain} middleware
+ */
+
 /** @type {AsyncLocalStorage<JobRun>} */
 const currentHandler = new AsyncLocalStorage();
 
@@ -50,7 +59,7 @@ class JobRun {
      * @param {import('./held-job.js').HeldJob} held
      * @param {import('./receiver.js').Receiver} receiver
      * @param {api.WorkerOptions['onResult']} listener
-     * @param {import('./worker.js').ClientParts} client
+     * @param {ClientParts} client
      * @param {{death: api.Death, stored: Record<string, Buffer>}} [letter] if the job is dead
      */
     constructor(held, receiver, listener, client, letter) {

@@ -3,9 +3,10 @@
 'use strict';
 
 const {Postpone, Reject, Retry} = require('../values/errors.js');
-const {isUnreadable} = require('../values/job.js');
+const {isUnreadable} = require('../values/unreadable.js');
 const {reasonOf} = require('../values/reasons.js');
-const {LONGEST_DELAY_MS, RELEASE} = require('./report.js');
+const {LONGEST_DELAY_MS} = require('../values/retry-policy.js');
+const {RELEASE} = require('./report.js');
 
 /**
  * @typedef {object} Ending

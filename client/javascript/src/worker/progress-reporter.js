@@ -4,7 +4,7 @@
 
 const timers = require('node:timers/promises');
 const {isRetriable} = require('../values/errors.js');
-const {isUnsupported} = require('../tracked/errors.js');
+const {isUnsupported} = require('../setup/remedies.js');
 
 const MAX_PROGRESS_BYTES = 256;
 const INTERVAL_MS = 1000;

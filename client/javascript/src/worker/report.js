@@ -12,8 +12,6 @@
  * @property {(attempt: number, random: number) => Report} [forAttempt] applies a retry policy once the attempt is known
  */
 
-const LONGEST_DELAY_MS = 366 * 86_400_000;
-
 /** @type {Report} */
 const COMPLETE = {kind: 'complete'};
 /** @type {Report} */
@@ -51,6 +49,5 @@ function reportCommand(report, policy, consumer, ids) {
 
 exports.COMPLETE = COMPLETE;
 exports.FAIL = FAIL;
-exports.LONGEST_DELAY_MS = LONGEST_DELAY_MS;
 exports.RELEASE = RELEASE;
 exports.reportCommand = reportCommand;

@@ -1,30 +1,16 @@
-// Checks the arguments of a client's method `worker`.
+// Checks a worker's options, and adds their defaults.
 
 'use strict';
 
 /** @import * as api from '../../api.js' */
-const {checkOptions, millis, refuseExtra} = require('../values/fields.js');
+const {checkOptions, millis} = require('../values/fields.js');
 const {asFunction} = require('./job-router.js');
-const {Queue} = require('../client/queue.js');
 const {HandlerOptions} = require('../values/handler-options.js');
 
 const DEFAULT_GRACE_MS = 20_000;
 const DEFAULT_DEAD_TIME_LIMIT_MS = 300_000;
 /** The permit allows one call at a time. The other slots are for calls that ignore their time limit. */
 const DEAD_JOB_SLOTS = 8;
-
-/** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
-function checkedQueues(queues, options, extra) {
-    if (typeof options !== 'object') {
-        throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
-    }
-    refuseExtra(extra, 'pass the handler to start or run');
-    const all = [queues].flat();
-    if (!all.length || !all.every(queue => queue instanceof Queue)) {
-        throw new TypeError('a worker needs one or more results of queue() or await declare()');
-    }
-    return all;
-}
 
 /** @param {api.WorkerOptions} options */
 function withDefaults(options) {
@@ -50,7 +36,6 @@ function forDeadJobs({gracePeriod}) {
     return {concurrency: DEAD_JOB_SLOTS, rotate: true, gracePeriod, timeLimit: DEFAULT_DEAD_TIME_LIMIT_MS};
 }
 
-exports.checkedQueues = checkedQueues;
 exports.DEFAULT_GRACE_MS = DEFAULT_GRACE_MS;
 exports.forDeadJobs = forDeadJobs;
 exports.withDefaults = withDefaults;

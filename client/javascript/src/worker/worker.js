@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+/** @import {ClientParts} from './job-run.js' */
 const {JobsError, kindOf} = require('../values/errors.js');
 const {DEAD_SUFFIX, refuseExtra} = require('../values/fields.js');
 const {unless} = require('../setup/setup.js');
@@ -14,15 +15,6 @@ const {Ledger} = require('./ledger.js');
 const {Policies} = require('./policies.js');
 const {Receiver} = require('./receiver.js');
 const {forDeadJobs, withDefaults} = require('./worker-options.js');
-
-/**
- * What a client shares with its workers.
- * @typedef {object} ClientParts
- * @property {import('../connection/link.js').Link} link
- * @property {import('../setup/setup.js').Setup} setup
- * @property {import('../producer/warnings.js').Warnings} warnings
- * @property {import('../values/middleware.js').MiddlewareChain} middleware
- */
 
 // When the steps of closing end, after the grace period.
 const HANDLERS_END_MS = 2000;

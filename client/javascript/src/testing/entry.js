@@ -1,0 +1,22 @@
+// A job as the test client stores it.
+
+'use strict';
+
+/**
+ * @typedef {object} Entry
+ * @property {string} queue
+ * @property {string} id
+ * @property {Record<string, Buffer>} stored
+ * @property {number} readyAt
+ * @property {number} [dueAt]
+ * @property {string} [key]
+ * @property {string} [rule]
+ * @property {string} [jobId] if it is tracked
+ * @property {import('../../api.js').JobState} [state] once it no longer waits
+ * @property {import('../values/job.js').HandlerContext} [run]
+ * @property {number} [attempts] how many have started
+ * @property {boolean} [isCounted] whether counts shows it as running or dead even in a plain queue
+ * @property {string} [progress]
+ * @property {string} [error]
+ * @property {number} [endedAt]
+ */
