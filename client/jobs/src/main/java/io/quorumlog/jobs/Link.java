@@ -167,9 +167,16 @@ class Link {
         return patienceByCommand.computeIfAbsent(command, unused -> new Patience());
     }
 
-    /** Returns how long the next attempt to add a job can take. */
-    Duration longestAttempt() {
-        return LONGEST_PREPARATION.plus(patienceOf("XADD").current());
+    /** The monotonic clock for {@link #isRepeatSafe}. */
+    long nowNs() {
+        return System.nanoTime();
+    }
+
+    /** Returns whether the next attempt to add a job ends before its stream may forget an ID that was first sent at that time. */
+    boolean isRepeatSafe(final long firstSentNs, final Duration remembered) {
+        final Duration longestAttempt =
+                LONGEST_PREPARATION.plus(patienceOf("XADD").current());
+        return longestAttempt.plusNanos(nowNs() - firstSentNs).compareTo(remembered) < 0;
     }
 
     /** The number of requests that the cluster has answered. */

@@ -72,7 +72,7 @@ final class Producer {
             if (commands.isEmpty()) {
                 choose(setup.checked(first.queue(), first.isSentToSchedule()));
             }
-            firstSentNs = isUncertain ? firstSentNs : System.nanoTime();
+            firstSentNs = isUncertain ? firstSentNs : link.nowNs();
             final List<Reply> replies = commands.size() == 1 ? link.pipeline(commands) : link.transaction(commands);
             return IntStream.range(0, commands.size())
                     .mapToObj(i -> unsent.get(i).receipt(replies.get(i)))
@@ -93,7 +93,7 @@ final class Producer {
 
         boolean mayRepeat(final JobsException failure) {
             isUncertain |= failure.isUncertain() && !commands.isEmpty();
-            return !isUncertain || Link.since(firstSentNs).compareTo(remembered.minus(link.longestAttempt())) < 0;
+            return !isUncertain || link.isRepeatSafe(firstSentNs, remembered);
         }
     }
 }

@@ -47,7 +47,6 @@ final class Send {
 
     boolean isSafeToSend(final Link link) {
         final Unanswered earlier = unanswered;
-        return earlier == null
-                || Link.since(earlier.sentNs()).plus(link.longestAttempt()).compareTo(earlier.remembered()) < 0;
+        return earlier == null || link.isRepeatSafe(earlier.sentNs(), earlier.remembered());
     }
 }

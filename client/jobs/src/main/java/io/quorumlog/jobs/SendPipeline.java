@@ -37,7 +37,7 @@ final class SendPipeline {
             // The name falls short only if the setting has just been lowered.
             commands.add(send.command(commands.size() < settings.idmpMaxSize() ? name : new ProducerNames.Name()));
         }
-        final long sentNs = System.nanoTime();
+        final long sentNs = link.nowNs();
         final Map<Send, Reply> repliesBySend = new HashMap<>();
         boolean hasLostReply = false;
         try {
