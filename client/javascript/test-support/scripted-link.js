@@ -203,6 +203,7 @@ exports.record = record;
 exports.RELEASED = RELEASED;
 exports.REPORTS = REPORTS;
 exports.scripted = scripted;
+exports.ScriptedLink = ScriptedLink;
 exports.trackedMessage = trackedMessage;
 exports.until = until;
 exports.wait = wait;

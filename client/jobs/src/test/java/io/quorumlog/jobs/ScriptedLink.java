@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ final class ScriptedLink extends Link {
 
     final AtomicInteger pipelines = new AtomicInteger();
     volatile Consumer<List<String>> onPipeline = requests -> {};
+    volatile LongSupplier clock = System::nanoTime;
 
     private final Deque<Answer> script = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new ArrayList<>();
@@ -154,6 +156,11 @@ final class ScriptedLink extends Link {
     @Override
     synchronized long answers() {
         return answers;
+    }
+
+    @Override
+    long nowNs() {
+        return clock.getAsLong();
     }
 
     private static Reply encode(final Object value) {
