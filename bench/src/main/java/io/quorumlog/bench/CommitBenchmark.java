@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 3, time = 5) // The nodes' compilers are done after some million entries.
-@Measurement(iterations = 4, time = 5)
+@Warmup(iterations = 8, time = 1) // The nodes' compilers are done after some million entries.
+@Measurement(iterations = 30, time = 1) // JMH's 99.9% interval is wide unless it has many iterations.
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
 public class CommitBenchmark {
     private static final int MEMBERS = 3;
@@ -49,8 +49,9 @@ public class CommitBenchmark {
 
     /** Starts the cluster, and connects to its leader. */
     @Setup
-    public void start() throws IOException {
+    public void start() throws IOException, InterruptedException {
         cluster = LocalCluster.launch(MEMBERS, "--durability=" + durability);
+        WarmUpWait.await(cluster.processesFrom(1));
         final int connections = inFlight <= CONNECTIONS ? 1 : CONNECTIONS;
         load = new ClosedLoop(cluster.address(cluster.awaitLeader()), connections, inFlight, payloadBytes);
     }

@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 3, time = 3)
-@Measurement(iterations = 4, time = 4)
+@Warmup(iterations = 12, time = 1)
+@Measurement(iterations = 20, time = 1)
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
 public class CommitLatencyBenchmark {
     private static final int MEMBERS = 3;
@@ -42,8 +42,9 @@ public class CommitLatencyBenchmark {
 
     /** Starts the cluster, and connects to its leader. */
     @Setup
-    public void start() throws IOException {
+    public void start() throws IOException, InterruptedException {
         cluster = LocalCluster.launch(MEMBERS, "--durability=" + durability);
+        WarmUpWait.await(cluster.processesFrom(1));
         load = new ClosedLoop(cluster.address(cluster.awaitLeader()), 1, 1, payloadBytes);
     }
 

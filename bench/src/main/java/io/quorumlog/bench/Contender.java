@@ -3,8 +3,6 @@ package io.quorumlog.bench;
 import io.quorumlog.bench.load.Append;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 
 /** A log that runs on this machine, and is measured in turn with others. */
@@ -15,21 +13,6 @@ public interface Contender extends AutoCloseable {
 
     /** Waits until it is ready for the next load, and says how that reaches it. */
     Target prepare() throws IOException;
-
-    /** Waits until each process takes less than a tenth of a core, as a node does after its warm-up, but at most for a minute. */
-    default void awaitIdle() throws IOException, InterruptedException {
-        final Duration period = Duration.ofMillis(500);
-        final List<ProcessHandle> processes = prepare().processes();
-        for (long left = Duration.ofMinutes(1).dividedBy(period); left > 0; left--) {
-            final Sample sample = Sample.time(processes, () -> {
-                Thread.sleep(period.toMillis());
-                return 0;
-            });
-            if (Collections.max(sample.cpuNs()) < period.toNanos() / 10) {
-                return;
-            }
-        }
-    }
 
     @Override
     void close();

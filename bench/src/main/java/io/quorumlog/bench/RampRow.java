@@ -59,7 +59,7 @@ record RampRow(String command, Append append, ClientLoad load) {
         try {
             clones.forEach((name, clone) -> builds.add(new Build(this, name, clone, options.members())));
             for (final Build build : builds) {
-                build.longRunning.awaitIdle();
+                WarmUpWait.await(build.longRunning.prepare().processes());
             }
             new Experiment(options.experiment().rounds(), measureNs).run(options.fullWarmUpNs(), builds);
         } finally {
@@ -102,7 +102,7 @@ record RampRow(String command, Append append, ClientLoad load) {
                 add(Moment.START, row.rate(started, turnNs));
             }
             try (ClusterContender started = ClusterContender.launch(name, clone, members)) {
-                started.awaitIdle();
+                WarmUpWait.await(started.prepare().processes());
                 add(Moment.WARM, row.rate(started, turnNs));
                 if (members > 1) {
                     transferLeadership(started.cluster());

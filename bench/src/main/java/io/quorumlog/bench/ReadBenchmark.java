@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 3, time = 2)
-@Measurement(iterations = 5, time = 2)
+@Warmup(iterations = 5, time = 1)
+@Measurement(iterations = 20, time = 1)
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
 public class ReadBenchmark {
     private static final int MEMBERS = 3;
@@ -51,8 +51,9 @@ public class ReadBenchmark {
 
     /** Starts a cluster and fills its log. */
     @Setup
-    public void start() throws IOException {
+    public void start() throws IOException, InterruptedException {
         cluster = LocalCluster.launch(MEMBERS);
+        WarmUpWait.await(cluster.processesFrom(1));
         final int leader = cluster.awaitLeader();
         try (ClosedLoop load = new ClosedLoop(cluster.address(leader), CONNECTIONS, IN_FLIGHT, payloadBytes)) {
             load.fill();

@@ -5,6 +5,7 @@ import io.quorumlog.bench.ExperimentOptions;
 import io.quorumlog.bench.Program;
 import io.quorumlog.bench.Sample;
 import io.quorumlog.bench.Series;
+import io.quorumlog.bench.WarmUpWait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ final class ReleaseMain implements Callable<Integer> {
             systems.add(options.launchThisBuild("control"));
             // Otherwise only the first cluster would get its load during its warm-up, and compile other code.
             for (final Contender system : systems) {
-                system.awaitIdle();
+                WarmUpWait.await(system.prepare().processes());
             }
             for (final Load load : LOADS) {
                 if (options.hasRow(load.name())) {
