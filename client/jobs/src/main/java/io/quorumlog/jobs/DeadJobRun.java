@@ -12,23 +12,29 @@ final class DeadJobRun extends JobRun {
     private final boolean isOwn;
     private int call;
 
-    DeadJobRun(final Worker worker, final HeldJob held, final DeadLetter letter, final DeadLetterGroups groups) {
-        super(worker, held, newJob(worker, held, letter));
+    DeadJobRun(
+            final HeldJob held,
+            final Receiver receiver,
+            final ClientParts client,
+            final DeadLetter letter,
+            final DeadLetterGroups groups) {
+        super(held, receiver, client, result -> {}, newJob(held, receiver, client, letter));
         isOwn = groups.streamOf(letter.death().queue()).equals(held.id.queue())
                 && letter.group().equals(groups.jobGroup);
     }
 
-    private static Job newJob(final Worker worker, final HeldJob held, final DeadLetter letter) {
+    private static Job newJob(
+            final HeldJob held, final Receiver receiver, final ClientParts client, final DeadLetter letter) {
         final Death death = letter.death();
         final boolean isPlain = held.jobId.equals(held.id.id());
         final String id = isPlain ? death.id() : held.jobId;
-        return new Job(death.queue(), id, letter.fields(), () -> attempt(worker, held), worker.jobs.middleware)
+        return new Job(death.queue(), id, letter.fields(), () -> receiver.attempt(held), client.middleware())
                 .asDead(death);
     }
 
     @Override
-    void dispatch() throws Exception {
-        if (!isOwn || !worker.dispatcher.hasHandlerFor(job)) {
+    void dispatch(final Dispatcher dispatcher) throws Exception {
+        if (!isOwn || !dispatcher.hasHandlerFor(job)) {
             return;
         }
         try {
@@ -42,7 +48,7 @@ final class DeadJobRun extends JobRun {
         if (call == 0 || job.isCanceled()) {
             throw JobFailure.postpone(PAUSE);
         }
-        super.dispatch();
+        super.dispatch(dispatcher);
     }
 
     /** It acknowledges a letter that it gives up, because in this group, a rejected one would stay pending forever. */

@@ -16,14 +16,16 @@ final class DeadLetterGroups implements Policies.Source {
 
     final String jobGroup;
 
-    private final Jobs jobs;
+    private final QueueSetup setup;
+    private final Link link;
     private final String group;
 
     /** Where a missing group starts, unless that is the end of its stream. */
     private final Map<String, String> starts = new HashMap<>();
 
-    DeadLetterGroups(final Jobs jobs, final String jobGroup) {
-        this.jobs = jobs;
+    DeadLetterGroups(final QueueSetup setup, final Link link, final String jobGroup) {
+        this.setup = setup;
+        this.link = link;
         this.jobGroup = jobGroup;
         group = "on-dead:" + jobGroup;
     }
@@ -41,7 +43,7 @@ final class DeadLetterGroups implements Policies.Source {
 
     @Override
     public List<Policy> policies(final List<JobQueue> queues, final @Nullable String ownGroup) {
-        final List<Policy> sources = jobs.setup.policies(queues, jobGroup);
+        final List<Policy> sources = setup.policies(queues, jobGroup);
         final List<List<Object>> commands = new ArrayList<>();
         for (final Policy source : sources) {
             final String stream = streamOf(source.queue());
@@ -50,7 +52,7 @@ final class DeadLetterGroups implements Policies.Source {
             // No message has this ID, so this only checks the right to consume.
             commands.add(List.of("XACK", stream, group, "0-0"));
         }
-        final Iterator<Reply> replies = jobs.link.callAll(commands).iterator();
+        final Iterator<Reply> replies = link.callAll(commands).iterator();
         final List<Policy> policies = new ArrayList<>();
         try {
             sources.forEach(source -> policies.add(policy(source, replies.next(), replies.next(), replies.next())));
@@ -65,7 +67,7 @@ final class DeadLetterGroups implements Policies.Source {
     }
 
     private String lastId(final String stream) {
-        final List<Reply> last = Replies.list(jobs.link.call("XREVRANGE", stream, "+", "-", "COUNT", 1));
+        final List<Reply> last = Replies.list(link.call("XREVRANGE", stream, "+", "-", "COUNT", 1));
         return last.isEmpty() ? "0" : Replies.text(Replies.list(last.get(0)).get(0));
     }
 
@@ -117,7 +119,7 @@ final class DeadLetterGroups implements Policies.Source {
         final String start = starts.getOrDefault(stream, "$");
         final long backoffMs = QueueOptions.DEFAULT_BACKOFF_MS;
         try {
-            jobs.link.transaction(List.of(
+            link.transaction(List.of(
                     List.of("XGROUP", "CREATE", stream, group, start, "MKSTREAM"),
                     List.of("XGROUP", "POLICY", stream, group, "REDELIVER", timeoutMs, "BACKOFF", backoffMs),
                     List.of("XREQUIRE", stream)));

@@ -2,20 +2,23 @@ package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the handler for one job, and decides what the worker reports. Nothing that a handler throws gets past it. */
-sealed class JobRun implements Runnable permits DeadJobRun {
+sealed class JobRun permits DeadJobRun {
     final Job job;
-    final Worker worker;
     final HeldJob held;
+
+    private final Receiver receiver;
+    private final ClientParts client;
+    private final Consumer<JobResult> listener;
 
     private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
@@ -30,41 +33,39 @@ sealed class JobRun implements Runnable permits DeadJobRun {
     /** Until the outcome is known, it is a failure, in case the JVM runs out of memory. */
     private @Nullable Report report = Report.FAIL;
 
-    JobRun(final Worker worker, final HeldJob held) {
-        this(
-                worker,
-                held,
-                new Job(held.id.queue(), held.jobId, held.fields, () -> attempt(worker, held), worker.jobs.middleware));
+    JobRun(final HeldJob held, final Receiver receiver, final ClientParts client, final Consumer<JobResult> listener) {
+        this(held, receiver, client, listener, newJob(held, receiver, client));
     }
 
-    JobRun(final Worker worker, final HeldJob held, final Job job) {
-        this.worker = worker;
+    JobRun(
+            final HeldJob held,
+            final Receiver receiver,
+            final ClientParts client,
+            final Consumer<JobResult> listener,
+            final Job job) {
         this.held = held;
+        this.receiver = receiver;
+        this.client = client;
+        this.listener = listener;
         this.job = job;
-        if (job.isTracked()) {
-            worker.progress.watch(held, job);
-        }
     }
 
-    static int attempt(final Worker worker, final HeldJob held) {
-        final Object[] command =
-                Attempts.command(held.id, worker.policies.group()).toArray();
-        final Reply rows = worker.link.retry(() -> worker.link.call(command));
-        return Attempts.parse(Replies.list(rows));
+    private static Job newJob(final HeldJob held, final Receiver receiver, final ClientParts client) {
+        return new Job(held.id.queue(), held.jobId, held.fields, () -> receiver.attempt(held), client.middleware());
     }
 
-    @Override
-    public void run() {
+    /** If the job's follow-ups must wait, the run joins the deferred runs, which end it later. */
+    void run(final Dispatcher dispatcher, final DeferredRuns deferredRuns) {
         boolean isDeferred = false;
         try {
-            callHandler();
+            callHandler(dispatcher);
             if (error != null) {
                 fail(error, cancellation);
             } else if (job.followUps.isEmpty()) {
                 outcome = Outcome.DONE;
                 report = job.isTracked() ? Report.of(completion()) : Report.COMPLETE;
             } else {
-                isDeferred = !finishWithFollowUps();
+                isDeferred = !finishWithFollowUps(deferredRuns);
             }
         } catch (Throwable thrown) {
             Log.failure(WARNING, "could not process the result of " + job, thrown);
@@ -82,21 +83,21 @@ sealed class JobRun implements Runnable permits DeadJobRun {
         return completion;
     }
 
-    void dispatch() throws Exception {
-        worker.dispatcher.call(job, worker.policies.of(held.id.queue()));
+    void dispatch(final Dispatcher dispatcher) throws Exception {
+        dispatcher.call(job, receiver.policyOf(held));
     }
 
-    private void callHandler() {
-        worker.ledger.enterHandler(held);
+    private void callHandler(final Dispatcher dispatcher) {
+        receiver.ledger.enterHandler(held);
         final long startNs = System.nanoTime();
         boolean hasReturnedInterrupted = false;
         try {
-            dispatch();
+            dispatch(dispatcher);
             hasReturnedInterrupted = Thread.currentThread().isInterrupted();
         } catch (Throwable thrown) {
             error = thrown;
         }
-        cancellation = worker.ledger.leaveHandler(held);
+        cancellation = receiver.ledger.leaveHandler(held);
         duration = Link.since(startNs);
         // Restoring the flag and returning is a common way to stop, and acknowledging would then lose the job.
         if (hasReturnedInterrupted && cancellation != null && cancellation != HeldJob.Cancellation.TIME_LIMIT) {
@@ -110,11 +111,11 @@ sealed class JobRun implements Runnable permits DeadJobRun {
             if (cancellation != null) {
                 Log.warn("the canceled handler of " + job + " has ended, and the job " + fate());
             }
-            worker.options.listener().accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
+            listener.accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
         } catch (Throwable thrown) {
             Log.failure(WARNING, "could not process the result of " + job, thrown);
         } finally {
-            worker.ledger.endRun(held, report);
+            receiver.ledger.endRun(held, report);
         }
     }
 
@@ -149,35 +150,35 @@ sealed class JobRun implements Runnable permits DeadJobRun {
     }
 
     /** Retries through an outage. Returns false if the cluster works, but the follow-ups must wait, so that the run is deferred. */
-    private boolean finishWithFollowUps() {
+    private boolean finishWithFollowUps(final DeferredRuns deferredRuns) {
         outcome = Outcome.LOST;
         report = null;
         try {
-            for (int failures = 0; !worker.hasEnded(); failures++) {
+            for (int failures = 0; !receiver.hasEnded(); failures++) {
                 try {
                     storeFollowUps();
                     return true;
                 } catch (JobsException e) {
                     if (e.kind() == JobsException.Kind.FULL || e.hasCode("TRYAGAIN")) {
-                        defer(e);
+                        defer();
+                        deferredRuns.onRefused(this, e);
                         return false;
                     }
-                    worker.outages.onFailure(e);
+                    receiver.outages.onFailure(e);
                     Link.backOff(failures);
                 }
             }
             return true;
         } finally {
-            worker.outages.onSuccess();
+            receiver.outages.onSuccess();
         }
     }
 
-    private void defer(final JobsException refusal) {
+    private void defer() {
         targets = job.followUps.jobs().stream().map(NewJob::stream).collect(Collectors.toSet());
         final long ownBytes =
                 held.fields.values().stream().mapToLong(value -> value.length).sum();
-        worker.ledger.defer(held, ownBytes + job.followUps.bytes());
-        worker.deferredRuns.onRefused(this, refusal);
+        receiver.ledger.defer(held, ownBytes + job.followUps.bytes());
     }
 
     /** Returns the streams that the follow-ups of a deferred run go to. */
@@ -192,15 +193,15 @@ sealed class JobRun implements Runnable permits DeadJobRun {
     void storeFollowUps() {
         final List<NewJob> followUps = job.followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
-        commands.add(completion().command(worker.policies.of(held.id.queue()), held.id.id(), held.consumer));
+        commands.add(completion().command(receiver.policyOf(held), held.id.id(), held.consumer));
         followUps.forEach(next -> commands.add(next.command()));
         boolean isSent = false;
         try {
-            followUps.forEach(next -> worker.jobs.setup.declareIfLazy(next.queue()));
+            followUps.forEach(next -> client.setup().declareIfLazy(next.queue()));
             isSent = true;
-            worker.link.transaction(commands);
+            client.link().transaction(commands);
             outcome = Outcome.DONE;
-            worker.jobs.warnings.onAdded(followUps);
+            client.warnings().onAdded(followUps);
         } catch (JobsException e) {
             if (e.isRetriable()) {
                 mayBeStored |= isSent && e.isUncertain();

@@ -28,6 +28,7 @@ public final class Jobs implements AutoCloseable {
     final Producer producer;
     final Warnings warnings;
     final MiddlewareChain middleware;
+    final ClientParts parts;
     final Backend backend;
     final Calls calls = new Calls();
     final JobPoller poller = new JobPoller(JobPoller.LOOKUPS_PER_SECOND);
@@ -44,6 +45,7 @@ public final class Jobs implements AutoCloseable {
         setup = new QueueSetup(link);
         producer = new Producer(link, setup);
         warnings = new Warnings(link, setup);
+        parts = new ClientParts(link, setup, warnings, this.middleware);
         backend = recorder == null ? new ClusterBackend(this) : recorder;
     }
 
@@ -140,7 +142,7 @@ public final class Jobs implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (Worker.isInHandler()) {
+        if (HandlerThreads.isInHandler()) {
             workers.forEach(Worker::stop);
             new Thread(this::close, "quorumlog-close").start();
             return;
@@ -163,6 +165,6 @@ public final class Jobs implements AutoCloseable {
         // The conversion caps a grace period that stands for "forever".
         final Duration left =
                 Duration.ofNanos(TimeUnit.NANOSECONDS.convert(gracePeriod)).minus(Link.since(startNs));
-        calls.await(left.plus(Worker.CLOSING_END));
+        calls.await(left.plus(GracePeriod.CLOSING_END));
     }
 }

@@ -10,17 +10,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the jobs of {@link TestJobs} in memory. */
 final class Recorder implements Backend {
     record Run(RecordedJob recorded, Job job) {}
 
+    record StartedWorker(
+            List<String> queues, WorkerOptions options, Dispatcher dispatcher, BooleanSupplier isStopped) {}
+
     private final Map<String, QueueOptions> firstOptions = new HashMap<>();
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
-    private final Deque<Worker> startedWorkers = new ArrayDeque<>();
+    private final Deque<StartedWorker> startedWorkers = new ArrayDeque<>();
     private int plannedTimeouts;
     private long lastNumber;
     private long lastSerial;
@@ -55,16 +59,16 @@ final class Recorder implements Backend {
         return QueueOptions.policy(queue, firstOptions.getOrDefault(queue, QueueOptions.defaults()).values);
     }
 
-    synchronized void onStarted(final Worker worker) {
-        worker.policies.queues().forEach(queue -> worker.dispatcher.checkAttempts(policy(queue)));
+    synchronized void onStarted(final StartedWorker worker) {
+        worker.queues().forEach(queue -> worker.dispatcher().checkAttempts(policy(queue)));
         startedWorkers.push(worker);
     }
 
     /** Returns the queue's running worker that has started last. */
-    synchronized Optional<Worker> workerOf(final String queue) {
-        startedWorkers.removeIf(worker -> worker.state() == Worker.State.STOPPED);
+    synchronized Optional<StartedWorker> workerOf(final String queue) {
+        startedWorkers.removeIf(worker -> worker.isStopped().getAsBoolean());
         return startedWorkers.stream()
-                .filter(worker -> worker.policies.queues().contains(queue))
+                .filter(worker -> worker.queues().contains(queue))
                 .findFirst();
     }
 

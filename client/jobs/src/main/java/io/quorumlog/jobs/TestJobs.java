@@ -91,10 +91,10 @@ public final class TestJobs {
 
     /** Does the same, and also runs the jobs that are due by a later time. */
     public List<RecordedAttempt> runWorker(final String queue, final Instant until) throws Exception {
-        final Worker started = recorder.workerOf(queue)
+        final Recorder.StartedWorker started = recorder.workerOf(queue)
                 .orElseThrow(() -> new IllegalStateException(
                         "no worker of '" + queue + "' is running; start one with this test client first"));
-        final TestWorker worker = new TestWorker(started, recorder, queue);
+        final TestWorker worker = new TestWorker(started.options(), started.dispatcher(), jobs.parts, recorder, queue);
         runDue(queue, until, run -> worker.runToEnd(run.recorded()));
         return List.copyOf(worker.attempts);
     }

@@ -13,12 +13,21 @@ final class TestWorker {
 
     final List<RecordedAttempt> attempts = new ArrayList<>();
 
-    private final Worker worker;
+    private final WorkerOptions options;
+    private final Dispatcher dispatcher;
+    private final ClientParts client;
     private final Recorder recorder;
     private final QueueSetup.Policy policy;
 
-    TestWorker(final Worker worker, final Recorder recorder, final String queue) {
-        this.worker = worker;
+    TestWorker(
+            final WorkerOptions options,
+            final Dispatcher dispatcher,
+            final ClientParts client,
+            final Recorder recorder,
+            final String queue) {
+        this.options = options;
+        this.dispatcher = dispatcher;
+        this.client = client;
         this.recorder = recorder;
         policy = recorder.policy(queue);
     }
@@ -26,7 +35,7 @@ final class TestWorker {
     void runToEnd(final RecordedJob recorded) throws Exception {
         int number = 1;
         for (int runs = 0; runs < MAX_RUNS; runs++) {
-            final Recorder.Run run = recorder.beginAttempt(recorded, number, worker.jobs.middleware);
+            final Recorder.Run run = recorder.beginAttempt(recorded, number, client.middleware());
             final RecordedAttempt attempt = runAttempt(run, number);
             attempts.add(attempt);
             if (attempt.delay().isEmpty() || !recorder.isRunning(recorded)) {
@@ -49,7 +58,7 @@ final class TestWorker {
         if (error.isEmpty()) {
             recorder.endRun(run, null);
         }
-        worker.options.listener().accept(new JobResult(job, ending.outcome(), Link.since(startNs), error));
+        options.listener().accept(new JobResult(job, ending.outcome(), Link.since(startNs), error));
         final Report report = ending.report();
         final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
         return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));
@@ -62,7 +71,7 @@ final class TestWorker {
             Thread.currentThread().interrupt();
         }
         try {
-            worker.dispatcher.call(job, policy);
+            dispatcher.call(job, policy);
             return Optional.empty();
         } catch (Throwable thrown) {
             return Optional.of(thrown);
@@ -94,17 +103,17 @@ final class TestWorker {
     }
 
     private void callOnDead(final RecordedJob recorded, final Death death) throws Exception {
-        final JobHandler onDead = worker.options.onDead();
+        final JobHandler onDead = options.onDead();
         if (onDead == null) {
             return;
         }
-        final MiddlewareChain middleware = worker.jobs.middleware;
-        final Dispatcher dispatcher =
-                new Dispatcher(onDead, worker.options.forDeadJobs().rules(), middleware);
+        final MiddlewareChain middleware = client.middleware();
+        final Dispatcher deadJobDispatcher =
+                new Dispatcher(onDead, options.forDeadJobs().rules(), middleware);
         final Job job = recorded.job(1, middleware).asDead(death);
-        if (dispatcher.hasHandlerFor(job)) {
-            final DeadLetterGroups groups = new DeadLetterGroups(worker.jobs, policy.group());
-            dispatcher.call(job, groups.policy(policy.queue(), policy.timeoutMs()));
+        if (deadJobDispatcher.hasHandlerFor(job)) {
+            final DeadLetterGroups groups = new DeadLetterGroups(client.setup(), client.link(), policy.group());
+            deadJobDispatcher.call(job, groups.policy(policy.queue(), policy.timeoutMs()));
             recorder.endRun(new Recorder.Run(recorded, job), null);
         }
     }

@@ -9,6 +9,13 @@ import java.util.concurrent.TimeUnit;
 final class Threads {
     private Threads() {}
 
+    /** Returns a thread that has yet to be started. */
+    static Thread create(final String name, final boolean isDaemon, final Runnable task) {
+        final Thread thread = new Thread(task, "quorumlog-" + name);
+        thread.setDaemon(isDaemon);
+        return thread;
+    }
+
     /** Its threads end after an idle second, so it needs no closing. */
     static Executor onDemand(final String name) {
         return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {

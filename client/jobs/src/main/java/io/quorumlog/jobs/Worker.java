@@ -3,22 +3,10 @@ package io.quorumlog.jobs;
 import static java.lang.System.Logger.Level.ERROR;
 
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,76 +31,36 @@ public final class Worker implements AutoCloseable {
         STOPPED
     }
 
-    // When the steps of closing end, after the grace period.
-    private static final Duration HANDLERS_END = Duration.ofSeconds(2);
-    private static final Duration REPORTS_END = Duration.ofSeconds(4);
-    static final Duration CLOSING_END = Duration.ofMillis(4500);
-
     static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(20);
 
-    /** A process runs one isolated job at a time, so that a job that crashes it takes no other isolated job along. */
-    private static final Semaphore ISOLATION_PERMIT = new Semaphore(1);
-
-    private static final ThreadLocal<Boolean> IS_HANDLER_THREAD = ThreadLocal.withInitial(() -> false);
-
-    /** These must not wait for each other. */
-    private static final Set<@Nullable Thread> CLOSING_HANDLERS = Collections.synchronizedSet(new HashSet<>());
-
-    final Link link;
-    final Ledger ledger;
-    final Policies policies;
-    final Outages outages;
-    final Dispatcher dispatcher;
-    final WorkerOptions options;
-    final DeferredRuns deferredRuns;
-    final ProgressReporter progress;
-    final Jobs jobs;
     final Duration gracePeriod;
+    final Policies policies;
+    final HandlerPool pool;
 
-    private final Watchdog watchdog;
-    private final Fetcher fetcher;
-    private final Thread reader;
-    private final ExecutorService handlers = Executors.newCachedThreadPool(task -> thread("job", true, () -> {
-        IS_HANDLER_THREAD.set(true);
-        task.run();
-    }));
-    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private final Jobs jobs;
+    private final ClientParts client;
+    private final WorkerOptions options;
+    private final Dispatcher dispatcher;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private final CountDownLatch ended = new CountDownLatch(1);
 
-    /** Only the second worker, which calls onDead, has these. No refusal ends it. */
-    private final @Nullable DeadLetterGroups deadLetterGroups;
+    private volatile @Nullable DeadJobWorker deadJobWorker;
 
-    private volatile @Nullable Worker deadJobWorker;
-
-    private Worker(
-            final Jobs jobs,
-            final WorkerOptions options,
-            final JobHandler handler,
-            final @Nullable DeadLetterGroups deadLetterGroups) {
+    private Worker(final Jobs jobs, final WorkerOptions options, final JobHandler handler) {
         this.jobs = jobs;
         this.options = options;
-        this.deadLetterGroups = deadLetterGroups;
-        dispatcher = new Dispatcher(handler, options.rules(), jobs.middleware);
+        client = jobs.parts;
+        gracePeriod = options.gracePeriod();
+        dispatcher = new Dispatcher(handler, options.rules(), client.middleware());
         Builder.require(
                 !options.failsWhenHung() || dispatcher.hasTimeLimit(),
                 "failWhenHung needs a time limit, on the worker or on a route");
-        link = jobs.link;
-        gracePeriod = options.gracePeriod();
-        ledger = new Ledger(options.concurrency(), this::startRun, System::nanoTime, ISOLATION_PERMIT);
-        deferredRuns = new DeferredRuns(ledger);
-        final Policies.Source source = deadLetterGroups == null ? jobs.setup : deadLetterGroups;
-        policies = new Policies(source, options.queues(), this::beforeFirstRead);
-        progress = new ProgressReporter(link, policies);
-        outages = new Outages("the worker of " + policies.queues());
-        watchdog = new Watchdog(ledger, policies, options.failsWhenHung() ? gracePeriod : null);
-        fetcher = new Fetcher(link, ledger, policies, options.concurrency(), options.rotates());
-        reader = thread("reader", false, () -> repeat(fetcher::step, ledger::isClosing));
+        policies = new Policies(client.setup(), options.queues(), this::beforeFirstRead);
+        pool = new HandlerPool(client.link(), policies, options, dispatcher, this::newRun, this::fail);
     }
 
     private void start() {
         if (jobs.backend instanceof Recorder recorder) {
-            recorder.onStarted(this);
+            recorder.onStarted(new Recorder.StartedWorker(policies.queues(), options, dispatcher, pool::isStopping));
             jobs.workers.add(this);
             return;
         }
@@ -124,7 +72,7 @@ public final class Worker implements AutoCloseable {
             }
         }
         jobs.workers.add(this);
-        startLoops();
+        pool.start();
     }
 
     private void beforeFirstRead(final List<QueueSetup.Policy> all) {
@@ -136,106 +84,36 @@ public final class Worker implements AutoCloseable {
     }
 
     private void startDeadJobWorker(final JobHandler onDead, final String group) {
-        final Worker worker = new Worker(jobs, options.forDeadJobs(), onDead, new DeadLetterGroups(jobs, group));
-        try {
-            worker.policies.refresh();
-        } catch (JobsException e) {
-            // If the cluster is too full for a new group, only running jobs can empty it.
-            if (e.kind() != JobsException.Kind.FULL) {
-                throw e;
-            }
-        }
-        worker.startLoops();
+        final DeadJobWorker worker = new DeadJobWorker(client, options, group, onDead);
+        worker.start();
         deadJobWorker = worker;
-        if (isStopping.get()) {
+        if (pool.isStopping()) {
             worker.stop();
         }
     }
 
-    private Optional<Worker> deadJobWorker() {
+    private Optional<DeadJobWorker> deadJobWorker() {
         return Optional.ofNullable(deadJobWorker);
     }
 
     private boolean holdsAny(final Predicate<HeldJob> condition) {
-        return ledger.any(condition)
-                || deadJobWorker()
-                        .filter(worker -> worker.ledger.any(condition))
-                        .isPresent();
+        return pool.holdsAny(condition)
+                || deadJobWorker().filter(worker -> worker.holdsAny(condition)).isPresent();
     }
 
-    private void startLoops() {
-        reader.start();
-        startLoop("reporter", new Reporter(link, ledger, policies)::step);
-        startLoop("renewer", new Renewer(link, ledger, policies)::step);
-        startLoop("progress", progress::step);
-        startLoop("watchdog", watchdog::step);
-        startLoop("follow-ups", () -> {
-            // This thread calls the listener, which may close the worker.
-            IS_HANDLER_THREAD.set(true);
-            deferredRuns.step();
-        });
+    private JobRun newRun(final HeldJob held, final Receiver receiver) {
+        return new JobRun(held, receiver, client, options.listener());
     }
 
-    private void startLoop(final String name, final Runnable step) {
-        thread(name, true, () -> repeat(step, this::hasEnded)).start();
-    }
-
-    private static Thread thread(final String name, final boolean isDaemon, final Runnable task) {
-        final Thread thread = new Thread(task, "quorumlog-" + name);
-        thread.setDaemon(isDaemon);
-        return thread;
-    }
-
-    private Job startRun(final HeldJob held) {
-        final JobRun run = deadLetterGroups == null
-                ? new JobRun(this, held)
-                : new DeadJobRun(this, held, DeadLetter.of(held.fields), deadLetterGroups);
-        handlers.execute(run);
-        return run.job;
-    }
-
-    private void repeat(final Runnable step, final BooleanSupplier isOver) {
-        long answersAtFailure = -1;
-        for (int failures = 0; !isOver.getAsBoolean(); ) {
-            try {
-                step.run();
-                // A step that had nothing to send does not end an outage.
-                if (link.answers() != answersAtFailure) {
-                    outages.onSuccess();
-                }
-                failures = 0;
-            } catch (OutOfMemoryError e) {
-                // A handler has probably filled the heap, and is about to fail.
-                failures++;
-                Link.backOff(failures);
-            } catch (RuntimeException | Error e) {
-                if (e instanceof JobsException refusal && refusal.isRetriable()) {
-                    answersAtFailure = link.answers();
-                    // The first repeat usually finds the new leader, and logging would delay it.
-                    if (failures > 0) {
-                        outages.onFailure(refusal);
-                    }
-                } else if (deadLetterGroups != null && !hasEnded()) {
-                    // The next refresh creates a deleted group again.
-                    policies.invalidate();
-                    answersAtFailure = link.answers();
-                    outages.onFailure(e);
-                } else if (!hasEnded() && failure.compareAndSet(null, e)) {
-                    Log.failure(ERROR, this + " has failed", e);
-                    stop();
-                }
-                Link.backOff(failures);
-                failures++;
-            }
+    private void fail(final Throwable error) {
+        if (failure.compareAndSet(null, error)) {
+            Log.failure(ERROR, this + " has failed", error);
+            stop();
         }
     }
 
     boolean hasEnded() {
-        return ended.getCount() == 0;
-    }
-
-    static boolean isInHandler() {
-        return IS_HANDLER_THREAD.get();
+        return pool.hasEnded();
     }
 
     /** Returns what it is doing, for a health check. */
@@ -243,7 +121,7 @@ public final class Worker implements AutoCloseable {
         if (failure.get() != null) {
             return State.FAILED;
         }
-        if (isStopping.get()) {
+        if (pool.isStopping()) {
             return State.STOPPED;
         }
         if (holdsAny(job -> job.state == HeldJob.State.HUNG)) {
@@ -256,82 +134,27 @@ public final class Worker implements AutoCloseable {
     public Optional<String> problem() {
         return Optional.ofNullable(failure.get())
                 .map(Throwable::toString)
-                .or(outages::cause)
-                .or(deferredRuns::problem)
-                .or(() -> deadJobWorker().flatMap(Worker::problem));
+                .or(pool::problem)
+                .or(() -> deadJobWorker().flatMap(DeadJobWorker::problem));
     }
 
     /** Begins to {@link #close} it, and returns at once. */
     public void stop() {
-        if (!isStopping.getAndSet(true)) {
-            ledger.close();
-            deadJobWorker().ifPresent(Worker::stop);
-            thread("closer", false, () -> {
-                        try {
-                            drain();
-                        } finally {
-                            ledger.abandon();
-                            handlers.shutdown();
-                            ended.countDown();
-                            jobs.workers.remove(this);
-                        }
-                    })
-                    .start();
+        if (pool.stop()) {
+            deadJobWorker().ifPresent(DeadJobWorker::stop);
+            Threads.create("closer", /* isDaemon= */ false, this::drain).start();
         }
     }
 
     private void drain() {
-        final long startNs = System.nanoTime();
-        final BooleanSupplier isIdle = () -> !ledger.any(this::holdsUpClosing);
-        poll(isIdle, startNs, Duration.ZERO);
-        ledger.cancelAll();
-        poll(isIdle, startNs, HANDLERS_END);
-        if (!poll(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), startNs, REPORTS_END)) {
-            final String reason = problem().map(text -> ": " + text).orElse("");
-            Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again" + reason);
-        } else if (policies.areKnown()) {
-            final Thread last = thread("closer", true, this::deleteConsumers);
-            last.start();
-            poll(() -> !last.isAlive(), startNs, CLOSING_END);
-        }
-        deadJobWorker().ifPresent(worker -> poll(worker::hasEnded, startNs, CLOSING_END));
-    }
-
-    private boolean holdsUpClosing(final HeldJob job) {
-        if (job.state == HeldJob.State.HUNG && watchdog.hasGivenUp()) {
-            return false;
-        }
-        return job.state == HeldJob.State.DEFERRED || (job.isActive() && !isExiting(job.thread));
-    }
-
-    private void deleteConsumers() {
         try {
-            link.retry(
-                    () -> {
-                        fetcher.recover();
-                        return true;
-                    },
-                    unused -> !hasEnded());
-        } catch (JobsException e) {
-            Log.warn(this + " could not delete its consumer: " + e.getMessage());
+            final GracePeriod grace = new GracePeriod(gracePeriod);
+            pool.drain(grace, this::problem);
+            deadJobWorker().ifPresent(worker -> grace.await(worker::hasEnded, GracePeriod.CLOSING_END));
+        } finally {
+            pool.end();
+            jobs.workers.remove(this);
         }
-    }
-
-    private boolean poll(final BooleanSupplier condition, final long startNs, final Duration afterGrace) {
-        while (!condition.getAsBoolean()) {
-            if (Link.since(startNs).minus(afterGrace).compareTo(gracePeriod) >= 0) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
-        return true;
-    }
-
-    /** System.exit waits for the shutdown hooks, which must not wait for its caller. */
-    private static boolean isExiting(final @Nullable Thread thread) {
-        return thread != null
-                && Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     /**
@@ -341,21 +164,21 @@ public final class Worker implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        if (!isInHandler()) {
+        if (HandlerThreads.isInHandler()) {
+            HandlerThreads.whileClosing(this::awaitOtherJobs);
+        } else {
             awaitEnd();
-            return;
         }
-        CLOSING_HANDLERS.add(Thread.currentThread());
-        try {
-            poll(() -> hasEnded() || !holdsAny(Worker::holdsUpClosingHandler), System.nanoTime(), REPORTS_END);
-        } finally {
-            CLOSING_HANDLERS.remove(Thread.currentThread());
-        }
+    }
+
+    private void awaitOtherJobs() {
+        final GracePeriod grace = new GracePeriod(gracePeriod);
+        grace.await(() -> hasEnded() || !holdsAny(Worker::holdsUpClosingHandler), GracePeriod.REPORTS_END);
     }
 
     private static boolean holdsUpClosingHandler(final HeldJob job) {
         if (job.isActive()) {
-            return !CLOSING_HANDLERS.contains(job.thread) && !isExiting(job.thread);
+            return !HandlerThreads.isClosing(job.thread) && !HandlerThreads.isExiting(job.thread);
         }
         return job.state == HeldJob.State.REPORTING;
     }
@@ -364,7 +187,7 @@ public final class Worker implements AutoCloseable {
         boolean isInterrupted = false;
         while (!hasEnded()) {
             try {
-                ended.await();
+                pool.awaitEnd();
             } catch (InterruptedException e) {
                 isInterrupted = true;
                 stop();
@@ -377,7 +200,7 @@ public final class Worker implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "the worker of " + policies.queues();
+        return pool.toString();
     }
 
     /** The options of a worker. */
@@ -477,7 +300,7 @@ public final class Worker implements AutoCloseable {
         private Worker build(final JobHandler handler) {
             final WorkerOptions options = new WorkerOptions(
                     queues, concurrency, rotates, rules, failsWhenHung, gracePeriod, listener, onDead);
-            return new Worker(jobs, options, handler, null);
+            return new Worker(jobs, options, handler);
         }
 
         /** Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. */
@@ -494,11 +317,14 @@ public final class Worker implements AutoCloseable {
          */
         public void run(final JobHandler handler) {
             final Worker worker = build(handler);
-            final Thread hook = thread("shutdown", false, () -> {
-                worker.stop();
-                jobs.drain();
-                worker.close();
-            });
+            final Thread hook = Threads.create(
+                    "shutdown",
+                    /* isDaemon= */ false,
+                    () -> {
+                        worker.stop();
+                        jobs.drain();
+                        worker.close();
+                    });
             Runtime.getRuntime().addShutdownHook(hook);
             try {
                 worker.start();

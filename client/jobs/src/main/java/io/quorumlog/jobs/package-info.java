@@ -16,12 +16,15 @@
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
  *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},
  *       {@code Receipt}.
- *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code Worker}, {@code HeldJob},
- *       {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer}, {@code Watchdog}, {@code JobRun},
- *       {@code FollowUps}, {@code DeferredRuns}, {@code Attempts}, {@code ConsumerNames}, {@code Policies},
- *       {@code Outages}, {@code Reasons}, {@code Completion}, {@code ProgressReporter}, {@code WorkerOptions}.
+ *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code HeldJob}, {@code Worker},
+ *       {@code HandlerPool}, {@code Receiver}, {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer},
+ *       {@code Watchdog}, {@code JobRun}, {@code FollowUps}, {@code DeferredRuns}, {@code Attempts},
+ *       {@code ConsumerNames}, {@code Policies}, {@code Outages}, {@code Reasons}, {@code Completion},
+ *       {@code ProgressReporter}, {@code GracePeriod}, {@code HandlerThreads}, {@code WorkerOptions},
+ *       {@code ClientParts}.
  *   <li>Retries and dead jobs: {@code Dispatcher}, {@code HandlerRules}, {@code RetryRules}, {@code Ending},
- *       {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks}, {@code TestWorker}.
+ *       {@code DeadJobWorker}, {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks},
+ *       {@code TestWorker}.
  *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},

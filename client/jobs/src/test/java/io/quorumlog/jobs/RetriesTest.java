@@ -116,7 +116,7 @@ final class RetriesTest extends RetryingTest {
         deliver("mail", TYPED);
         final Worker worker = worker().retry(after(100)).concurrency(2).start(FAIL);
         link.awaitMore("XPENDING", 2);
-        assertEquals(0, worker.ledger.freeSlots());
+        assertEquals(0, worker.pool.ledger.freeSlots());
         setAttempt(2);
         assertReport("FAIL DELAY 200 ");
     }

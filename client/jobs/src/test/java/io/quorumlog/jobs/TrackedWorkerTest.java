@@ -29,7 +29,7 @@ class TrackedWorkerTest extends TrackedScriptedTest {
 
     private List<String> finish(final JobHandler handler) {
         final Worker worker = worker().start(handler);
-        ScriptedLink.until(() -> !outcomes.isEmpty() && !worker.ledger.any(job -> true));
+        ScriptedLink.until(() -> !outcomes.isEmpty() && !worker.pool.holdsAny(job -> true));
         assertEquals(List.of(Outcome.DONE), outcomes);
         assertNotEquals(Worker.State.FAILED, worker.state());
         return link.requests("XJOBDONE|" + REPORTS);

@@ -1,0 +1,68 @@
+package io.quorumlog.jobs;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The second worker, which reads the dead letters of a worker's queues, and calls onDead. No refusal ends it. Thread-safe. */
+final class DeadJobWorker {
+    private final Duration gracePeriod;
+    private final Policies policies;
+    private final HandlerPool pool;
+
+    /** The options and the group are those of the first worker. */
+    DeadJobWorker(
+            final ClientParts client, final WorkerOptions jobOptions, final String jobGroup, final JobHandler onDead) {
+        final WorkerOptions options = jobOptions.forDeadJobs();
+        final DeadLetterGroups groups = new DeadLetterGroups(client.setup(), client.link(), jobGroup);
+        final Dispatcher dispatcher = new Dispatcher(onDead, options.rules(), client.middleware());
+        gracePeriod = options.gracePeriod();
+        policies = new Policies(groups, options.queues(), all -> all.forEach(dispatcher::checkAttempts));
+        pool = new HandlerPool(
+                client.link(),
+                policies,
+                options,
+                dispatcher,
+                (held, receiver) -> new DeadJobRun(held, receiver, client, DeadLetter.of(held.fields), groups),
+                /* onFailure= */ unused -> {});
+    }
+
+    void start() {
+        try {
+            policies.refresh();
+        } catch (JobsException e) {
+            // If the cluster is too full for a new group, only running jobs can empty it.
+            if (e.kind() != JobsException.Kind.FULL) {
+                throw e;
+            }
+        }
+        pool.start();
+    }
+
+    boolean holdsAny(final Predicate<HeldJob> condition) {
+        return pool.holdsAny(condition);
+    }
+
+    Optional<String> problem() {
+        return pool.problem();
+    }
+
+    /** Begins to close it, and returns at once. */
+    void stop() {
+        if (pool.stop()) {
+            Threads.create("closer", /* isDaemon= */ false, this::drain).start();
+        }
+    }
+
+    private void drain() {
+        try {
+            pool.drain(new GracePeriod(gracePeriod), this::problem);
+        } finally {
+            pool.end();
+        }
+    }
+
+    boolean hasEnded() {
+        return pool.hasEnded();
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorumlog.jobs;
+
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Repeats a worker's reads, reports and renewals in threads, through outages. It knows nothing of handlers. Thread-safe. */
+final class Receiver {
+    final Ledger ledger;
+    final Outages outages;
+
+    private final Link link;
+    private final Policies policies;
+    private final Watchdog watchdog;
+    private final Fetcher fetcher;
+    private final Thread reader;
+    private final Consumer<Throwable> onFailure;
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    /** {@code onFailure} gets each error that is not an outage, unless the policies are those of dead letters. */
+    Receiver(
+            final Link link,
+            final Ledger ledger,
+            final Policies policies,
+            final WorkerOptions options,
+            final Consumer<Throwable> onFailure) {
+        this.link = link;
+        this.ledger = ledger;
+        this.policies = policies;
+        this.onFailure = onFailure;
+        outages = new Outages(toString());
+        watchdog = new Watchdog(ledger, policies, options.failsWhenHung() ? options.gracePeriod() : null);
+        fetcher = new Fetcher(link, ledger, policies, options.concurrency(), options.rotates());
+        reader = Threads.create("reader", /* isDaemon= */ false, () -> repeat(fetcher::step, ledger::isClosing));
+    }
+
+    void start() {
+        reader.start();
+        startLoop("reporter", new Reporter(link, ledger, policies)::step);
+        startLoop("renewer", new Renewer(link, ledger, policies)::step);
+        startLoop("watchdog", watchdog::step);
+    }
+
+    /** Repeats a step in a new thread, until the receiver has ended. */
+    void startLoop(final String name, final Runnable step) {
+        Threads.create(name, /* isDaemon= */ true, () -> repeat(step, this::hasEnded))
+                .start();
+    }
+
+    private void repeat(final Runnable step, final BooleanSupplier isOver) {
+        long answersAtFailure = -1;
+        for (int failures = 0; !isOver.getAsBoolean(); ) {
+            try {
+                step.run();
+                // A step that had nothing to send does not end an outage.
+                if (link.answers() != answersAtFailure) {
+                    outages.onSuccess();
+                }
+                failures = 0;
+            } catch (OutOfMemoryError e) {
+                // A handler has probably filled the heap, and is about to fail.
+                failures++;
+                Link.backOff(failures);
+            } catch (RuntimeException | Error e) {
+                if (e instanceof JobsException refusal && refusal.isRetriable()) {
+                    answersAtFailure = link.answers();
+                    // The first repeat usually finds the new leader, and logging would delay it.
+                    if (failures > 0) {
+                        outages.onFailure(refusal);
+                    }
+                } else if (policies.areOfDeadLetters() && !hasEnded()) {
+                    // The next refresh creates a deleted group again.
+                    policies.invalidate();
+                    answersAtFailure = link.answers();
+                    outages.onFailure(e);
+                } else if (!hasEnded()) {
+                    onFailure.accept(e);
+                }
+                Link.backOff(failures);
+                failures++;
+            }
+        }
+    }
+
+    /** Returns the cause of the current outage. */
+    Optional<String> outage() {
+        return outages.cause();
+    }
+
+    /** Asks the cluster for the number of a job's attempt. */
+    int attempt(final HeldJob held) {
+        final Object[] command = Attempts.command(held.id, policies.group()).toArray();
+        return Attempts.parse(Replies.list(link.retry(() -> link.call(command))));
+    }
+
+    QueueSetup.Policy policyOf(final HeldJob held) {
+        return policies.of(held.id.queue());
+    }
+
+    /** Returns whether the job's handler is one of those that have made the worker fail by ignoring their time limit. */
+    boolean hasGivenUp(final HeldJob job) {
+        return job.state == HeldJob.State.HUNG && watchdog.hasGivenUp();
+    }
+
+    /** Waits for the last read and reports, and deletes the consumers. If it waits in vain, its warning names the problem. */
+    void finish(final GracePeriod grace, final Supplier<Optional<String>> problem) {
+        if (!grace.await(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), GracePeriod.REPORTS_END)) {
+            final String reason = problem.get().map(text -> ": " + text).orElse("");
+            Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again" + reason);
+        } else if (policies.areKnown()) {
+            final Thread last = Threads.create("closer", /* isDaemon= */ true, this::deleteConsumers);
+            last.start();
+            grace.await(() -> !last.isAlive(), GracePeriod.CLOSING_END);
+        }
+    }
+
+    private void deleteConsumers() {
+        try {
+            link.retry(
+                    () -> {
+                        fetcher.recover();
+                        return true;
+                    },
+                    unused -> !hasEnded());
+        } catch (JobsException e) {
+            Log.warn(this + " could not delete its consumer: " + e.getMessage());
+        }
+    }
+
+    /** Ends its loops. */
+    void end() {
+        ended.countDown();
+    }
+
+    boolean hasEnded() {
+        return ended.getCount() == 0;
+    }
+
+    void awaitEnd() throws InterruptedException {
+        ended.await();
+    }
+
+    @Override
+    public String toString() {
+        return "the worker of " + policies.queues();
+    }
+}
