@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +90,36 @@ final class DeadJobsTest extends RetryingTest {
         ScriptedLink.until(() -> !calls.isEmpty());
         worker.close();
         assertFinds("XNACK mail:dead on-dead:workers SILENT IFOWNER", link.requests(ANY_REPORT));
+    }
+
+    @Test
+    void closingInAHandlerWaitsForARunningCallButNotForItself() throws Exception {
+        deliverLetter(TYPED);
+        deliver("mail", TYPED);
+        final CompletableFuture<List<String>> acknowledged = new CompletableFuture<>();
+        final JobHandler onDead = job -> {
+            calls.add(job);
+            ScriptedLink.until(() -> jobs.workers.stream().allMatch(each -> each.state() == Worker.State.STOPPED));
+            link.awaitMore("XCLAIM mail:dead", 4);
+        };
+        worker().gracePeriod(Duration.ofSeconds(30)).onDead(onDead).start(job -> {
+            ScriptedLink.until(() -> !calls.isEmpty());
+            jobs.workers.forEach(Worker::close);
+            acknowledged.complete(link.requests(ACKNOWLEDGED));
+        });
+        assertEquals(1, acknowledged.get(20, TimeUnit.SECONDS).size());
+    }
+
+    @Test
+    void closingAlsoEndsASecondWorkerThatIsStillStarting() {
+        link.always(DEAD_GROUP, ScriptedLink.LOST_REPLY);
+        final Worker worker = worker().onDead(FAIL).start(FAIL);
+        link.always(DEAD_GROUP, (Supplier<Object>) () -> {
+            worker.stop();
+            return List.of("redeliver", 150);
+        });
+        ScriptedLink.until(worker::hasEnded);
+        assertEquals(1, link.requests("XGROUP DELCONSUMER mail:dead").size());
     }
 
     @Test
