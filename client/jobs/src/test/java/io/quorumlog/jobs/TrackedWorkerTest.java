@@ -68,6 +68,8 @@ class TrackedWorkerTest extends TrackedScriptedTest {
                 .<Object>mapToObj(i -> List.of(i + "-0", MESSAGE))
                 .toList();
         link.once("XREADGROUP", List.of(List.of("mail", copies)));
+        link.always(
+                "XCLAIM", IntStream.rangeClosed(1, 10).mapToObj(i -> i + "-0").toList());
         final List<Integer> sizes = new CopyOnWriteArrayList<>();
         link.onPipeline = requests -> {
             if (requests.get(0).startsWith("XJOBDONE")) {
