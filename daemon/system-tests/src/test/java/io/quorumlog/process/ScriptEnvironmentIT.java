@@ -214,6 +214,22 @@ final class ScriptEnvironmentIT extends ScriptFixture {
         assertEquals(ofScript, ofImage);
     }
 
+    @Test
+    @Tag("slow")
+    void aJvmThatLacksACompilerFlagStartsWithoutThem() throws IOException {
+        final Path home = fakeJava("17");
+        environment.put("JAVA_HOME", home.toString());
+        environment.put("JAVA_OPTS", null);
+        assertTrue(run(List.of("node")).output().contains("\n-XX:FreqInlineSize="));
+
+        Files.writeString(
+                home.resolve("bin/java"), "#!/bin/sh\ncase $* in *FreqInlineSize*) exit 1 ;; esac\necho started\n");
+        final Outcome outcome = run(List.of("node"));
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().endsWith("started\n"), outcome.output());
+    }
+
     /** Makes a Java that prints its arguments, one a line. */
     private Path fakeJava(final String version) throws IOException {
         final Path bin = Files.createDirectories(directory.resolve("fake java/bin"));
