@@ -65,7 +65,8 @@ record RampRow(String command, Append append, ClientLoad load) {
         } finally {
             CloseHelper.closeAll(builds);
         }
-        System.out.printf(Locale.ROOT, "%s: the first %.1f s of %s, %s%n", name(), measureNs / 1e9, command, load.title());
+        System.out.printf(
+                Locale.ROOT, "%s: the first %.1f s of %s, %s%n", name(), measureNs / 1e9, command, load.title());
         builds.forEach(build -> build.print(builds.get(0)));
     }
 
@@ -133,8 +134,9 @@ record RampRow(String command, Append append, ClientLoad load) {
                 final double median = Statistics.median(values.stream().mapToDouble(Double::doubleValue));
                 final String share =
                         moment == Moment.LATER ? "" : "  share " + Statistics.ratio(values, ratesAt(Moment.LATER));
-                final String ratio =
-                        own == this ? "" : "  quorumlog relative to this " + Statistics.ratio(own.ratesAt(moment), values);
+                final String ratio = own == this
+                        ? ""
+                        : "  quorumlog relative to this " + Statistics.ratio(own.ratesAt(moment), values);
                 System.out.printf(Locale.ROOT, "    %-24s %,9.0f/s%s%s%n", moment.title, median, share, ratio);
             });
         }

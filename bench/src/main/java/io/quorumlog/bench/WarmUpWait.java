@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** Waits for the end of the nodes' warm-up by their CPU time, which also covers their compilers, and works with any release. */
 @NullMarked
 public final class WarmUpWait {
-    private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final long MAX_PERIODS = Duration.ofMinutes(1).dividedBy(PERIOD);
 
     private WarmUpWait() {}

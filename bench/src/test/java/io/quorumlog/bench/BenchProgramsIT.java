@@ -96,6 +96,24 @@ final class BenchProgramsIT extends BenchScript {
 
     @Test
     @Tag("faults")
+    void theRampGivesAShareForEachMoment() {
+        environment.put("QUORUMLOG_WARM_UP", "off");
+
+        final Outcome outcome = run("clients --rows ramp-xadd-50 --rounds 1 --seconds 0.1 --warm-up 0".split(" "));
+
+        assertEquals(0, outcome.status(), outcome.output());
+        final String share = " +[1-9][\\d,]*/s  share \\d[^\\n]*\\s+";
+        assertTrue(
+                outcome.output()
+                        .matches("(?s).*ramp-xadd-50: the first 0.4 s of XADD, 50 clients.*directly after the start"
+                                + share + "after the warm-up" + share + "on a new leader" + share
+                                + "later +[1-9][\\d,]*/s\\n"),
+                outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
     void pairedSlicesGiveARatioWithItsInterval() {
         final Outcome outcome = run("paired --rows pipeline --pairs 2 --warm-up 0".split(" "));
 
