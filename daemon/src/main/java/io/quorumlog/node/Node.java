@@ -257,11 +257,13 @@ final class Node {
         }
         metrics.begin(events, flushThread);
         boolean awaitsWarmUp = config.warmsUp() && tableMemory.allowsWarmUp();
+        final boolean isNewMember = log.lastIndex() == 0;
         while (!events.isStopRequested()) {
             events.doCycle();
             if (awaitsWarmUp && replica.couldTakeOver()) {
                 awaitsWarmUp = false;
-                WarmUp.start(events::busyNs, events::isStopRequested);
+                WarmUp.start(
+                        new WarmUp.Host(isNewMember, events::busyNs, flushThread::durableSeq, events::isStopRequested));
             }
         }
         new GracefulShutdown(config.nodeId(), replica, events).run(flushThread, log);

@@ -83,7 +83,22 @@ final class MemoryCluster implements AutoCloseable {
                         .allMatch(each -> !each.isConnected || each.replica.commitIndex() == leader.log.lastIndex());
     }
 
-    void await(final BooleanSupplier condition) {
+    String ask(final MemoryClient client, final String request) {
+        client.send(request);
+        return awaitReplies(client);
+    }
+
+    /** @throws IllegalStateException if one of the client's requests has failed */
+    String awaitReplies(final MemoryClient client) {
+        await(() -> !client.isBusy());
+        final String replies = client.takeOutput();
+        if (replies.startsWith("-") || replies.contains("\r\n-")) {
+            throw new IllegalStateException("the cluster in memory answered " + replies.strip());
+        }
+        return replies;
+    }
+
+    private void await(final BooleanSupplier condition) {
         for (int i = 0; !condition.getAsBoolean(); i++) {
             if (i == MAX_STEPS) {
                 throw new IllegalStateException("the cluster in memory makes no progress");
@@ -98,6 +113,10 @@ final class MemoryCluster implements AutoCloseable {
         for (final Member member : members) {
             member.iterate();
         }
+    }
+
+    long nowMs() {
+        return START_MS + nowNs / MS;
     }
 
     /** The memory outside the heap. */
@@ -174,7 +193,7 @@ final class MemoryCluster implements AutoCloseable {
 
         /** Takes the steps of the real event loop, in its order. */
         private void iterate() {
-            replica.time(nowNs, START_MS + nowNs / MS);
+            replica.time(nowNs, nowMs());
             final long seq = replica.lastRecordSeq();
             replica.onDurable(seq, seq);
             for (int at = 0; at < inboxEnd; ) {

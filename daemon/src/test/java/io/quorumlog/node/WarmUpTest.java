@@ -8,62 +8,120 @@ import io.quorumlog.LogCapture;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.warmup.WarmUpLoad;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 
-/** The warm-up on a virtual clock, with a load whose jobs each take one sample. */
+/** The warm-up on a virtual clock. Its load has 100 steps, of which 25 are essential, and each takes one sample. */
 class WarmUpTest {
-    private static final int JOBS = 100;
+    private static final int JOBS_PER_STEP = WarmUpLoad.JOBS / 100;
 
     private long nowNs;
     private long busyNs;
+    private long records;
     private boolean isStopping;
+    private boolean isNewMember;
+    private boolean hasLoadStarted;
+
+    /** The sample in which each step has started. */
+    private final List<Long> steps = new ArrayList<>();
 
     /** The percentage of its time that the event loop works, by the number of the sample. */
     private LongUnaryOperator loopLoad = sample -> 0;
 
+    /** The records that the node stores, by the number of the sample. */
+    private LongUnaryOperator writes = sample -> 0;
+
+    private long sample() {
+        return nowNs / WarmUp.SAMPLE_NS;
+    }
+
     private void pass(final long ns) {
-        busyNs += ns * loopLoad.applyAsLong(nowNs / WarmUp.SAMPLE_NS) / 100;
+        busyNs += ns * loopLoad.applyAsLong(sample()) / 100;
+        records += ns * writes.applyAsLong(sample()) / WarmUp.SAMPLE_NS;
         nowNs += ns;
     }
 
-    private int runJobs(final BooleanSupplier mayContinue) {
+    private int runJobs(final IntPredicate mayContinue) {
+        hasLoadStarted = true;
         int jobs = 0;
-        for (; jobs < JOBS && mayContinue.getAsBoolean(); jobs++) {
+        for (; jobs < WarmUpLoad.JOBS && mayContinue.test(jobs); jobs += JOBS_PER_STEP) {
+            steps.add(sample());
             pass(WarmUp.SAMPLE_NS);
         }
         return jobs;
     }
 
-    private List<String> run(final ToIntFunction<BooleanSupplier> load) {
+    private List<String> run(final ToIntFunction<IntPredicate> load) {
         try (LogCapture log = LogCapture.begin()) {
-            new WarmUp(() -> busyNs, () -> isStopping, () -> nowNs, this::pass).run(load);
+            final WarmUp.Host host = new WarmUp.Host(isNewMember, () -> busyNs, () -> records, () -> isStopping);
+            new WarmUp(host, () -> nowNs, this::pass).run(load);
             return log.lines();
         }
     }
 
+    /** The time is that of one sample before the steps, of the steps, and of a pause before each step that is not essential. */
     @Test
-    void continuesBesideAModerateLoad() {
+    void continuesBesideAModerateLoadAndFewWrites() {
+        isNewMember = true;
         loopLoad = sample -> 50;
+        writes = sample -> WarmUp.MIN_RECORDS - 1;
 
-        assertEquals(List.of("warm-up finished jobs=100 ms=25000"), run(this::runJobs));
+        assertEquals(List.of("warm-up finished jobs=3200 ms=25550"), run(this::runJobs));
     }
 
     @Test
     void pausesDuringABurst() {
         loopLoad = sample -> sample >= 10 && sample < 18 ? 90 : 0;
 
-        assertEquals(List.of("warm-up finished jobs=100 ms=27000"), run(this::runJobs));
+        assertEquals(List.of("warm-up finished jobs=3200 ms=27550"), run(this::runJobs));
     }
 
     @Test
     void doesNoMoreWorkUnderALastingLoadAndEnds() {
         loopLoad = sample -> sample >= 10 ? 51 : 0;
 
-        assertEquals(List.of("warm-up ended early, because this node is busy: jobs=11 ms=12500"), run(this::runJobs));
+        assertEquals(List.of("warm-up ended early, because this node is busy: jobs=320 ms=12500"), run(this::runJobs));
+    }
+
+    @Test
+    void doesNotEvenCreateItsClusterOnABusyNode() {
+        loopLoad = sample -> 51;
+
+        assertEquals(List.of("warm-up ended early, because this node is busy: jobs=0 ms=10000"), run(this::runJobs));
+        assertFalse(hasLoadStarted);
+    }
+
+    @Test
+    void aRestartedMemberRunsOnlyTheEssentialJobsBesideWritesButAtOnce() {
+        writes = sample -> WarmUp.MIN_RECORDS;
+
+        assertEquals(List.of("warm-up ended early, because this node is busy: jobs=800 ms=16254"), run(this::runJobs));
+        assertEquals(List.of(1L, 25L), List.of(steps.get(0), steps.get(24)));
+    }
+
+    @Test
+    void aNewMemberLeavesItsFirstSecondsToWritesAndThenRunsTheEssentialJobs() {
+        isNewMember = true;
+        writes = sample -> WarmUp.MIN_RECORDS;
+
+        assertEquals(List.of("warm-up ended early, because this node is busy: jobs=800 ms=16254"), run(this::runJobs));
+        assertEquals(List.of(40L, 64L), List.of(steps.get(0), steps.get(24)));
+    }
+
+    @Test
+    void finishesOnceTheWritesPause() {
+        isNewMember = true;
+        writes = sample -> sample < 20 || (sample >= 60 && sample < 70) ? 1000 : 0;
+
+        assertEquals(List.of("warm-up finished jobs=3200 ms=33050"), run(this::runJobs));
+        assertEquals(
+                List.of(),
+                steps.stream().filter(at -> at < 20 || (at > 60 && at < 70)).toList());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorumlog.warmup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -24,10 +25,15 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpLoadTest {
     @Test
-    void finishesEveryJobAndFreesItsMemory() {
+    void finishesEveryJobAndAppendAndFreesItsMemory() {
         final MemoryCluster cluster = new MemoryCluster();
         try (cluster) {
-            assertEquals(WarmUpLoad.JOBS, new WarmUpLoad(cluster).runTerms(() -> true));
+            final WarmUpLoad load = new WarmUpLoad(jobs -> true);
+            assertTrue(load.runOn(cluster));
+            assertEquals(WarmUpLoad.ESSENTIAL_JOBS, load.jobs());
+            final MemoryClient client = cluster.awaitLeader().connect();
+            assertEquals(":1800\r\n", cluster.ask(client, "XLEN events"));
+            assertTrue(cluster.ask(client, "READ 1 COUNT 10000").startsWith("*3600\r\n"));
             assertTrue(cluster.bytes() > 1 << 20 && cluster.bytes() < 16 << 20, cluster.bytes() + " bytes");
         }
         assertEquals(0, cluster.bytes());
@@ -37,8 +43,19 @@ class WarmUpLoadTest {
     void endsAtTheFirstRefusal() {
         final AtomicInteger questions = new AtomicInteger();
 
-        assertEquals(8, WarmUpLoad.run(() -> questions.incrementAndGet() != 3));
+        assertEquals(8, WarmUpLoad.run(jobs -> questions.incrementAndGet() != 3));
         assertEquals(3, questions.get());
+    }
+
+    @Test
+    void anErrorWithinAPipelineIsNoticed() {
+        try (MemoryCluster cluster = new MemoryCluster()) {
+            cluster.start();
+            final MemoryClient client = cluster.awaitLeader().connect();
+            client.send("APPEND a", "XADD s 0-0 f v");
+
+            assertThrows(IllegalStateException.class, () -> cluster.awaitReplies(client));
+        }
     }
 
     /** Static fields are all that it could share with the real replica. A scratch buffer in one would corrupt both. */
@@ -56,7 +73,7 @@ class WarmUpLoadTest {
         fields.removeIf(field -> !Modifier.isStatic(field.getModifiers()) || field.isSynthetic());
         final Map<String, String> before = contents(fields);
 
-        WarmUpLoad.run(() -> true);
+        assertEquals(WarmUpLoad.JOBS, WarmUpLoad.run(jobs -> true));
 
         final Map<String, String> changed = contents(fields);
         changed.entrySet().removeIf(each -> each.getValue().equals(before.get(each.getKey())));
