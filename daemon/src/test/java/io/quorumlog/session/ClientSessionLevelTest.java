@@ -25,7 +25,7 @@ class ClientSessionLevelTest {
         log.follows(2, 0).speaks[1] = 2;
         client.line("LEVEL");
 
-        assertEquals("*2\r\n:1\r\n:11\r\n*2\r\n:1\r\n:1\r\n*2\r\n:1\r\n:2\r\n", client.replies());
+        assertEquals("*2\r\n:1\r\n:12\r\n*2\r\n:1\r\n:1\r\n*2\r\n:1\r\n:2\r\n", client.replies());
     }
 
     @Test
@@ -59,13 +59,13 @@ class ClientSessionLevelTest {
 
     @Test
     void whatIsNoLevelIsRefused() {
-        client.line("LEVEL 12", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
+        client.line("LEVEL 13", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
 
         assertEquals(
-                "-ERR this version supports feature levels 1 to 11, not 12\r\n"
-                        + "-ERR this version supports feature levels 1 to 11, not 9223372036854775807\r\n"
-                        + "-ERR level must be a whole number from 1 to 11, not '0'\r\n"
-                        + "-ERR level must be a whole number from 1 to 11, not 'x'\r\n",
+                "-ERR this version supports feature levels 1 to 12, not 13\r\n"
+                        + "-ERR this version supports feature levels 1 to 12, not 9223372036854775807\r\n"
+                        + "-ERR level must be a whole number from 1 to 12, not '0'\r\n"
+                        + "-ERR level must be a whole number from 1 to 12, not 'x'\r\n",
                 client.replies());
     }
 
