@@ -47,7 +47,8 @@ final class ClusterScriptUpgradeIT {
         "46b5767, true",
         "aa89b9e, true",
         "6f96e1b, true",
-        "63dd37b, true"
+        "63dd37b, true",
+        "8ac66fa, true"
     })
     void theCurrentScriptManagesTheCluster(final String commit, final boolean savesSettings) throws Exception {
         installRelease(commit);

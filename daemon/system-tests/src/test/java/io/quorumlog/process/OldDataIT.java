@@ -94,6 +94,7 @@ final class OldDataIT {
 
     private static int levelOfRelease(final Path archive) {
         return switch (archive.getParent().getFileName().toString()) {
+            case "8ac66fa" -> Level.VERSION_0_9;
             case "63dd37b" -> Level.VERSION_0_8;
             case "6f96e1b" -> Level.VERSION_0_7;
             case "aa89b9e" -> Level.VERSION_0_6;

@@ -46,7 +46,7 @@ class ReleasedRoutesTest {
         node.close();
     }
 
-    /** Lists what each release added. Release 0.1 had no console, and 0.7 added no route. */
+    /** Lists what each release added. Release 0.1 had no console, and 0.7 and 0.9 added no route. */
     @ParameterizedTest
     @CsvSource(textBlock = """
             0.2, GET,  / /entries /entries/1/payload /search
