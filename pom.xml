@@ -693,7 +693,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/63dd37b/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/8ac66fa/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -711,6 +711,20 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+            </execution>
+            <execution>
+              <id>api-of-63dd37b</id>
+              <phase>${lint.phase}</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/63dd37b/api.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
             <execution>
               <id>api-of-6f96e1b</id>

@@ -118,13 +118,32 @@
             <includes>
               <include>io.quorumlog.spring</include>
             </includes>
-            <excludes>
-              <!-- japicmp takes a new element of an annotation for an abstract method, although it has a default. -->
-              <exclude>io.quorumlog.spring.JobListener#type()</exclude>
-              <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
-            </excludes>
           </parameter>
         </configuration>
+        <!-- japicmp takes a new element of an annotation for an abstract method, although it has a default. -->
+        <executions>
+          <execution>
+            <id>api-of-63dd37b</id>
+            <configuration>
+              <parameter>
+                <excludes>
+                  <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-of-6f96e1b</id>
+            <configuration>
+              <parameter>
+                <excludes>
+                  <exclude>io.quorumlog.spring.JobListener#type()</exclude>
+                  <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
