@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,30 +29,47 @@ final class ReleasedExampleIT extends Applications {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"6f96e1b, delivering Welcome to ada", "63dd37b, offering 10% to ada"})
+    @CsvSource({"6f96e1b, delivering Welcome to ada", "63dd37b, offering 10% to ada", "8ac66fa, offering 10% to ada"})
     void declaresItsQueueAndItsRuleAndRunsAJob(final String commit, final String expected) throws IOException {
+        runExample(commit, "ada", () -> {
+            assertHas(Files.readString(output()), expected);
+            assertEquals("", command("XPENDING", "mail", "workers", "-", "+", "10"));
+            assertHas(command("XINFO", "CONFIG", "mail", "workers"), "maxdeliver 10");
+            assertHas(command("XINFO", "WAITING", "mail", "workers", "FULL"), "rate 10 rate-ms 1000");
+            assertHas(command("XRANGE", "mail:scheduled", "-", "+"), "digest", "cron 0 9 * * MON-FRI Europe/Berlin");
+        });
+    }
+
+    @Test
+    void storesTheResultOfATrackedJob() throws IOException {
+        runExample("8ac66fa", "--export=ada", () -> {
+            assertHas(Files.readString(output()), "adding drafts to ada.zip");
+            assertHas(command("XJOBGET", "exports", "FULL", "key:ada"), "state done", "{\"file\":\"ada.zip\"}");
+        });
+    }
+
+    private Path output() {
+        return directory.resolve("output");
+    }
+
+    /** Runs the example until the assertions hold. */
+    private void runExample(final String commit, final String argument, final ThrowingRunnable assertions)
+            throws IOException {
         command("DEL", "mail:scheduled", "mail");
         compileExample(RELEASES.resolve(commit));
-        final Path output = directory.resolve("output");
         final ProcessBuilder builder = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 directory + ":" + CLASS_PATH,
                 "example.Mailer",
-                "ada");
+                argument);
         builder.command().addAll(arguments("logging.level.org.springframework=error", "logging.level.example=info"));
         final Process application = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+                .redirectOutput(output().toFile())
                 .start();
         try {
-            await().atMost(Duration.ofSeconds(90)).untilAsserted(() -> {
-                assertHas(Files.readString(output), expected);
-                assertEquals("", command("XPENDING", "mail", "workers", "-", "+", "10"));
-            });
-            assertHas(command("XINFO", "CONFIG", "mail", "workers"), "maxdeliver 10");
-            assertHas(command("XINFO", "WAITING", "mail", "workers", "FULL"), "rate 10 rate-ms 1000");
-            assertHas(command("XRANGE", "mail:scheduled", "-", "+"), "digest", "cron 0 9 * * MON-FRI Europe/Berlin");
+            await().atMost(Duration.ofSeconds(90)).untilAsserted(assertions);
         } finally {
             application.destroyForcibly().onExit().join();
         }

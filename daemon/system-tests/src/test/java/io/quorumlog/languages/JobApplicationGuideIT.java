@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the lines of {@code docs/develop/job-applications.md} and the NestJS example, with installed packages. */
 @NullMarked
@@ -108,10 +110,11 @@ class JobApplicationGuideIT {
         checkNestApplication(ROOT.resolve("docs/examples/jobs"));
     }
 
-    @Test
-    void nestApplicationOfTheEighthReleaseRunsOnTheCurrentPackage() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"63dd37b", "8ac66fa"})
+    void nestApplicationOfAReleaseRunsOnTheCurrentPackage(final String commit) throws IOException {
         final Path examples = cluster.directory().resolve("released");
-        Version.released("63dd37b").unpackJobs(examples);
+        Version.released(commit).unpackJobs(examples);
         checkNestApplication(examples);
     }
 

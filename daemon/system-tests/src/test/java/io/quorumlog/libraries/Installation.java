@@ -70,9 +70,11 @@ record Installation(Optional<Release> release, boolean hasCurrentLibraries) {
                 .orElse("current");
     }
 
-    /** The directory of one of the release's Python applications. */
-    Path pythonApplication(final String name) {
-        return directory(Language.PYTHON).resolve("released/programs").resolve(name);
+    /** The directory of a program that has several files. A release's examples are among these. */
+    Path application(final Language language, final String name) {
+        final Path programs =
+                release.isEmpty() ? RESOURCES : directory(language).resolve("released/programs");
+        return programs.resolve(name);
     }
 
     Path directory(final Language language) {
@@ -106,14 +108,15 @@ record Installation(Optional<Release> release, boolean hasCurrentLibraries) {
         Files.move(programs.resolve("javascript/billing.mjs"), programs.resolve("billing.mjs"));
     }
 
-    private void compileAgainstRelease(final Path programs, final Path directory) {
+    private void compileAgainstRelease(final Path programs, final Path directory) throws IOException {
         final List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-cp", releasedClassPath(), "-d", directory.toString()));
         arguments.add(programs + "/JavaDriver.java");
         arguments.add(programs + "/Billing.java");
         if (release.orElseThrow() != Release.V0_7) {
-            arguments.add(programs + "/java-mailer/src/main/java/example/Mailer.java");
-            arguments.add(programs + "/java-mailer/src/main/java/example/Tracing.java");
+            try (Stream<Path> sources = Files.list(programs.resolve("java-mailer/src/main/java/example"))) {
+                sources.map(Path::toString).forEach(arguments::add);
+            }
             arguments.add(ROOT + "/daemon/system-tests/src/test/java/io/quorumlog/libraries/ReleasedOutboxSender.java");
         }
         final String[] words = arguments.toArray(String[]::new);

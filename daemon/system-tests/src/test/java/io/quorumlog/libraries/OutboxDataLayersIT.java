@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each data layer commits, rolls back and tries its pool, with the manual's line and rights. Only the commit may leave a row. */
 @NullMarked
@@ -51,29 +53,36 @@ final class OutboxDataLayersIT {
         postgres.sql("TRUNCATE quorumlog_outbox, " + TENANT + ".quorumlog_outbox");
     }
 
-    @Test
-    void javaScript() throws IOException {
-        final Path directory =
-                Installation.CURRENT.directory(Language.JAVASCRIPT).resolve("layers");
+    static List<Installation> installations() {
+        return List.of(Installation.CURRENT, Installation.released(Release.V0_9), Installation.upgraded(Release.V0_9));
+    }
+
+    @ParameterizedTest
+    @MethodSource("installations")
+    void javaScript(final Installation installation) throws IOException {
+        final Path programs = installation.application(Language.JAVASCRIPT, "data-layers");
+        final Path directory = installation.directory(Language.JAVASCRIPT).resolve("layers");
         Files.createDirectory(directory);
         Files.createSymbolicLink(
                 directory.resolve("node_modules"), ROOT.resolve("target/libraries/node-layers/node_modules"));
         for (final String file : List.of("checks.mts", "layers.mts", "tsconfig.json")) {
-            Files.copy(PROGRAMS.resolve(file), directory.resolve(file));
+            Files.copy(programs.resolve(file), directory.resolve(file));
         }
         final String compiler = ROOT + "/client/javascript/node_modules/.bin/tsc";
-        run(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", compiler));
-        send(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", "layers/layers.mts"));
+        run(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", compiler));
+        send(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", "layers/layers.mts"));
 
         assertRows("public", "Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
         assertRows(TENANT, "the option");
     }
 
-    @Test
-    void python() throws IOException {
-        final Path directory = Installation.CURRENT.directory(Language.PYTHON);
-        Files.copy(PROGRAMS.resolve("layers.py"), directory.resolve("layers.py"));
-        send(directory, Language.PYTHON.installed("python-layers/bin/python", "layers.py"));
+    @ParameterizedTest
+    @MethodSource("installations")
+    void python(final Installation installation) throws IOException {
+        final Path programs = installation.application(Language.PYTHON, "data-layers");
+        final Path directory = installation.directory(Language.PYTHON);
+        Files.copy(programs.resolve("layers.py"), directory.resolve("layers.py"));
+        send(directory, Language.PYTHON.installed(installation, "python-layers/bin/python", "layers.py"));
 
         assertRows("public", "SQLAlchemy", "async SQLAlchemy", "asyncpg", "psycopg2");
         assertRows(TENANT, "the function", "the option");

@@ -7,7 +7,8 @@ import io.quorumlog.process.Version;
 /** A release that has job libraries. */
 enum Release {
     V0_7("6f96e1b", Level.VERSION_0_7),
-    V0_8("63dd37b", Level.VERSION_0_8);
+    V0_8("63dd37b", Level.VERSION_0_8),
+    V0_9("8ac66fa", Level.VERSION_0_9);
 
     private final String commit;
     private final int level;

@@ -2,36 +2,21 @@ package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.process.ProcessCluster;
-import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Uses what release 0.8 added to {@link ReleasedFeatures}, with that release's libraries, its programs, or its nodes. */
+/** Uses what release 0.8 added to {@link ReleasedFeatures}. */
 @Tag("slow")
 @ParameterizedClass
-@MethodSource("installations")
-final class ReleasedAdditionsIT extends VersionScenarios {
-    private static final Installation RELEASED = Installation.released(Release.V0_8);
-
-    @Parameter
-    Installation installation;
-
-    static List<Installation> installations() {
-        return List.of(RELEASED, Installation.upgraded(Release.V0_8), Installation.CURRENT);
-    }
-
-    @Override
-    ProcessCluster cluster() {
-        return installation.equals(Installation.CURRENT) ? nodesOf(Release.V0_8) : super.cluster();
-    }
-
-    private Installation otherVersion() {
-        return installation.hasCurrentLibraries() ? RELEASED : Installation.CURRENT;
+@MethodSource("combinations")
+final class ReleasedAdditionsIT extends CombinationScenarios {
+    static Stream<Arguments> combinations() {
+        return Stream.of(Release.V0_8, Release.V0_9).flatMap(CombinationScenarios::combinationsOf);
     }
 
     @ParameterizedTest

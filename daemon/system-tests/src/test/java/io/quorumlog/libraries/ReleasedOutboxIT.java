@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;
 import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
@@ -17,47 +16,66 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The current relay continues the outbox that release 0.8 has created and used, and that release's relay can take over again. */
+/** The current relay continues the outbox that a release has created and used, and that release's relay can take over again. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(value = Release.class, from = "V0_8")
 final class ReleasedOutboxIT extends Scenarios {
+    /** It closes last, because its directory holds the programs' output. */
+    @Order(1)
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(1, Release.V0_8::startNodes);
+    final ProcessCluster node = new ProcessCluster(1);
 
-    /** Each sender has a queue of its own. It sends one job directly, and then commits six rows, of which the first is that job. */
-    private static final List<String> QUEUES = List.of("java", "javascript", "psycopg", "async", "django");
-
-    private static final int ROWS_PER_ROUND = 6 * QUEUES.size();
-
-    private final Version released = Release.V0_8.version();
+    private final Release release;
+    private final List<String> javaScriptSenders = new ArrayList<>(List.of("javascript"));
+    private final List<String> pythonSenders = new ArrayList<>(List.of("psycopg", "async", "django"));
 
     @AutoClose
     private final PostgresServer postgres;
 
     private int rounds;
 
-    ReleasedOutboxIT() throws IOException {
+    ReleasedOutboxIT(final Release release) throws IOException {
+        this.release = release;
         postgres = new PostgresServer();
+        if (release != Release.V0_8) {
+            // These senders call the outbox's function.
+            javaScriptSenders.add("pg-callback");
+            pythonSenders.add("callback");
+        }
     }
 
     @Override
     ProcessCluster cluster() {
-        return SHARED.get();
+        return node;
+    }
+
+    /** Each sender has a queue of its own. It sends one job directly, and then commits six rows, of which the first is that job. */
+    private List<String> queues() {
+        return Stream.of(List.of("java"), javaScriptSenders, pythonSenders)
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Test
     void noJobIsLostOrDoubledWhenTheOtherVersionTakesOver() throws IOException {
+        final int rowsPerRound = 6 * queues().size();
+        release.startNodes(node);
         createReleasedTables();
-        QUEUES.forEach(this::declare);
-        final Driver releasedRelay = startRelay(released);
-        sendRound(Installation.released(Release.V0_8));
+        queues().forEach(this::declare);
+        final Driver releasedRelay = startRelay(release.version());
+        sendRound(Installation.released(release));
         awaitRows(0);
         addHeldAndFailedRow();
-        interrupt(releasedRelay, Installation.released(Release.V0_8));
-        awaitRows(2 + 2 * ROWS_PER_ROUND);
+        interrupt(releasedRelay, Installation.released(release));
+        awaitRows(2 + 2 * rowsPerRound);
 
         final Driver currentRelay = startRelay(Version.TODAY);
         awaitRows(2);
@@ -66,9 +84,9 @@ final class ReleasedOutboxIT extends Scenarios {
         declare("late");
         awaitRows(1);
 
-        interrupt(currentRelay, Installation.upgraded(Release.V0_8));
-        awaitRows(1 + 2 * ROWS_PER_ROUND);
-        startRelay(released);
+        interrupt(currentRelay, Installation.upgraded(release));
+        awaitRows(1 + 2 * rowsPerRound);
+        startRelay(release.version());
         awaitRows(1);
         assertEachJobCameOnce();
         assertEquals(List.of("held"), values("late", "to"));
@@ -94,7 +112,7 @@ final class ReleasedOutboxIT extends Scenarios {
 
     private void createReleasedTables() throws IOException {
         final Process cli =
-                released.script("client", List.of("outbox", "schema")).start();
+                release.version().script("client", List.of("outbox", "schema")).start();
         postgres.sql(new String(cli.getInputStream().readAllBytes(), UTF_8));
     }
 
@@ -143,8 +161,10 @@ final class ReleasedOutboxIT extends Scenarios {
                 Language.JAVA.program(senders, ReleasedOutboxSender.class.getName()),
                 postgres.jdbcUrl("postgres", "postgres"));
         final Path driver = Version.ROOT.resolve("target/libraries/node-postgres/node_modules/pg");
-        send(Language.JAVASCRIPT.program(senders, "outbox-sender"), postgres.url(), driver.toAbsolutePath());
-        for (final String kind : List.of("psycopg", "async", "django")) {
+        for (final String kind : javaScriptSenders) {
+            send(Language.JAVASCRIPT.program(senders, "outbox-sender"), postgres.url(), driver.toAbsolutePath(), kind);
+        }
+        for (final String kind : pythonSenders) {
             send(
                     Language.PYTHON.installed(senders, "python-apps/bin/python", "outbox_sender.py"),
                     postgres.port(),
@@ -168,7 +188,7 @@ final class ReleasedOutboxIT extends Scenarios {
         final List<String> scheduledJobs = new ArrayList<>();
         Collections.nCopies(rounds, List.of("in", "at")).forEach(scheduledJobs::addAll);
         scheduledJobs.add("keyed");
-        for (final String name : QUEUES) {
+        for (final String name : queues()) {
             for (final String field : List.of("text", "number", "flag")) {
                 final List<String> values = values(name, field);
                 assertEquals(Collections.nCopies(2 * rounds, values.get(0)), values, name);

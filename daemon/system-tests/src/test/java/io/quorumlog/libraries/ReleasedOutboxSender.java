@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/** Makes the calls of the Python and JavaScript senders of release 0.8, and is compiled against it. Its argument is a JDBC URL. */
+/** Makes the calls of the Python and JavaScript senders, and is compiled against a release. Its argument is a JDBC URL. */
 final class ReleasedOutboxSender {
     private static final Instant TIME = Instant.parse("2040-01-01T00:00:00Z");
     private static final Map<String, Object> FIELDS = Map.of("text", "\"'\\\n ?", "number", 1e21, "flag", true);

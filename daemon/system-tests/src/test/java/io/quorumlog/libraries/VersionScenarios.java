@@ -21,6 +21,9 @@ abstract class VersionScenarios extends Scenarios {
     @RegisterExtension
     static final SharedCluster NODES_OF_0_8 = new SharedCluster(3, Release.V0_8::startNodes);
 
+    @RegisterExtension
+    static final SharedCluster NODES_OF_0_9 = new SharedCluster(3, Release.V0_9::startNodes);
+
     @Override
     ProcessCluster cluster() {
         return CURRENT_NODE.get();
@@ -30,6 +33,7 @@ abstract class VersionScenarios extends Scenarios {
         return switch (release) {
             case V0_7 -> NODES_OF_0_7.get();
             case V0_8 -> NODES_OF_0_8.get();
+            case V0_9 -> NODES_OF_0_9.get();
         };
     }
 
