@@ -10,8 +10,13 @@ import java.util.StringJoiner;
  * always comes lets nothing else happen. 0 means that a fault is off. Means are times between two events of a kind.
  */
 final class FaultPlan {
-    private static final List<Integer> OLDER_LEVELS =
-            List.of(Level.STREAMS, Level.VERSION_0_8, Level.VERSION_0_7, Level.VERSION_0_4, Level.VERSION_0_5);
+    private static final List<Integer> OLDER_LEVELS = List.of(
+            Level.STREAMS,
+            Level.VERSION_0_9,
+            Level.VERSION_0_8,
+            Level.VERSION_0_7,
+            Level.VERSION_0_4,
+            Level.VERSION_0_5);
 
     private static final long MICROSECOND = 1_000;
     private static final long MILLISECOND = 1_000_000;
@@ -138,7 +143,7 @@ final class FaultPlan {
     // Levels, and what is kept of the log.
     /** What all members speak at first. */
     final int firstLevel;
-    /** The level of members that are not upgraded: that of release 0.1, 0.3, 0.4 or 0.5. */
+    /** The level of members that are not upgraded: that of release 0.1, or one of {@link #OLDER_LEVELS}. */
     final int olderLevel;
     /** Members are upgraded, and go back, when they start. */
     final boolean upgrades;
