@@ -44,7 +44,10 @@ final class ReleasedExampleIT extends Applications {
     void storesTheResultOfATrackedJob() throws IOException {
         runExample("8ac66fa", "--export=ada", () -> {
             assertHas(Files.readString(output()), "adding drafts to ada.zip");
-            assertHas(command("XJOBGET", "exports", "FULL", "key:ada"), "state done", "{\"file\":\"ada.zip\"}");
+            assertHas(
+                    command("XJOBGET", "exports", "FULL", "key:ada"),
+                    "state done",
+                    "job-result {\"file\":\"ada.zip\"}");
         });
     }
 
