@@ -24,9 +24,10 @@ public final class ProcessGroup implements AutoCloseable {
     private final ProcessGuard guard;
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
 
-    public ProcessGroup(final String directoryPrefix) throws IOException {
+    /** The other directories need not exist yet, and are deleted with the group's own. */
+    public ProcessGroup(final String directoryPrefix, final Path... otherDirectories) throws IOException {
         directory = LocalCluster.newDirectory(directoryPrefix);
-        guard = new ProcessGuard(directory);
+        guard = new ProcessGuard(directory, otherDirectories);
     }
 
     public Path directory() {

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Ends processes and deletes a directory when this JVM is done with them: at {@link #close}, or when the JVM ends, by
@@ -18,17 +21,19 @@ public final class ProcessGuard implements AutoCloseable {
             processes=
             while read -r line; do processes=$line; done
             [ -z "$processes" ] || kill -9 $processes 2>/dev/null
-            rm -rf -- "$1"
+            rm -rf -- "$@"
             """;
 
     private final Process shell;
 
-    /** @param directory absolute; deleted in the end */
-    public ProcessGuard(final Path directory) {
+    /** @param directory absolute, like the others; deleted in the end */
+    public ProcessGuard(final Path directory, final Path... others) {
+        final List<String> command = new ArrayList<>(List.of("sh", "-c", SCRIPT, "guard", directory.toString()));
+        Stream.of(others).map(Path::toString).forEach(command::add);
         try {
             // The guard gets no stream of ours: a program that waits for the end of our streams would wait for the
             // guard, too.
-            shell = new ProcessBuilder("sh", "-c", SCRIPT, "guard", directory.toString())
+            shell = new ProcessBuilder(command)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
