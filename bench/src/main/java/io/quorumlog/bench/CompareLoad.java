@@ -4,27 +4,30 @@ import io.quorumlog.bench.load.AppendPipe;
 import io.quorumlog.bench.load.LoadResult;
 import java.io.IOException;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 
 /** Appends through a client library, from one thread and with the same payload for every system. */
 @NullMarked
 final class CompareLoad {
+    static final int RETRY_MS = 5;
+
     private static final long PATIENCE_S = 60;
     private static final int WARM_UP_SHARE = 4;
 
-    private final String name;
-    private final ComparedCluster.Client client;
+    record Figures(double appendsPerSecond, double p50Ms, double p99Ms) {}
+
+    private final Function<byte[], CompletableFuture<?>> append;
     private final byte[] payload = new byte[Contender.PAYLOAD_BYTES];
 
-    CompareLoad(final String name, final ComparedCluster.Client client) {
-        this.name = name;
-        this.client = client;
+    CompareLoad(final Function<byte[], CompletableFuture<?>> append) {
+        this.append = append;
         new Random(payload.length).nextBytes(payload);
     }
 
@@ -34,7 +37,7 @@ final class CompareLoad {
      * @throws IOException if an append fails
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback records the failure.
-    LoadResult run(final int inFlight, final long measureNs) throws IOException, InterruptedException {
+    Figures run(final int inFlight, final long measureNs) throws IOException, InterruptedException {
         final Histogram latencies = AppendPipe.newHistogram();
         final Semaphore window = new Semaphore(inFlight);
         final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -43,7 +46,7 @@ final class CompareLoad {
         while (failure.get() == null && System.nanoTime() - endNs < 0) {
             acquire(window, 1);
             final long sentNs = System.nanoTime();
-            client.append(payload).whenComplete((result, error) -> {
+            append.apply(payload).whenComplete((result, error) -> {
                 final long nowNs = System.nanoTime();
                 if (error != null) {
                     failure.compareAndSet(null, error);
@@ -57,30 +60,38 @@ final class CompareLoad {
         }
         acquire(window, inFlight);
         if (failure.get() != null) {
-            throw new IOException(name + ": an append failed: " + failure.get(), failure.get());
+            throw new IOException("an append failed: " + failure.get(), failure.get());
         }
-        return new LoadResult(latencies, measureNs, 0);
+        final LoadResult result = new LoadResult(latencies, measureNs, 0);
+        return new Figures(result.appendsPerSecond(), result.percentileMs(50), result.percentileMs(99));
     }
 
-    private void acquire(final Semaphore window, final int permits) throws IOException, InterruptedException {
+    private static void acquire(final Semaphore window, final int permits) throws IOException, InterruptedException {
         if (!window.tryAcquire(permits, PATIENCE_S, TimeUnit.SECONDS)) {
-            throw new IOException(name + ": no acknowledgement within " + PATIENCE_S + " s");
+            throw new IOException("no acknowledgement within " + PATIENCE_S + " s");
         }
     }
 
-    /** Retries an append until it is acknowledged. */
+    /**
+     * Sends an append every {@value #RETRY_MS} ms until any of them is acknowledged. It does not wait for the replies,
+     * because an append that a failed leader has lost would measure the client's timeout and not the cluster.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback records the failure.
     void awaitAppend() throws IOException, InterruptedException {
+        final CountDownLatch acknowledged = new CountDownLatch(1);
+        final AtomicReference<String> lastFailure = new AtomicReference<>("");
         final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (true) {
-            try {
-                client.append(payload).get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-                return;
-            } catch (final ExecutionException | TimeoutException e) {
-                if (System.nanoTime() - deadlineNs >= 0) {
-                    throw new IOException(name + ": no acknowledgement within " + PATIENCE_S + " s: " + e, e);
-                }
-                Thread.sleep(1);
+        do {
+            if (System.nanoTime() - deadlineNs >= 0) {
+                throw new IOException("no acknowledgement within " + PATIENCE_S + " s" + lastFailure.get());
             }
-        }
+            append.apply(payload).whenComplete((result, error) -> {
+                if (error == null) {
+                    acknowledged.countDown();
+                } else {
+                    lastFailure.set(": " + error);
+                }
+            });
+        } while (!acknowledged.await(RETRY_MS, TimeUnit.MILLISECONDS));
     }
 }

@@ -1,131 +1,172 @@
 package io.quorumlog.bench;
 
-import io.quorumlog.bench.CompareTable.Metric;
-import io.quorumlog.bench.load.LoadResult;
+import io.quorumlog.bench.CompareLoad.Figures;
+import io.quorumlog.bench.ComparedCluster.Client;
+import io.quorumlog.bench.ComparedCluster.Launcher;
+import io.quorumlog.bench.ResultTable.Measure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** The measurements of {@code scripts/bench compare}. Progress goes to standard error. */
+/** The measurements of {@code scripts/bench compare} and {@code raft}. Progress goes to standard error. */
 @NullMarked
 final class CompareRun {
     static final int IN_FLIGHT = ClientLoad.PIPELINES.inFlight();
 
-    private static final long LOAD_BEFORE_KILL_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MAX_LOAD_ATTEMPTS = 5;
+    static final Measure THROUGHPUT = Measure.rate("Appends per second");
+    static final Measure P50 = Measure.cost("p50 with one in flight, ms", "%.2f");
+    static final Measure P99 = Measure.cost("p99 with one in flight, ms", "%.2f");
+    static final Measure MEMORY = Measure.cost("Memory per node, MiB", "%,.0f");
+    static final Measure START = Measure.cost("Time to the first append, ms", "%,.0f");
+
+    private static final int MAX_ATTEMPTS = 5;
     private static final double NS_PER_MS = 1e6;
 
-    private final List<ComparedCluster.Launcher> systems;
-    private final CompareTable table;
-
-    private record Log(String name, ComparedCluster cluster, ComparedCluster.Client client) {}
-
-    CompareRun(final List<ComparedCluster.Launcher> systems, final CompareTable table) {
-        this.systems = systems;
-        this.table = table;
+    private interface Attempt {
+        void run() throws IOException, InterruptedException;
     }
 
-    /** Measures all but failover. The systems take short turns, because a machine's speed changes within minutes. */
-    void measureLoad(final int rounds, final long measureNs, final long warmUpNs)
-            throws IOException, InterruptedException {
+    private final List<Launcher> systems;
+    private final List<Measure> measures;
+    private final ResultTable table;
+
+    /** The first system is compared with the others. A leader fails only in the ways whose pause is among the measures. */
+    CompareRun(final List<Launcher> systems, final List<Measure> measures) {
+        this.systems = systems;
+        this.measures = measures;
+        table = new ResultTable(measures);
+    }
+
+    ResultTable table() {
+        return table;
+    }
+
+    /** Measures throughput, latency and memory, on one cluster of each system. */
+    void measureLoad(final Experiment experiment, final long warmUpNs) throws IOException, InterruptedException {
         final List<ComparedCluster> clusters = new ArrayList<>();
-        final List<Log> logs = new ArrayList<>();
+        final List<Experiment.Turn> turns = new ArrayList<>();
         try {
             System.err.println("starting the clusters");
-            for (final ComparedCluster.Launcher system : systems) {
+            for (final Launcher system : systems) {
                 final ComparedCluster cluster = system.launch(false);
                 clusters.add(cluster);
-                cluster.logs().forEach(name -> logs.add(new Log(name, cluster, cluster.connect(name))));
-                cluster.logs().forEach(table::addSystem);
+                for (final String log : cluster.logs()) {
+                    table.addSystem(log);
+                    cluster.awaitLeader(log);
+                    turns.add((turnNs, isCounted) ->
+                            repeatOnFailure(log, () -> takeLoadTurn(cluster, log, turnNs, isCounted)));
+                }
             }
-            System.err.println("warming up, and then " + rounds + " rounds");
-            new Experiment(rounds, measureNs)
-                    .run(
-                            warmUpNs,
-                            logs.stream()
-                                    .<Experiment.Turn>map(log -> (turnNs, isCounted) ->
-                                            takeTurn(log, turnNs, isCounted ? table : new CompareTable()))
-                                    .toList());
+            System.err.println("warming up, and then " + experiment.rounds() + " rounds");
+            experiment.run(warmUpNs, turns);
         } finally {
-            try {
-                logs.forEach(log -> log.client().close());
-            } finally {
-                clusters.forEach(ComparedCluster::close);
-            }
+            clusters.forEach(ComparedCluster::close);
         }
     }
 
-    private static void takeTurn(final Log log, final long measureNs, final CompareTable results)
+    /** A client lives for only one turn, because one that polls would take CPU time from the other systems. */
+    private void takeLoadTurn(
+            final ComparedCluster cluster, final String log, final long turnNs, final boolean isCounted)
             throws IOException, InterruptedException {
-        log.cluster().awaitLeader(log.name());
-        final CompareLoad load = new CompareLoad(log.name(), log.client());
-        load.awaitAppend();
-        final LoadResult single = load.run(1, measureNs);
-        results.add(log.name(), Metric.P50, single.percentileMs(50));
-        results.add(log.name(), Metric.P99, single.percentileMs(99));
-        final double rate = load.run(IN_FLIGHT, measureNs).appendsPerSecond();
-        results.add(log.name(), Metric.THROUGHPUT, rate);
+        cluster.awaitLeader(log);
+        final Figures single;
+        final Figures pipelined;
+        try (Client client = cluster.connect(log)) {
+            new CompareLoad(client::append).awaitAppend();
+            single = client.measure(1, turnNs);
+            pipelined = client.measure(IN_FLIGHT, turnNs);
+        }
         // Shows whether the warm-up was long enough.
         System.err.printf(
-                Locale.ROOT, "  %s: %,.0f appends/s, p50 %.2f ms%n", log.name(), rate, single.percentileMs(50));
+                Locale.ROOT, "  %s: %,.0f appends/s, p50 %.2f ms%n", log, pipelined.appendsPerSecond(), single.p50Ms());
+        final double residentMib = meanResidentMib(cluster);
+        cluster.freeMemory();
+        flushDisks();
+        if (isCounted) {
+            table.add(log, THROUGHPUT, pipelined.appendsPerSecond());
+            table.add(log, P50, single.p50Ms());
+            table.add(log, P99, single.p99Ms());
+            table.add(log, MEMORY, residentMib);
+        }
+    }
+
+    private static double meanResidentMib(final ComparedCluster cluster) throws IOException {
         long residentKib = 0;
         for (int id = 1; id <= ComparedCluster.NODES; id++) {
-            residentKib += RestingClients.residentKib(log.cluster().process(id));
+            residentKib += RestingClients.residentKib(cluster.process(id));
         }
-        results.add(log.name(), Metric.MEMORY, residentKib / 1024.0 / ComparedCluster.NODES);
-        log.cluster().freeMemory();
-        // Otherwise the next system would wait for the disk to write what this one has not flushed.
-        new ProcessBuilder("sync").inheritIO().start().waitFor();
+        return residentKib / 1024.0 / ComparedCluster.NODES;
     }
 
-    /** Measures each system alone and on a new cluster, because short timeouts do not tolerate other load. */
-    void measureFailover(final int kills) throws IOException, InterruptedException {
-        for (final ComparedCluster.Launcher system : systems) {
-            try (ComparedCluster cluster = system.launch(true)) {
-                measureFailover(cluster, kills);
+    /** Measures the start and the pauses. One cluster runs at a time, because short timeouts do not tolerate other load. */
+    void measureFailures(final Experiment experiment) throws IOException, InterruptedException {
+        final List<Experiment.Turn> turns = new ArrayList<>();
+        for (final LeaderFailure failure : LeaderFailure.values()) {
+            if (measures.contains(failure.pause())) {
+                systems.forEach(system -> turns.add((turnNs, isCounted) -> takeFailureTurn(system, failure, turnNs)));
             }
         }
+        System.err.println(experiment.rounds() + " rounds of failovers");
+        experiment.run(0, turns);
     }
 
-    private void measureFailover(final ComparedCluster cluster, final int kills)
+    /** Each failure gets a new cluster. A restarted node that is elected might first have to apply its whole log again. */
+    private void takeFailureTurn(final Launcher system, final LeaderFailure failure, final long loadNs)
             throws IOException, InterruptedException {
-        final String log = cluster.logs().get(0);
-        try (ComparedCluster.Client client = cluster.connect(log)) {
-            final CompareLoad load = new CompareLoad(log, client);
-            for (int kill = 1; kill <= kills; kill++) {
-                System.err.println("failover " + kill + " of " + kills + ": " + log);
-                loadBeforeKill(cluster, log, load);
-                final int leader = cluster.awaitLeader(log);
-                final long startNs = System.nanoTime();
-                cluster.process(leader).destroyForcibly();
-                load.awaitAppend();
-                final double elapsedMs = (System.nanoTime() - startNs) / NS_PER_MS;
-                cluster.logs().forEach(name -> table.add(name, Metric.FAILOVER, elapsedMs));
-                if (kill < kills) {
-                    cluster.restart(leader);
-                }
-            }
-        }
-    }
-
-    /** With the short timeouts, a busy machine can cause a failover of its own, which fails an append. */
-    private static void loadBeforeKill(final ComparedCluster cluster, final String log, final CompareLoad load)
-            throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
+        flushDisks();
+        final long launchNs = System.nanoTime();
+        try (ComparedCluster cluster = system.launch(true)) {
+            final String log = cluster.logs().get(0);
             cluster.awaitLeader(log);
-            load.awaitAppend();
+            try (Client client = cluster.connect(log)) {
+                record(log, START, awaitAppend(log, client, launchNs));
+                repeatOnFailure(log, () -> {
+                    new CompareLoad(client::append).awaitAppend();
+                    client.measure(1, loadNs);
+                });
+                failure.inflict(cluster.process(cluster.awaitLeader(log)));
+                record(log, failure.pause(), awaitAppend(log, client, System.nanoTime()));
+            }
+        }
+    }
+
+    /** Returns the milliseconds from the given time to the next acknowledgement. */
+    private static double awaitAppend(final String log, final Client client, final long sinceNs)
+            throws IOException, InterruptedException {
+        try {
+            new CompareLoad(client::append).awaitAppend();
+        } catch (final IOException e) {
+            throw new IOException(log + ": " + e.getMessage(), e);
+        }
+        return (System.nanoTime() - sinceNs) / NS_PER_MS;
+    }
+
+    private void record(final String log, final Measure measure, final double ms) {
+        if (measures.contains(measure)) {
+            table.add(log, measure, ms);
+            System.err.printf(Locale.ROOT, "  %s: %s: %,.0f%n", log, measure.title(), ms);
+        }
+    }
+
+    /** A busy machine can cause a failover of its own, which fails an append. */
+    private static void repeatOnFailure(final String log, final Attempt load) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
             try {
-                load.run(1, LOAD_BEFORE_KILL_NS);
+                load.run();
                 return;
             } catch (final IOException e) {
-                if (attempt == MAX_LOAD_ATTEMPTS) {
-                    throw e;
+                if (attempt == MAX_ATTEMPTS) {
+                    throw new IOException(log + ": " + e.getMessage(), e);
                 }
-                System.err.println("  repeating the load before the kill: " + e.getMessage());
+                System.err.println("  " + log + ": repeating the load, because " + e.getMessage());
             }
         }
+    }
+
+    /** Otherwise the next system would wait for the disk to write what the last one has not flushed. */
+    private static void flushDisks() throws IOException, InterruptedException {
+        new ProcessBuilder("sync").inheritIO().start().waitFor();
     }
 }

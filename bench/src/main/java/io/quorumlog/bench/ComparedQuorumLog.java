@@ -2,7 +2,6 @@ package io.quorumlog.bench;
 
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.client.QuorumLogClient;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -11,19 +10,26 @@ import org.jspecify.annotations.NullMarked;
 /** quorumlog with its default settings and its Java client. */
 @NullMarked
 final class ComparedQuorumLog implements ComparedCluster {
-    static final String NAME = "quorumlog";
     static final String CONFIGURATION = """
             quorumlog
               nodes:    the defaults, with durability=fsync
               client:   QuorumLogClient.appendAsync, with the defaults
-              failover: the default election timeout of 300 ms; a closed connection starts the election earlier
-            """;
+              failover: the default election timeout of %d ms; a closed connection starts the election earlier
+                        The client waits a second for a silent leader before it looks for another.
+            """.formatted(ELECTION_TIMEOUT_MS);
 
-    private final LocalCluster cluster = LocalCluster.launch(NODES);
+    private final LocalCluster cluster;
+
+    /** The flag overrides a timeout in the environment, which would make the pauses incomparable. */
+    ComparedQuorumLog(final boolean shortTimeouts) {
+        cluster = shortTimeouts
+                ? LocalCluster.launch(NODES, "--election-timeout-ms=" + ELECTION_TIMEOUT_MS)
+                : LocalCluster.launch(NODES);
+    }
 
     @Override
     public List<String> logs() {
-        return List.of(NAME);
+        return List.of("quorumlog");
     }
 
     @Override
@@ -52,11 +58,6 @@ final class ComparedQuorumLog implements ComparedCluster {
     @Override
     public ProcessHandle process(final int id) {
         return cluster.process(id);
-    }
-
-    @Override
-    public void restart(final int id) throws IOException {
-        cluster.restart(id);
     }
 
     @Override

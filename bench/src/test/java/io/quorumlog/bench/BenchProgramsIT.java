@@ -41,7 +41,7 @@ final class BenchProgramsIT extends BenchScript {
         assertTrue(
                 outcome.output()
                         .matches("(?s).*Every job was finished.*--- \\|\\n(\\|[^|]+\\| \\d[^\\n]*\\n){10}\\n"
-                                + ".*divided by \\| redis-server .*one at a time \\| \\d.*"),
+                                + ".*is than \\| redis-server .*one at a time \\| \\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }

@@ -1,6 +1,6 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
+import static io.quorumlog.bench.ComparedCluster.forAllNodes;
 
 import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.processes.FreePorts;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +26,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
+import org.jspecify.annotations.NullMarked;
 
 /** Three Kafka nodes with two topics, of which one flushes. They share the brokers, and so the JVMs' warm-up. */
 @NullMarked
@@ -35,7 +35,6 @@ final class ComparedKafka implements ComparedCluster {
     private static final String NOT_FLUSHING = "Kafka, not flushing";
     private static final Map<String, String> TOPICS = Map.of(FLUSHING, "flushing", NOT_FLUSHING, "not-flushing");
 
-    private static final String HEAP = "-Xmx1g";
     private static final String MIN_IN_SYNC = "min.insync.replicas=2";
     private static final String FLUSH = "flush.messages=1";
 
@@ -56,7 +55,7 @@ final class ComparedKafka implements ComparedCluster {
 
     private final boolean shortTimeouts;
     private final int firstPort = FreePorts.nextRun(2 * NODES);
-    private final String bootstrapServers = "bootstrap.servers=" + forAllNodes(this::brokerAddress);
+    private final String bootstrapServers = "bootstrap.servers=" + forAllNodes(",", this::brokerAddress);
     private final Admin admin;
     private final ProcessGroup processes;
 
@@ -87,10 +86,10 @@ final class ComparedKafka implements ComparedCluster {
                   client:   KafkaProducer, %s
                   failover: %s
                             %s
-                            By default, the session timeout is 9 s. Both rows show the flushing topic's failover time.
+                            By default, the session timeout is 9 s. The pause is measured only on the flushing topic.
                 """.formatted(
                         AppInfoParser.getVersion(),
-                        HEAP,
+                        ComparedProgram.HEAP,
                         MIN_IN_SYNC,
                         FLUSH,
                         String.join(" ", PRODUCER),
@@ -116,7 +115,7 @@ final class ComparedKafka implements ComparedCluster {
         final List<String> settings = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=" + id,
-                "controller.quorum.voters=" + forAllNodes(voter -> voter + "@" + controllerAddress(voter)),
+                "controller.quorum.voters=" + forAllNodes(",", voter -> voter + "@" + controllerAddress(voter)),
                 "listeners=PLAINTEXT://" + brokerAddress(id) + ",CONTROLLER://" + controllerAddress(id),
                 "controller.listener.names=CONTROLLER",
                 "auto.create.topics.enable=false",
@@ -133,15 +132,7 @@ final class ComparedKafka implements ComparedCluster {
     }
 
     private ProcessBuilder java(final String... arguments) {
-        final List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                HEAP,
-                "-XX:-UsePerfData", // A killed JVM would leave that file behind.
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                "-cp",
-                System.getProperty("java.class.path")));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).directory(processes.directory().toFile());
+        return ComparedProgram.java(processes.directory(), arguments);
     }
 
     private void createTopics() {
@@ -232,12 +223,6 @@ final class ComparedKafka implements ComparedCluster {
     }
 
     @Override
-    public void restart(final int id) {
-        processes.get(id).awaitExit();
-        start(id);
-    }
-
-    @Override
     public void close() {
         try (processes) {
             admin.close(Duration.ZERO);
@@ -254,10 +239,6 @@ final class ComparedKafka implements ComparedCluster {
 
     private String controllerAddress(final int id) {
         return brokerAddress(NODES + id);
-    }
-
-    private static String forAllNodes(final IntFunction<String> item) {
-        return IntStream.rangeClosed(1, NODES).mapToObj(item).collect(Collectors.joining(","));
     }
 
     private static Map<String, String> parse(final List<String> settings) {

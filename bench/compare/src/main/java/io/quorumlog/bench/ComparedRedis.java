@@ -1,21 +1,18 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
-
 import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /** A Redis primary and two replicas (ids 1 to 3), and three Sentinels (ids 4 to 6). */
 @NullMarked
@@ -28,8 +25,6 @@ final class ComparedRedis implements ComparedCluster {
     /** Also sets how soon the Sentinels retry after a split vote. */
     private static final int FAILOVER_TIMEOUT_MS = 2000;
 
-    private static final int VERSION_BYTES = 200;
-
     private final String program;
     private final int firstPort = FreePorts.nextRun(2 * NODES);
     private final ProcessGroup processes;
@@ -39,7 +34,7 @@ final class ComparedRedis implements ComparedCluster {
         processes = new ProcessGroup("redis");
         try {
             for (int id = 1; id <= NODES; id++) {
-                startServer(id, 1);
+                startServer(id);
             }
             // A Sentinel asks for the replicas when it starts, and then only every ten seconds.
             processes.await("two Redis replicas", () -> hasAllReplicas(1));
@@ -66,21 +61,12 @@ final class ComparedRedis implements ComparedCluster {
     }
 
     private static String version(final String program) throws IOException {
-        try (InputStream output =
-                new ProcessBuilder(program, "--version").start().getInputStream()) {
-            return new String(output.readNBytes(VERSION_BYTES), StandardCharsets.UTF_8)
-                    .replaceFirst("(?s) sha=.*", "")
-                    .strip();
-        } catch (final IOException e) {
-            throw new IOException(
-                    program + " was not found or cannot be run; install Redis, pass its path with --redis PROGRAM,"
-                            + " or skip it with --redis none",
-                    e);
-        }
+        final String advice = "install Redis, pass its path with --redis PROGRAM, or skip it with --redis none";
+        return ComparedProgram.version(program, advice).replaceFirst("(?s) sha=.*", "");
     }
 
-    private void startServer(final int id, final int primary) throws IOException {
-        final String role = id == primary ? "" : "replicaof 127.0.0.1 " + port(primary) + "\n";
+    private void startServer(final int id) throws IOException {
+        final String role = id == 1 ? "" : "replicaof 127.0.0.1 " + port(1) + "\n";
         start(id, RedisContender.settings(address(id)) + "repl-diskless-sync-delay 0\n" + role);
     }
 
@@ -162,17 +148,6 @@ final class ComparedRedis implements ComparedCluster {
     @Override
     public ProcessHandle process(final int id) {
         return processes.get(id).handle();
-    }
-
-    /** Restarts the node as a replica, so that it cannot acknowledge an append as the old primary. */
-    @Override
-    public void restart(final int id) throws IOException {
-        processes.get(id).awaitExit();
-        final int primary = IntStream.rangeClosed(1, NODES)
-                .filter(other -> info(address(other)).contains("role:master"))
-                .findFirst()
-                .orElseThrow(() -> new IOException("Redis has no primary after its failover"));
-        startServer(id, primary);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorumlog.bench.Contender;
 import io.quorumlog.bench.Experiment;
 import io.quorumlog.bench.ExperimentOptions;
 import io.quorumlog.bench.Program;
+import io.quorumlog.bench.ResultTable;
 import io.quorumlog.bench.cluster.ProcessGroup;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,8 +62,7 @@ public final class JobsMain implements Callable<Integer> {
             launch("rabbitmq", rabbitmq);
             launch("nats", nats);
             brokers.forEach(broker -> System.out.println(broker.name() + ": " + broker.configuration()));
-            final JobsTable table =
-                    new JobsTable(brokers.stream().map(Broker::name).toList());
+            final ResultTable table = JobsTable.create(brokers);
             for (final Scenario scenario : Scenario.values()) {
                 if (options.hasRow(scenario.option())) {
                     measure(scenario, table);
@@ -91,7 +91,7 @@ public final class JobsMain implements Callable<Integer> {
         brokers.add(launcher.launch(program, processes));
     }
 
-    private void measure(final Scenario scenario, final JobsTable table) throws IOException, InterruptedException {
+    private void measure(final Scenario scenario, final ResultTable table) throws IOException, InterruptedException {
         System.out.println("Measuring the row " + scenario.option() + ".");
         options.run(brokers.stream()
                 .filter(broker -> broker.supports(scenario))
@@ -99,7 +99,7 @@ public final class JobsMain implements Callable<Integer> {
                         !scenario.usesLibrary() || broker.libraryServers().isPresent())
                 .<Experiment.Turn>map(broker -> (turnNs, isCounted) -> {
                     if (isCounted) {
-                        table.add(broker.name(), scenario, Measurement.take(broker, scenario, turnNs));
+                        JobsTable.add(table, broker.name(), scenario, Measurement.take(broker, scenario, turnNs));
                     } else {
                         Measurement.take(broker, scenario.killsLeader() ? Scenario.LATENCY : scenario, turnNs);
                     }

@@ -1,87 +1,49 @@
 package io.quorumlog.bench.jobs;
 
-import static java.util.stream.Collectors.joining;
+import static io.quorumlog.bench.ResultTable.Measure.cost;
+import static io.quorumlog.bench.ResultTable.Measure.rate;
 
-import io.quorumlog.bench.Statistics;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.quorumlog.bench.ResultTable;
+import io.quorumlog.bench.ResultTable.Measure;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.ToDoubleFunction;
 
-/** The measurements, round by round, and their Markdown tables. The first system is this build. */
+/** The rows of the tables, and the measurement that each one shows. */
 final class JobsTable {
-    private record Row(String title, Scenario scenario, ToDoubleFunction<Measurement> figure, String format) {}
-
-    private record Key(String system, Scenario scenario) {}
+    private record Row(Measure measure, Scenario scenario, ToDoubleFunction<Measurement> figure) {}
 
     private static final List<Row> ROWS = List.of(
-            new Row("Jobs per second, one at a time", Scenario.ONE, Measurement::rate, "%,.0f"),
+            new Row(rate("Jobs per second, one at a time"), Scenario.ONE, Measurement::rate),
             new Row(
-                    "The same, with `XACK` and the next read in one pipeline",
+                    rate("The same, with `XACK` and the next read in one pipeline"),
                     Scenario.PIPELINED,
-                    Measurement::rate,
-                    "%,.0f"),
-            new Row("Jobs per second, ten at a time", Scenario.TEN, Measurement::rate, "%,.0f"),
-            new Row("Jobs per second, with the Java job library", Scenario.LIBRARY, Measurement::rate, "%,.0f"),
+                    Measurement::rate),
+            new Row(rate("Jobs per second, ten at a time"), Scenario.TEN, Measurement::rate),
+            new Row(rate("Jobs per second, with the Java job library"), Scenario.LIBRARY, Measurement::rate),
             new Row(
-                    "p99 at " + JobLoad.PACED_RATE + " jobs per second, ms",
+                    cost("p99 at " + JobLoad.PACED_RATE + " jobs per second, ms", "%.1f"),
                     Scenario.LATENCY,
-                    Measurement::p99Ms,
-                    "%.1f"),
-            new Row("Pause when the leader is killed, ms", Scenario.KILL, Measurement::pauseMs, "%,.0f"),
-            new Row("The same, for clients of a follower", Scenario.FOLLOWER, Measurement::pauseMs, "%,.0f"),
-            new Row("The same, for the Java job library", Scenario.LIBRARY_KILL, Measurement::pauseMs, "%,.0f"),
-            new Row("Leader's CPU time per job, microseconds", Scenario.ONE, Measurement::cpuMicros, "%,.0f"),
-            new Row("Log bytes per job", Scenario.ONE, Measurement::logBytes, "%,.0f"));
+                    Measurement::p99Ms),
+            new Row(cost("Pause when the leader is killed, ms", "%,.0f"), Scenario.KILL, Measurement::pauseMs),
+            new Row(cost("The same, for clients of a follower", "%,.0f"), Scenario.FOLLOWER, Measurement::pauseMs),
+            new Row(cost("The same, for the Java job library", "%,.0f"), Scenario.LIBRARY_KILL, Measurement::pauseMs),
+            new Row(cost("Leader's CPU time per job, microseconds", "%,.0f"), Scenario.ONE, Measurement::cpuMicros),
+            new Row(cost("Log bytes per job", "%,.0f"), Scenario.ONE, Measurement::logBytes));
 
-    private final List<String> systems;
-    private final Map<Key, List<Measurement>> rounds = new HashMap<>();
+    private JobsTable() {}
 
-    JobsTable(final List<String> systems) {
-        this.systems = systems;
+    static ResultTable create(final List<Broker> brokers) {
+        final ResultTable table =
+                new ResultTable(ROWS.stream().map(Row::measure).toList());
+        brokers.forEach(broker -> table.addSystem(broker.name()));
+        return table;
     }
 
-    void add(final String system, final Scenario scenario, final Measurement measurement) {
-        rounds.computeIfAbsent(new Key(system, scenario), key -> new ArrayList<>())
-                .add(measurement);
-    }
-
-    String results() {
-        return table(
-                "Measure",
-                systems,
-                (row, values) ->
-                        Statistics.summary(row.format(), values.stream().mapToDouble(Double::doubleValue)));
-    }
-
-    String ratios() {
-        return table(
-                systems.get(0) + " divided by",
-                systems.subList(1, systems.size()),
-                (row, values) -> Statistics.ratio(values(systems.get(0), row), values));
-    }
-
-    private String table(
-            final String title, final List<String> columns, final BiFunction<Row, List<Double>, String> cell) {
-        final StringBuilder table = new StringBuilder("| " + title + " | " + String.join(" | ", columns) + " |\n|");
-        table.append(" --- |".repeat(columns.size() + 1)).append('\n');
+    static void add(final ResultTable table, final String system, final Scenario scenario, final Measurement taken) {
         for (final Row row : ROWS) {
-            if (!values(systems.get(0), row).isEmpty()) {
-                table.append(columns.stream()
-                        .map(system -> values(system, row))
-                        .map(values -> values.isEmpty() ? "" : cell.apply(row, values))
-                        .collect(joining(" | ", "| " + row.title() + " | ", " |\n")));
+            if (row.scenario() == scenario) {
+                table.add(system, row.measure(), row.figure().applyAsDouble(taken));
             }
         }
-        return table.toString();
-    }
-
-    private List<Double> values(final String system, final Row row) {
-        return rounds.getOrDefault(new Key(system, row.scenario()), List.of()).stream()
-                .map(row.figure()::applyAsDouble)
-                .filter(value -> !value.isNaN())
-                .toList();
     }
 }
