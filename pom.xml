@@ -879,6 +879,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- scripts/bench builds this on demand. No other build downloads SOFAJRaft, Aeron or etcd's client. -->
+      <id>raft</id>
+      <modules>
+        <module>bench/raft</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- mvn -B verify -Plint: Error Prone, NullAway, Spotless, Javadoc and japicmp, and no tests. -->
       <id>lint</id>
       <properties>

@@ -208,14 +208,15 @@ build_test_program_if_stale() {
     fi
 }
 
-# Builds if the comparison with Kafka and Redis has not been built since a source changed. Only this build downloads Kafka.
-compare_jar=$root/bench/compare/target/compare.jar
-build_compare_if_stale() {
-    build_profile=compare
-    test_module=bench/compare
-    build_if_stale "$daemon_jar" "$bench_jar" "$compare_jar"
+# NAME: sets $comparison_jar to the jar of the module bench/NAME, and builds if a source has changed since. Only these builds
+# download the other systems' libraries.
+build_comparison_if_stale() {
+    build_profile=$1
+    test_module=bench/$1
+    comparison_jar=$root/bench/$1/target/$1.jar
+    build_if_stale "$daemon_jar" "$bench_jar" "$comparison_jar"
     # Another command may have rebuilt the benchmarks, of which the comparison has its own copy.
-    if is_stale "$compare_jar" "$bench_jar"; then build; fi
+    if is_stale "$comparison_jar" "$bench_jar"; then build; fi
 }
 
 # Builds if the torment, which is among the tests' classes, or what it torments has not been built since a source changed.

@@ -31,8 +31,8 @@ final class BenchIT extends BenchScript {
         final Outcome help = run("help");
 
         assertEquals(0, help.status(), help.output());
-        for (final String command :
-                List.of("commit", "election", "read", "micro", "load", "catch-up", "clients", "report", "compare")) {
+        for (final String command : List.of(
+                "commit", "election", "read", "micro", "load", "catch-up", "clients", "report", "compare", "raft")) {
             assertTrue(help.output().contains("scripts/bench " + command), help.output());
         }
         assertEquals(help, run());
