@@ -15,7 +15,7 @@ final class ComparedQuorumLog implements ComparedCluster {
               nodes:    the defaults, with durability=fsync
               client:   QuorumLogClient.appendAsync, with the defaults
               failover: the default election timeout of %d ms; a closed connection starts the election earlier
-                        The client waits a second for a silent leader before it looks for another.
+                        After 250 ms without a reply, the client asks the other nodes for the leader.
             """.formatted(ELECTION_TIMEOUT_MS);
 
     private final LocalCluster cluster;

@@ -105,6 +105,20 @@ final class AppendLink {
                 : !unanswered.isEmpty() && unanswered.peek().isControl();
     }
 
+    /** Whether it waits for replies that can be given up at once if another node leads. */
+    boolean isWatched() {
+        return probing || isRepeatable();
+    }
+
+    /** When the other members are asked for the leader if nothing comes; only if {@link #isWatched}. */
+    long overdueAtNs() {
+        return waitingSinceNs + LeaderWatch.OVERDUE_NS;
+    }
+
+    boolean isDeposed(LeaderWatch watch, long nowNs) {
+        return isWatched() && nowNs - overdueAtNs() >= 0 && watch.isDeposed(connection);
+    }
+
     /** Sends a control request on an idle link. */
     void send(AppendCall control, long nowNs) throws IOException {
         begin(control, nowNs);

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  *
  * <p>Each append completes by its deadline. An append with a writer keeps its sequence number and is sent again, in
  * order, until a leader gives a definite answer. If its link gives no sign of life for a second, the link is dropped.
+ * It is dropped earlier if the {@link LeaderWatch} finds that another node leads.
  *
  * <p>A plain append is sent again only if it certainly did not happen: it never left this process as a whole, or its
  * node answered NOTLEADER or NOLEADER. Without a reply it is uncertain. So its silent link is only retired, and the
@@ -39,6 +40,7 @@ import java.util.function.Supplier;
 final class AppendPipeline implements Runnable {
     private static final long PAUSE_NS = 20_000_000; // between two searches, while a leader takes no appends yet
     private static final long REFUSED_PAUSE_NS = 200_000_000; // for programs that go on appending all the same
+    private static final long WATCH_PAUSE_NS = 10_000_000; // between two looks at the watch, while a reply is overdue
     private static final long LONGEST_WAIT_MS = 60_000;
     private static final long LONGEST_CLOSE_MS = 1_000;
     private static final long LONGEST_END_NS = 100_000_000; // for the reply to WRITEREND
@@ -46,6 +48,7 @@ final class AppendPipeline implements Runnable {
     private static final Logger LOG = System.getLogger(QuorumLogClient.class.getName());
 
     private final LeaderFinder finder;
+    private final LeaderWatch watch;
     private final CallTime line; // moves on whenever bytes of any append do
     private final InflightRoom room;
     private final Writer writer; // null: appends are always plain
@@ -74,6 +77,7 @@ final class AppendPipeline implements Runnable {
 
     AppendPipeline(LeaderFinder finder, CallTime callTime, long maxInflightBytes, Writer writer) throws IOException {
         this.finder = finder;
+        this.watch = new LeaderWatch(finder);
         this.line = callTime.begin(0);
         this.room = new InflightRoom(maxInflightBytes, line);
         this.writer = writer;
@@ -397,6 +401,9 @@ final class AppendPipeline implements Runnable {
     }
 
     private void tendLinks(long nowNs) {
+        if (link != null && link.isDeposed(watch, nowNs)) {
+            drop(link);
+        }
         if (link != null && link.isSilent(nowNs)) {
             if (link.isProbing() || link.isRepeatable()) {
                 if (!link.isProbing()) {
@@ -429,6 +436,9 @@ final class AppendPipeline implements Runnable {
         }
         if (link != null) {
             waitNs = Math.min(waitNs, linkWaitNs(link, nowNs));
+        }
+        if (link != null && link.isWatched()) {
+            waitNs = Math.min(waitNs, Math.max(WATCH_PAUSE_NS, link.overdueAtNs() - nowNs));
         }
         for (AppendLink old : retired) {
             waitNs = Math.min(waitNs, linkWaitNs(old, nowNs));
@@ -506,6 +516,7 @@ final class AppendPipeline implements Runnable {
     private void end(String reason) {
         closing = true;
         room.close();
+        watch.close();
         retireLink();
         List<AppendCall> inFlight = new ArrayList<>();
         for (AppendLink old : retired) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections on which {@code quorumlog-jobs} is built. Applications use that library or {@link QuorumLogClient} instead.
  *
- * <p>The job library can repeat any request whose reply is lost. So unlike a client, this leaves a silent leader as soon as another one
+ * <p>The job library can repeat any request whose reply is lost. So for every request, this leaves a silent leader as soon as another one
  * is elected. It is thread-safe.
  */
 @NullMarked

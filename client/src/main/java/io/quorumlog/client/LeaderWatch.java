@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LeaderWatch {
-    private static final long OVERDUE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long OVERDUE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final long INTERVAL_MS = 50;
     private static final long PAUSE_AFTER_FAILURE_MS = 500;
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(3);
@@ -39,10 +40,21 @@ final class LeaderWatch {
     }
 
     private void onOverdue(final NodeConnection connection) throws IOException {
-        if (finder.leaveIfDeposed(connection)) {
+        if (isDeposed(connection)) {
             throw new IOException("is no longer the leader");
         }
+    }
+
+    /**
+     * Returns whether another node is known to lead in a higher term. It does not wait, and the members are asked only as long as
+     * it is called at least every {@value #INTERVAL_MS} ms.
+     */
+    boolean isDeposed(final NodeConnection connection) {
+        if (finder.leaveIfDeposed(connection)) {
+            return true;
+        }
         finder.othersThan(connection).forEach(this::need);
+        return false;
     }
 
     private synchronized void need(final ServerAddress address) {
