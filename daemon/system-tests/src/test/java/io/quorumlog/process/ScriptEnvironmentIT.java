@@ -214,16 +214,22 @@ final class ScriptEnvironmentIT extends ScriptFixture {
         assertEquals(ofScript, ofImage);
     }
 
-    @Test
+    /** Such a JVM is either the only one of its JDK, or an option selects it instead of the server JVM. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-zero"})
     @Tag("slow")
-    void aJvmThatLacksACompilerFlagStartsWithoutThem() throws IOException {
+    void aJvmThatLacksACompilerFlagStartsWithoutThem(final String option) throws IOException {
         final Path home = fakeJava("17");
+        if (!option.isEmpty()) {
+            Files.createFile(Files.createDirectories(home.resolve("lib/server")).resolve("classes.jsa"));
+        }
         environment.put("JAVA_HOME", home.toString());
-        environment.put("JAVA_OPTS", null);
+        environment.put("JAVA_OPTS", option);
         assertTrue(run(List.of("node")).output().contains("\n-XX:FreqInlineSize="));
 
         Files.writeString(
-                home.resolve("bin/java"), "#!/bin/sh\ncase $* in *FreqInlineSize*) exit 1 ;; esac\necho started\n");
+                home.resolve("bin/java"),
+                "#!/bin/sh\ncase $* in " + option + "*FreqInlineSize*) exit 1 ;; esac\necho started\n");
         final Outcome outcome = run(List.of("node"));
 
         assertEquals(0, outcome.status(), outcome.output());
