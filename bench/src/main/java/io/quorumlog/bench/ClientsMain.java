@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
         description = {
             "Measures many clients and many tails on three nodes with durability=fsync, alternating with one Redis"
                     + " (appendfsync always) if it is installed. Prints medians and ratios.",
-            "The further row ramp compares the first four turns of load on new clusters with the later throughput (3 min per"
-                    + " round). Its parts are ramp-append-LOAD and ramp-xadd-LOAD, where LOAD is 1, 50 or pipelines."
+            "The optional row ramp compares the first four seconds of load on new clusters with the later throughput, and"
+                    + " takes 3 min per round. --seconds multiplies those four seconds. To run a part of that row, name"
+                    + " ramp-append-LOAD or ramp-xadd-LOAD, where LOAD is 1, 50 or pipelines."
         },
         sortOptions = false)
 final class ClientsMain implements Callable<Integer> {

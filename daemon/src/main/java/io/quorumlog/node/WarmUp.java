@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link WarmUpLoad} on a thread of its own, as long as the node has time to spare.
  *
  * <p>Real writes compile the same code, and the warm-up would take the CPU from them, so it waits for a pause in them. Only its
- * essential jobs also run beside writes, because a follower may have to take over. A restarted member runs those at once. A new
- * member waits first, because the other members of a new cluster are compiling too.
+ * essential jobs also run beside writes, because a follower may have to take over. A restarted member runs those at once. A member
+ * with an empty log waits first, because its cluster is probably new, so that all members are compiling.
  */
 @NullMarked
 final class WarmUp {
