@@ -77,5 +77,5 @@ ENTRYPOINT ["/opt/quorumlog/run-java", "java", \
     "-XX:ErgoHeapSizeLimit=192m", "-XX:MaxDirectMemorySize=288m", \
     "-XX:ReservedCodeCacheSize=24m", "-Xss512k", "-XX:TrimNativeHeapInterval=10000", \
     "-XX:PerMethodTrapLimit=0", "-XX:TypeProfileLevel=0", \
-    "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=70", "-XX:MaxInlineLevel=8", \
+    "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150", \
     "-Dfile.encoding=UTF-8", "-XX:ErrorFile=/data/hs_err_pid%p.log", "-jar", "/opt/quorumlog/quorumlog-daemon.jar"]
