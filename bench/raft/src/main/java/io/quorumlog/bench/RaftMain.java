@@ -32,8 +32,9 @@ final class RaftMain implements Callable<Integer> {
             LeaderFailure.KILLED.pause(),
             LeaderFailure.SILENT.pause());
 
+    /** On two cores, SOFAJRaft needs about 40 seconds of load to reach its steady speed. */
     @Mixin
-    private final CompareOptions options = new CompareOptions(30, 5);
+    private final CompareOptions options = new CompareOptions(45, 5);
 
     @Option(names = "--peers", paramLabel = "NAME", split = ",", description = "default: ${DEFAULT-VALUE}")
     private List<String> peers = PEERS;
