@@ -25,6 +25,7 @@ record AeronLayout(int firstPort, Path buffers) {
 
     static final int PORTS = ComparedCluster.NODES * Port.values().length;
 
+    @SuppressWarnings("EnumOrdinal") // Any numbering will do, because all processes have the same classes.
     String endpoint(final int id, final Port port) {
         return "127.0.0.1:" + (firstPort + (id - 1) * Port.values().length + port.ordinal());
     }
