@@ -120,6 +120,13 @@ final class LeaderFinder {
                 .toList();
     }
 
+    /** The given addresses, which may all be gone by now, and those at which a member has answered. */
+    synchronized List<ServerAddress> verifiedAddresses() {
+        return Stream.concat(servers.stream(), members.addresses().stream().filter(members::isVerified))
+                .distinct()
+                .toList();
+    }
+
     private static int nodeId(NodeConnection connection) {
         return (int) StatusText.number(connection.status(), "node_id");
     }

@@ -66,6 +66,7 @@ public final class QuorumLogClient implements AutoCloseable {
     /** The default timeout of a call: 5 seconds. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
+    private final Access access;
     private final LeaderFinder finder;
     private final MemberRefresh refresh;
     private final NodeCalls calls;
@@ -75,6 +76,7 @@ public final class QuorumLogClient implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private QuorumLogClient(Builder builder, Access access) {
+        this.access = access;
         this.callTime = CallTime.of(builder.timeout, builder.timeoutIsOfIdleness);
         this.finder = new LeaderFinder(builder.servers, access);
         this.calls = new NodeCalls(finder, callTime);
@@ -680,6 +682,15 @@ public final class QuorumLogClient implements AutoCloseable {
         }
         pipeline.close();
         calls.close();
+    }
+
+    /** Returns new connections with this client's settings. They outlive the client, so the caller closes them. */
+    JobConnections newJobConnections() {
+        return new JobConnections(finder.verifiedAddresses(), access, timeout());
+    }
+
+    Duration timeout() {
+        return Duration.ofNanos(callTime.timeoutNs());
     }
 
     /** For tests. */
