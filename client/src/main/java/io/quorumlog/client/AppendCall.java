@@ -26,7 +26,7 @@ final class AppendCall {
     final Batch batch;
 
     final long deadlineNs;
-    final CompletableFuture<Long> result = new CompletableFuture<>();
+    final CompletableFuture<Long> result;
 
     /** The writer under which it was last sent; 0 if there was none. */
     long writerId;
@@ -49,16 +49,17 @@ final class AppendCall {
     /** Whether its caller has been told that it is uncertain, while the connection still waits for the reply. */
     boolean expired;
 
-    AppendCall(Kind kind, byte[] frame, Batch batch, long number, long deadlineNs) {
+    AppendCall(Kind kind, byte[] frame, Batch batch, long number, long deadlineNs, CompletableFuture<Long> result) {
         this.kind = kind;
         this.frame = frame;
         this.batch = batch;
         this.number = number;
         this.deadlineNs = deadlineNs;
+        this.result = result;
     }
 
     static AppendCall control(byte[] frame) {
-        return new AppendCall(Kind.CONTROL, frame, null, 0, 0);
+        return new AppendCall(Kind.CONTROL, frame, null, 0, 0, new CompletableFuture<>());
     }
 
     boolean isControl() {

@@ -85,8 +85,7 @@ final class AppendPipeline implements Runnable {
         this.sequencer = new Sequencer(waiting, writer, results);
         this.selector = Selector.open();
         this.searchAgainAtNs = System.nanoTime();
-        this.thread = new Thread(this, "quorumlog-client");
-        this.thread.setDaemon(true);
+        this.thread = new LibraryThread("quorumlog-client", this, this);
         this.thread.start();
     }
 
@@ -99,7 +98,8 @@ final class AppendPipeline implements Runnable {
      *     thrown at once, because the wait would never end.
      */
     CompletableFuture<Long> submit(AppendCall.Kind kind, byte[] frame, Batch batch, long number) {
-        AppendCall call = new AppendCall(kind, frame, batch, number, System.nanoTime() + line.timeoutNs());
+        long deadlineNs = System.nanoTime() + line.timeoutNs();
+        AppendCall call = new AppendCall(kind, frame, batch, number, deadlineNs, new GuardedFuture<>(this));
         room.take(frame.length, call.deadlineNs, !isOwnThread());
         submitted.add(call);
         if (ended && submitted.remove(call)) {

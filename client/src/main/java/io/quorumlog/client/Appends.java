@@ -125,7 +125,7 @@ final class Appends {
 
     CompletableFuture<List<Long>> submitAll(long number, Long last, List<byte[]> payloads) {
         SubmittedBatch submitted = submitBatch(number, last, payloads);
-        CompletableFuture<List<Long>> indexes = new CompletableFuture<>();
+        CompletableFuture<List<Long>> indexes = submitted.firstIndex().newIncompleteFuture();
         // Unlike thenApply, this passes an exception on unwrapped, as the other futures do.
         submitted.firstIndex().whenComplete((first, e) -> {
             if (e == null) {

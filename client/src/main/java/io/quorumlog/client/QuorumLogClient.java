@@ -46,7 +46,11 @@ import javax.net.ssl.SSLContext;
  *
  * <p>All appends, blocking or not, share one connection to the leader. They are appended in call order, which plain
  * appends keep only as long as the leader does not change.
- * Futures are completed on the client's I/O thread, so their callbacks must not block.
+ *
+ * <p>Futures are completed on the client's I/O thread, so their callbacks must not block. On that thread, {@code join}
+ * and {@code get} throw an {@link IllegalStateException} if the future is incomplete, and comes from this client or is
+ * derived from one that does. The client can't detect other waits, such as one for the result of
+ * {@link CompletableFuture#allOf}, which would block all appends forever.
  */
 public final class QuorumLogClient implements AutoCloseable {
     /** The largest payload that a node can be configured to accept, in bytes. */

@@ -14,7 +14,7 @@ public final class Subscription implements AutoCloseable {
 
     private final LogTail tail;
     private final TailListener listener;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new GuardedFuture<>(this);
     private final Thread thread;
     private volatile long position;
     private volatile Position checkpoint;
@@ -25,8 +25,7 @@ public final class Subscription implements AutoCloseable {
         this.listener = listener;
         this.position = tail.position();
         this.checkpoint = tail.checkpoint();
-        this.thread = new Thread(this::run, "quorumlog-tail");
-        this.thread.setDaemon(true);
+        this.thread = new LibraryThread("quorumlog-tail", this, this::run);
         this.thread.start();
     }
 
