@@ -45,6 +45,7 @@ final class AppendPipeline implements Runnable {
     private static final long LONGEST_CLOSE_MS = 1_000;
     private static final long LONGEST_END_NS = 100_000_000; // for the reply to WRITEREND
     private static final long LONGEST_SILENCE_NS = 64 * AppendLink.SILENCE_NS;
+    private static final String CLOSED = "the client is closed";
     private static final Logger LOG = System.getLogger(QuorumLogClient.class.getName());
 
     private final LeaderFinder finder;
@@ -59,7 +60,7 @@ final class AppendPipeline implements Runnable {
     private final AtomicBoolean waitsUnwoken = new AtomicBoolean(); // whether the thread waits, and was not woken yet
     private volatile boolean closing;
     private volatile long closedByNs; // when closing: until when appends under way may still finish
-    private volatile boolean ended; // set before the thread looks at submitted for the last time
+    private volatile String endReason; // set before the thread looks at submitted for the last time
 
     // Used by the thread alone:
     private final Deque<AppendCall> returned = new ArrayDeque<>(); // to be sent again; older than all waiting
@@ -102,8 +103,8 @@ final class AppendPipeline implements Runnable {
         AppendCall call = new AppendCall(kind, frame, batch, number, deadlineNs, new GuardedFuture<>(this));
         room.take(frame.length, call.deadlineNs, !isOwnThread());
         submitted.add(call);
-        if (ended && submitted.remove(call)) {
-            fail(call, new UnavailableException("the client is closed"));
+        if (endReason != null && submitted.remove(call)) {
+            fail(call, new UnavailableException(endReason));
         }
         wakeUp();
         return call.result;
@@ -118,7 +119,7 @@ final class AppendPipeline implements Runnable {
      * sent fail, and those in flight are uncertain.
      */
     void close() {
-        room.close();
+        room.close(CLOSED);
         if (!closing) {
             closedByNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LONGEST_CLOSE_MS * 9 / 10);
             closing = true;
@@ -141,7 +142,7 @@ final class AppendPipeline implements Runnable {
 
     @Override
     public void run() {
-        String end = "the client is closed";
+        String end = CLOSED;
         try {
             while (!closing || isUnderWay() && closedByNs - System.nanoTime() > 0) {
                 awaitSockets();
@@ -150,8 +151,10 @@ final class AppendPipeline implements Runnable {
             endWriter();
         } catch (IOException | RuntimeException | Error e) {
             end = "the client has failed: " + e;
+            Failures.log("the client can't append any more, so create a new one; its I/O thread has failed", e);
+        } finally {
+            end(end);
         }
-        end(end);
     }
 
     /** Frees an unnamed writer's row if that is quick. The row stays if an outcome may still be looked up in it. */
@@ -515,7 +518,7 @@ final class AppendPipeline implements Runnable {
 
     private void end(String reason) {
         closing = true;
-        room.close();
+        room.close(reason);
         watch.close();
         retireLink();
         List<AppendCall> inFlight = new ArrayList<>();
@@ -529,7 +532,7 @@ final class AppendPipeline implements Runnable {
             Search.giveUp(search);
         }
         returned.addAll(waiting);
-        ended = true; // From now on submit() takes out what it adds.
+        endReason = reason; // From now on submit() takes out what it adds.
         for (AppendCall call = submitted.poll(); call != null; call = submitted.poll()) {
             returned.add(call);
         }

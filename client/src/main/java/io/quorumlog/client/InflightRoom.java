@@ -18,7 +18,7 @@ final class InflightRoom {
     private final CallTime line;
     private final AtomicLong usedBytes = new AtomicLong();
     private volatile int waiters; // written under the lock; raised before they look for room once more
-    private volatile boolean closed;
+    private volatile String closeReason; // null while it is open
 
     /** @param line the time of all appends: bytes of earlier appends that move give a waiting caller more time */
     InflightRoom(long maxBytes, CallTime line) {
@@ -34,7 +34,7 @@ final class InflightRoom {
      */
     void take(int frameBytes, long deadlineNs, boolean mayWait) {
         long bytes = frameBytes + COST_OF_A_CALL;
-        if (closed || !tryTake(bytes)) {
+        if (closeReason != null || !tryTake(bytes)) {
             awaitRoom(bytes, deadlineNs, mayWait);
         }
     }
@@ -53,7 +53,7 @@ final class InflightRoom {
     private synchronized void awaitRoom(long bytes, long deadlineNs, boolean mayWait) {
         waiters++;
         try {
-            while (!closed && !tryTake(bytes)) {
+            while (closeReason == null && !tryTake(bytes)) {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(line.endNs(deadlineNs) - System.nanoTime());
                 if (!mayWait || leftMs <= 0) {
                     throw new UnavailableException(
@@ -67,8 +67,8 @@ final class InflightRoom {
         } finally {
             waiters--;
         }
-        if (closed) {
-            throw new UnavailableException("the client is closed");
+        if (closeReason != null) {
+            throw new UnavailableException(closeReason);
         }
     }
 
@@ -82,8 +82,11 @@ final class InflightRoom {
         }
     }
 
-    synchronized void close() {
-        closed = true;
+    /** Refuses all callers from now on, with the first reason given. */
+    synchronized void close(String reason) {
+        if (closeReason == null) {
+            closeReason = reason;
+        }
         notifyAll();
     }
 }

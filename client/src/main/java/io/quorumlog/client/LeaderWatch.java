@@ -73,8 +73,8 @@ final class LeaderWatch {
     private void run(final ServerAddress address) {
         try {
             askWhileNeeded(address);
-        } catch (InterruptedException | HistoryChangedException e) {
-            // The client has stopped.
+        } catch (InterruptedException e) {
+            // The next call that needs an answer starts another thread.
         } finally {
             synchronized (this) {
                 neededNs.remove(address);
@@ -91,6 +91,11 @@ final class LeaderWatch {
                 }
             }
         } catch (IOException e) {
+            Thread.sleep(PAUSE_AFTER_FAILURE_MS);
+        } catch (HistoryChangedException e) {
+            // The client has stopped, and each of its calls says so.
+        } catch (RuntimeException | Error e) {
+            Failures.log("asking " + address + " for the leader failed unexpectedly, and will be retried", e);
             Thread.sleep(PAUSE_AFTER_FAILURE_MS);
         }
     }

@@ -53,7 +53,7 @@ final class MemberRefresh {
             while (true) {
                 Thread.sleep(pauseMs);
                 if (finder.knowsMembers() || !finder.hasConnected() && connectsAtNs - System.nanoTime() <= 0) {
-                    connection = connection != null && askAgain(connection) ? connection : askAny();
+                    connection = ask(connection);
                     pauseMs = connection != null ? PERIOD_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
                 }
             }
@@ -63,6 +63,21 @@ final class MemberRefresh {
             if (connection != null) {
                 connection.close();
             }
+        }
+    }
+
+    /** Returns the connection to use next time, or null. No failure may end the thread, because nothing restarts it. */
+    private NodeConnection ask(NodeConnection previous) throws InterruptedException {
+        try {
+            return previous != null && askAgain(previous) ? previous : askAny();
+        } catch (HistoryChangedException e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            if (previous != null) {
+                previous.close();
+            }
+            Failures.log("asking for the cluster's members failed unexpectedly, and will be retried", e);
+            return null;
         }
     }
 

@@ -45,7 +45,8 @@ public final class Subscription implements AutoCloseable {
     /**
      * Returns a future that completes when the subscription ends. It completes normally after {@link #close}. Otherwise
      * it fails with the exception that the listener threw, with a {@link TrimmedException} if the entry at
-     * {@link #position} has been trimmed, or with a {@link HistoryChangedException}.
+     * {@link #position} has been trimmed, or with a {@link HistoryChangedException}. Each such failure is also logged as
+     * an error. The listener must not wait for this future: {@code join} and {@code get} throw there.
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
@@ -69,20 +70,35 @@ public final class Subscription implements AutoCloseable {
     }
 
     private void run() {
+        Entry delivering = null;
         try {
             while (!closed) {
                 Entry entry = next();
                 if (entry != null) {
+                    delivering = entry;
                     listener.onEntry(entry);
+                    delivering = null;
                     checkpoint = tail.checkpoint();
                     position = entry.index() + 1;
                 }
             }
             ended.complete(null);
-        } catch (RuntimeException | Error e) {
-            ended.completeExceptionally(e);
+        } catch (Throwable e) { // A listener in another JVM language can throw checked exceptions.
+            String message = delivering == null
+                    ? "tail stopped before entry " + tail.position()
+                    : "tail stopped, because its listener failed on entry " + delivering.index();
+            fail(message, e);
         } finally {
             tail.close();
+        }
+    }
+
+    /** Logs first, because a program may exit as soon as the future fails. */
+    private void fail(String message, Throwable cause) {
+        try {
+            Failures.log(message, cause);
+        } finally {
+            ended.completeExceptionally(cause);
         }
     }
 

@@ -80,7 +80,7 @@ class InflightRoomTest {
         room.take(5000, inMs(0), true);
         CompletableFuture<Void> waiting = waiter(3000);
 
-        room.close();
+        room.close("the client is closed");
 
         ExecutionException refused = assertThrows(ExecutionException.class, () -> waiting.get(30, TimeUnit.SECONDS));
         assertInstanceOf(UnavailableException.class, refused.getCause());
