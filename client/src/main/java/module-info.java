@@ -1,6 +1,7 @@
 /** The Java client library for quorumlog. */
 module io.quorumlog.client {
     requires static io.quorumlog.tls; // only where a program wants TLS
+    requires static java.logging; // only for the tests, which read what the client logs
     requires static org.jspecify;
 
     exports io.quorumlog.client;
