@@ -71,6 +71,8 @@ final class LeaderFinder {
     private ServerAddress named; // as the leader, by the node that was asked last; or null
     private int first; // of servers: where a round begins, so that one dead server isn't asked first each time
     private ServerAddress namedBy; // the follower that named the leader, until it fails; or null
+    private ServerAddress informed; // a voter that knew a leader when the members were last refreshed, or null
+    private ServerAddress reader; // where reads went when their node was cut off, until it fails; or null
     private final boolean isForJobs;
     private long newestTerm; // the highest one for which a node has named a leader
     private int newestLeaderId;
@@ -99,6 +101,26 @@ final class LeaderFinder {
         leader = address;
         named = address;
         namedBy = null;
+    }
+
+    /** This voter has just named a leader; null if none has. */
+    synchronized void informedIs(ServerAddress address) {
+        informed = address;
+    }
+
+    /**
+     * The node at this address knows no leader. Moves reads to a voter that does, and returns false if there is none.
+     * The node does not become suspect, because in an outage it may be the only one that can still serve reads.
+     */
+    synchronized boolean moveReadsFrom(ServerAddress address) {
+        if (informed == null) {
+            return false;
+        }
+        if (address.equals(leader)) {
+            leader = null;
+        }
+        reader = informed;
+        return true;
     }
 
     /** Returns whether another node leads in a higher term than the connection's. That one is then tried first. */
@@ -161,6 +183,9 @@ final class LeaderFinder {
         }
         if (address.equals(namedBy)) {
             namedBy = null;
+        }
+        if (address.equals(reader)) {
+            reader = null;
         }
         if (servers.get(first).equals(address)) {
             first = (first + 1) % servers.size();
@@ -230,7 +255,8 @@ final class LeaderFinder {
 
     /**
      * The nodes to try, best first: the leader, then by {@link Rank}, and within a rank the given addresses before the
-     * other members; those that did not answer lately only if there are no others.
+     * other members; those that did not answer lately only if there are no others. For reads, the node of
+     * {@link #moveReadsFrom} is the first of its rank.
      */
     synchronized List<ServerAddress> candidates(boolean prefersVoters) {
         Set<ServerAddress> known = new LinkedHashSet<>();
@@ -239,6 +265,9 @@ final class LeaderFinder {
         }
         known.addAll(members.addresses());
         List<ServerAddress> all = new ArrayList<>(known);
+        if (prefersVoters && all.remove(reader)) {
+            all.add(0, reader);
+        }
         all.sort(Comparator.comparing(address -> {
             Rank rank = members.rank(address);
             return rank == Rank.LEARNER && !prefersVoters ? Rank.VOTER : rank;

@@ -36,11 +36,24 @@ import java.util.stream.StreamSupport;
  *
  * <pre>{@code
  * try (LogTail tail = log.tail(0)) {
- *     for (Entry entry : tail) {  // until the tail is closed
- *         System.out.println(entry.index());
+ *     while (true) {
+ *         try {
+ *             for (Entry entry : tail) {
+ *                 System.out.println(entry.index());
+ *             }
+ *             break;  // The tail is closed.
+ *         } catch (HistoryChangedException e) {
+ *             throw e;  // This kind of UnavailableException never passes.
+ *         } catch (UnavailableException e) {
+ *             System.err.println("retrying: " + e.getMessage());
+ *             Thread.sleep(500);
+ *         }
  *     }
  * }
  * }</pre>
+ *
+ * <p>Without the outer loop, an outage would end the reader. {@link QuorumLogClient#tail(long, TailListener)} retries by
+ * itself.
  *
  * <p>The tail polls with READ and a short BLOCK instead of using TAIL, so it detects within two seconds that a node has
  * crashed, is unreachable, or is partitioned from the leader. It then resumes on another node, after the last entry

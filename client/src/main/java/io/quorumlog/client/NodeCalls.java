@@ -27,9 +27,13 @@ final class NodeCalls implements AutoCloseable {
     /** Election timeouts for which a leader may work on a transfer or a membership change. That is not idle time. */
     private static final int SILENT_TIMEOUTS = 6;
 
+    /** Limits the extra requests of a program that polls. */
+    private static final long CUT_OFF_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final LeaderFinder finder;
     private final CallTime callTime;
     private final ConnectionPool pool;
+    private volatile long cutOffCheckedNs = System.nanoTime();
 
     NodeCalls(LeaderFinder finder, CallTime callTime) {
         this(finder, callTime, new ConnectionPool(8, Duration.ofSeconds(30)));
@@ -216,6 +220,11 @@ final class NodeCalls implements AutoCloseable {
                     continue;
                 }
                 rounds.answered();
+                if (isRead
+                        && reply instanceof Reply.Array entries
+                        && entries.values().isEmpty()) {
+                    leaveIfCutOff(address, time, rounds);
+                }
                 if (!mustBeRepeated(reply)) {
                     return reply;
                 }
@@ -241,6 +250,22 @@ final class NodeCalls implements AutoCloseable {
         }
         finder.survivor().onRead();
         return true;
+    }
+
+    /** A node that is cut off from the leader answers reads, but never has a new entry. So an empty reply is checked. */
+    private void leaveIfCutOff(ServerAddress address, CallTime time, LeaderFinder.Rounds rounds) {
+        long nowNs = System.nanoTime();
+        NodeConnection connection = nowNs - cutOffCheckedNs < CUT_OFF_CHECK_NS ? null : pooled(address);
+        if (connection == null) {
+            return;
+        }
+        cutOffCheckedNs = nowNs;
+        Reply status = exchange(connection, Requests.STATUS, 1, rounds.attemptNs(), time, rounds);
+        boolean isCutOff =
+                status instanceof Reply.Bulk && "".equals(Replies.status(status).get("leader_address"));
+        if (isCutOff && finder.moveReadsFrom(address)) {
+            pool.drop(address); // Through a load balancer, a new connection may reach another node.
+        }
     }
 
     private static Reply part(NodeConnection connection) {

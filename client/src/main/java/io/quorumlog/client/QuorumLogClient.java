@@ -286,7 +286,7 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Reads committed entries with an index of at least {@code from}, oldest first. The list is empty if the node that
      * replies has no such entries yet. That node may be a lagging follower; use {@link #last} to find the end of the
-     * log.
+     * log. If it is cut off from the leader, repeated reads move to a node that is not, within seconds.
      *
      * @param from 0 or greater; 0 means the oldest remaining entry.
      * @param count 1 or greater.
@@ -625,7 +625,8 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Delivers every committed entry from an index onward to a listener, one at a time. The listener runs on its own
      * daemon thread, which does not keep the JVM alive. The subscription resumes automatically after node failures, and
-     * ends if the next entry has been trimmed. It keeps running after the client is closed.
+     * ends with a logged error if the listener throws or the next entry has been trimmed; see
+     * {@link Subscription#ended}. It keeps running after the client is closed.
      */
     public Subscription tail(long from, TailListener listener) {
         return new Subscription(tail(from), listener);

@@ -1,0 +1,82 @@
+package io.quorumlog.client;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.fake.FakeNode;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads leave a node that is cut off from the leader, but only for a node that is not. */
+@NullMarked
+@Tag("slow")
+final class CutOffReadTest extends WriterFixture {
+    /** It has its own log, and so gets no entry of the others. */
+    private final FakeNode lone = new FakeNode().withId(2);
+
+    @BeforeEach
+    void nameTheMembers() {
+        lone.withMembers(a.address(), lone.address());
+        a.withMembers(a.address(), lone.address());
+    }
+
+    @AfterEach
+    void closeLoneNode() {
+        lone.close();
+    }
+
+    private QuorumLogClient clientOfLoneNode() {
+        return build(builder().servers(lone.address()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 100", "false, 100", "false, 0", "false, 60000"})
+    void readsMoveToANodeWithALeaderAndStayThere(final boolean wasLeader, final long waitMs) {
+        final QuorumLogClient client = clientOfLoneNode();
+        if (wasLeader) {
+            client.last();
+        }
+        assertEquals(List.of(), client.read(1, 1));
+
+        lone.knowsNoLeader();
+        a.log().add("x");
+
+        await().atMost(PATIENCE).until(() -> !client.read(1, 1, waitMs).isEmpty());
+        lone.clearReceived();
+        assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(1200)));
+        assertEquals(1, client.read(1, 1).size());
+        assertEquals(List.of(), lone.received());
+    }
+
+    @Test
+    void readsStayOnAFollowerThatHasALeader() {
+        lone.follows(a);
+        final QuorumLogClient client = clientOfLoneNode();
+        client.finder().informedIs(ServerAddress.parse(a.address()));
+
+        assertEquals(List.of(), client.read(1, 1, Duration.ofMillis(600)));
+        assertEquals(List.of(), client.read(1, 1));
+
+        assertEquals(List.of(), a.received());
+    }
+
+    @Test
+    void lastNodeOfAnOutageKeepsServingReads() {
+        lone.knowsNoLeader().log().add("x");
+        a.fallSilent();
+        final QuorumLogClient client = clientOfLoneNode();
+
+        assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(1200)));
+
+        assertEquals(1, client.read(1, 1).size());
+        assertEquals(List.of(), a.received());
+    }
+}
