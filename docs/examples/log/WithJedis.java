@@ -1,4 +1,3 @@
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
@@ -13,8 +12,7 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.commands.ProtocolCommand;
-import redis.clients.jedis.exceptions.JedisConnectionException;
-import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 
 public class WithJedis {
     enum Command implements ProtocolCommand {
@@ -48,7 +46,7 @@ public class WithJedis {
         long wanted = Long.parseLong(saved[1]) + 1;
         while (true) {
             try {
-                CommandArguments next = new CommandArguments(Command.READ).addObjects(wanted, "BLOCK", 1000);
+                CommandArguments next = new CommandArguments(Command.READ).addObjects(wanted, "BLOCK", 1000, "FRESH");
                 List<?> entries = (List<?>) log.executeCommand(next);
                 if (!clusterId(log).equals(cluster)) {
                     System.err.println("the position belongs to another cluster: " + cluster);
@@ -63,16 +61,12 @@ public class WithJedis {
                     Files.writeString(written, cluster + " " + (wanted - 1), CREATE, TRUNCATE_EXISTING, SYNC);
                     Files.move(written, position, ATOMIC_MOVE);
                 }
-            } catch (JedisDataException e) {
-                String[] words = e.getMessage().split(" ");
-                if (!words[0].equals("TRIMMED")) {
-                    throw e;
+            } catch (JedisException e) {
+                if (String.valueOf(e.getMessage()).startsWith("TRIMMED")) {
+                    throw e; // To continue would skip entries.
                 }
-                long begin = Long.parseLong(words[1]);
-                System.out.println("missed " + (begin - wanted));
-                wanted = begin;
-            } catch (JedisConnectionException e) {
-                Thread.sleep(100);
+                System.err.println("retrying: " + e.getMessage()); // Jedis moves to a new leader by itself.
+                Thread.sleep(500);
             }
         }
     }

@@ -7,12 +7,15 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.dynamic.Commands;
 import io.lettuce.core.dynamic.RedisCommandFactory;
 import io.lettuce.core.dynamic.annotation.Command;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 
 public class WithLettuce {
@@ -20,7 +23,7 @@ public class WithLettuce {
         @Command("APPEND")
         Long append(String payload);
 
-        @Command("READ ?0 BLOCK ?1")
+        @Command("READ ?0 BLOCK ?1 FRESH")
         List<Object> read(long from, long blockMs);
 
         @Command("STATUS ?0")
@@ -28,8 +31,9 @@ public class WithLettuce {
     }
 
     public static void main(String[] args) throws Exception {
-        RedisClient client =
-                RedisClient.create("redis-sentinel://127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502#quorumlog");
+        RedisURI nodes =
+                RedisURI.create("redis-sentinel://127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502?timeout=5s#quorumlog");
+        RedisClient client = RedisClient.create(nodes);
         client.setOptions(ClientOptions.builder()
                 .disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
                 .build());
@@ -46,30 +50,31 @@ public class WithLettuce {
         String cluster = saved[0];
         long wanted = Long.parseLong(saved[1]) + 1;
         while (true) {
-            try {
-                List<Object> entries = log.read(wanted, 2000);
-                if (!clusterId(log).equals(cluster)) {
-                    System.err.println("the position belongs to another cluster: " + cluster);
-                    System.exit(1);
+            try (var connection = client.connect()) { // Each new connection goes to the current leader.
+                Log reader = new RedisCommandFactory(connection, List.of(StringCodec.UTF8)).getCommands(Log.class);
+                while (true) {
+                    List<Object> entries = reader.read(wanted, 2000);
+                    if (!clusterId(reader).equals(cluster)) {
+                        System.err.println("the position belongs to another cluster: " + cluster);
+                        System.exit(1);
+                    }
+                    for (Object entry : entries) {
+                        System.out.println("tail " + field(entry, 0) + " " + field(entry, 3));
+                        wanted = (Long) field(entry, 0) + 1;
+                    }
+                    if (!entries.isEmpty()) {
+                        Path written = Path.of("position.new");
+                        Files.writeString(written, cluster + " " + (wanted - 1), CREATE, TRUNCATE_EXISTING, SYNC);
+                        Files.move(written, position, ATOMIC_MOVE);
+                    }
                 }
-                for (Object entry : entries) {
-                    System.out.println("tail " + field(entry, 0) + " " + field(entry, 3));
-                    wanted = (Long) field(entry, 0) + 1;
+            } catch (RedisException | UndeclaredThrowableException e) { // The latter wraps a timeout.
+                if (String.valueOf(e.getMessage()).startsWith("TRIMMED")) {
+                    throw e; // To continue would skip entries.
                 }
-                if (!entries.isEmpty()) {
-                    Path written = Path.of("position.new");
-                    Files.writeString(written, cluster + " " + (wanted - 1), CREATE, TRUNCATE_EXISTING, SYNC);
-                    Files.move(written, position, ATOMIC_MOVE);
-                }
-            } catch (RedisException e) {
-                String[] words = String.valueOf(e.getMessage()).split(" ");
-                if (words[0].equals("TRIMMED")) {
-                    long begin = Long.parseLong(words[1]);
-                    System.out.println("missed " + (begin - wanted));
-                    wanted = begin;
-                } else {
-                    Thread.sleep(100);
-                }
+                System.err.println("retrying: " + e);
+                Collections.shuffle(nodes.getSentinels()); // Lettuce asks only the first, which may be cut off.
+                Thread.sleep(500);
             }
         }
     }

@@ -5,10 +5,11 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.quorumlog.client.Entry;
+import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.LogTail;
 import io.quorumlog.client.Position;
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.TrimmedException;
+import io.quorumlog.client.UnavailableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -24,18 +25,23 @@ public class WithQuorumLog {
 
         Path file = Path.of("position");
         Position position = Files.exists(file) ? Position.parse(Files.readString(file)) : new Position("", 0, 0, 0);
-        while (true) {
-            try (LogTail tail = log.tailAfter(position)) {
-                for (Entry entry : tail) {
-                    System.out.println("tail " + entry.index() + " " + new String(entry.payload(), UTF_8));
-                    position = tail.checkpoint();
-                    Path written = Path.of("position.new");
-                    Files.writeString(written, position.toString(), CREATE, TRUNCATE_EXISTING, SYNC);
-                    Files.move(written, file, ATOMIC_MOVE);
+        // A TrimmedException ends the program, because to continue would skip entries.
+        try (LogTail tail = log.tailAfter(position)) {
+            while (true) {
+                try {
+                    for (Entry entry : tail) {
+                        System.out.println("tail " + entry.index() + " " + new String(entry.payload(), UTF_8));
+                        Path written = Path.of("position.new");
+                        Files.writeString(written, tail.checkpoint().toString(), CREATE, TRUNCATE_EXISTING, SYNC);
+                        Files.move(written, file, ATOMIC_MOVE);
+                    }
+                    break; // The tail is closed.
+                } catch (HistoryChangedException e) {
+                    throw e; // This kind of UnavailableException never passes.
+                } catch (UnavailableException e) {
+                    System.err.println("retrying: " + e.getMessage());
+                    Thread.sleep(500);
                 }
-            } catch (TrimmedException e) {
-                System.out.println("missed " + (e.first() - 1 - position.index()));
-                position = new Position(position.clusterId(), e.first() - 1, 0, 0);
             }
         }
     }

@@ -6,6 +6,8 @@ const log = new Redis({
   name: "quorumlog",
   sentinels: [6500, 6501, 6502].map((port) => ({ host: "127.0.0.1", port })),
   maxRetriesPerRequest: 0,
+  commandTimeout: 5000,
+  sentinelCommandTimeout: 5000,
 });
 log.on("error", (error) => console.error(error.message));
 
@@ -22,17 +24,17 @@ let wanted = Number(last) + 1;
 while (true) {
   let entries, found;
   try {
-    entries = await log.call("READ", wanted, "BLOCK", 2000);
+    entries = await log.call("READ", wanted, "BLOCK", 2000, "FRESH");
     found = await clusterId();
   } catch (error) {
-    const [code, begin] = error.message.split(" ");
-    if (code === "TRIMMED") {
-      console.log("missed", begin - wanted);
-      wanted = Number(begin);
-    } else {
-      console.error(error.message);
-      await setTimeout(100);
+    if (error.message.startsWith("TRIMMED")) {
+      throw error; // To continue would skip entries.
     }
+    console.error("retrying:", error.message);
+    if (log.status === "ready") {
+      log.disconnect(true); // The next connection goes to the current leader.
+    }
+    await setTimeout(500);
     continue;
   }
   if (found !== cluster) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -37,18 +38,17 @@ func main() {
 	clusterID := regexp.MustCompile(`cluster_id:(\w*)`)
 	for {
 		var status string
-		entries, err := log.Do(ctx, "READ", last+1, "BLOCK", 2000).Slice()
+		entries, err := log.Do(ctx, "READ", last+1, "BLOCK", 2000, "FRESH").Slice()
 		if err == nil {
 			status, err = log.Do(ctx, "STATUS", "node").Text()
 		}
 		if err != nil {
-			var begin int64
-			if _, other := fmt.Sscanf(err.Error(), "TRIMMED %d", &begin); other == nil {
-				fmt.Println("missed", begin-1-last)
-				last = begin - 1
-			} else {
-				time.Sleep(100 * time.Millisecond)
+			if strings.HasPrefix(err.Error(), "TRIMMED") {
+				panic(err) // To continue would skip entries.
 			}
+			fmt.Fprintln(os.Stderr, "retrying:", err)
+			log.Do(ctx, "QUIT") // The next connection goes to the current leader.
+			time.Sleep(500 * time.Millisecond)
 			continue
 		}
 		found := clusterID.FindStringSubmatch(status)[1]

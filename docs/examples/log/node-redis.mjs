@@ -24,17 +24,18 @@ let wanted = Number(last) + 1;
 while (true) {
   let entries, found;
   try {
-    entries = await call("READ", wanted, "BLOCK", 2000);
+    if (!log.isOpen) {
+      await log.connect();
+    }
+    entries = await call("READ", wanted, "BLOCK", 2000, "FRESH");
     found = await clusterId();
   } catch (error) {
-    const [code, begin] = error.message.split(" ");
-    if (code === "TRIMMED") {
-      console.log("missed", begin - wanted);
-      wanted = Number(begin);
-    } else {
-      console.error(error.message);
-      await setTimeout(100);
+    if (error.message.startsWith("TRIMMED")) {
+      throw error; // To continue would skip entries.
     }
+    console.error("retrying:", error.message);
+    await log.destroy(); // The next connection goes to the current leader.
+    await setTimeout(500);
     continue;
   }
   if (found !== cluster) {

@@ -1,5 +1,6 @@
 import os
 import re
+import sys
 import time
 from pathlib import Path
 
@@ -27,19 +28,15 @@ cluster, last = position.read_text().split() if position.exists() else (cluster_
 wanted = int(last) + 1
 while True:
     try:
-        entries = log.execute_command("READ", wanted, "BLOCK", 2000)
+        entries = log.execute_command("READ", wanted, "BLOCK", 2000, "FRESH")
         if cluster_id() != cluster:
             raise SystemExit(f"the position belongs to another cluster: {cluster}")
-    except (redis.ConnectionError, redis.TimeoutError):
-        time.sleep(0.1)
-        continue
-    except redis.ResponseError as error:
-        words = str(error).split()
-        if words[0] != "TRIMMED":
-            raise
-        begin = int(words[1])
-        print("missed", begin - wanted, flush=True)
-        wanted = begin
+    except redis.RedisError as error:
+        if str(error).startswith("TRIMMED"):
+            raise  # To continue would skip entries.
+        print("retrying:", error, file=sys.stderr)
+        log.connection_pool.disconnect()  # The next connection goes to the current leader.
+        time.sleep(0.5)
         continue
     for index, term, millis, payload in entries:
         print("tail", index, payload.decode(errors="backslashreplace"), flush=True)

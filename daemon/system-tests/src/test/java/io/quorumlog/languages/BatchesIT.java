@@ -45,7 +45,7 @@ final class BatchesIT {
                         batch.sendCommand(Command.APPEND, "never");
                         batch.sendCommand(() -> "APPENDIF".getBytes(), "0", "never");
                         batch.exec();
-                    } catch (JedisDataException e) {
+                    } catch (redis.clients.jedis.exceptions.JedisDataException e) {
                         System.out.println(e.getMessage());
                     }
                     try (var batch = log.multi()) {

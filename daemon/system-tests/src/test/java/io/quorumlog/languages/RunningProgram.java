@@ -109,6 +109,11 @@ final class RunningProgram implements AutoCloseable {
         return lines();
     }
 
+    /** The exit status of a program that has ended. */
+    int exitStatus() {
+        return process.exitValue();
+    }
+
     /** SIGKILL to it and what it has started, and its end awaited. */
     @Override
     public void close() {

@@ -1,10 +1,11 @@
 package io.quorumlog.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.RespClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each program on the page says how many entries it has missed when those at its place are trimmed, and goes on behind them.
+ * Each program on the page fails when the entries at its position are trimmed, and skips none of them.
  * Proxies play that in front of a cluster that has its whole log.
  */
 @Tag("slow")
@@ -69,7 +70,7 @@ final class TrimmedLogIT {
 
     @ParameterizedTest
     @EnumSource
-    void saysHowManyAreMissedAndGoesOn(final Library library) throws IOException {
+    void failsAndKeepsItsPosition(final Library library) throws IOException {
         library.assume();
         for (int i = 0; i < 3; i++) {
             CLUSTER.append("missed");
@@ -77,33 +78,19 @@ final class TrimmedLogIT {
         final long last = CLUSTER.append("missed");
         final Path directory =
                 Files.createDirectories(CLUSTER.directory().resolve("programs").resolve(library.name()));
-        Files.writeString(
-                directory.resolve("position"),
-                CLUSTER.status(CLUSTER.awaitLeader()).get("cluster_id") + " " + (last - 3));
+        final String position = CLUSTER.status(CLUSTER.awaitLeader()).get("cluster_id") + " " + (last - 3);
+        Files.writeString(directory.resolve("position"), position);
         first = last + 1;
 
         // Ours goes to the addresses that it is given, if one of them leads; the others only ask there.
         final String program = library.program(CLUSTER).replace("127.0.0.1", PROXY_HOST);
-        final List<String> lines;
         try (RunningProgram running = library.start(directory, program)) {
-            lines = running.awaitLines(
-                    "tail of its own entry",
-                    printed -> printed.stream().anyMatch(line -> line.startsWith("tail ") && line.endsWith(" hello")));
-        }
+            final List<String> lines = running.awaitEnd();
 
-        final long own = newest();
-        assertTrue(own > last, "it has appended an entry");
-        assertEquals(
-                List.of("missed 3", "tail " + own + " hello"),
-                lines.stream()
-                        .filter(line -> line.startsWith("missed ") || line.startsWith("tail "))
-                        .toList());
-    }
-
-    private static long newest() {
-        try (RespClient client = CLUSTER.client(CLUSTER.awaitLeader())) {
-            final List<RespClient.Entry> entries = client.readAll(1);
-            return entries.get(entries.size() - 1).index();
+            assertNotEquals(0, running.exitStatus());
+            assertTrue(lines.toString().contains("entries below " + first + " are trimmed"), lines::toString);
+            assertFalse(lines.stream().anyMatch(line -> line.startsWith("tail ")), lines::toString);
         }
+        assertEquals(position, Files.readString(directory.resolve("position")));
     }
 }
