@@ -58,9 +58,11 @@ final class CutOffReadTest extends WriterFixture {
 
     @Test
     void readsStayOnAFollowerThatHasALeader() {
-        lone.follows(a);
+        lone.knowsNoLeader();
         final QuorumLogClient client = clientOfLoneNode();
-        client.finder().informedIs(ServerAddress.parse(a.address()));
+        client.status();
+        await("the refresh of the members to move").atMost(PATIENCE).until(() -> a.openConnections() > 0);
+        lone.follows(a);
 
         assertEquals(List.of(), client.read(1, 1, Duration.ofMillis(600)));
         assertEquals(List.of(), client.read(1, 1));
@@ -74,9 +76,10 @@ final class CutOffReadTest extends WriterFixture {
         a.fallSilent();
         final QuorumLogClient client = clientOfLoneNode();
 
-        assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(1200)));
+        assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(600)));
 
+        final ServerAddress next = client.finder().candidates(true).get(0);
+        assertEquals(lone.address(), next.toString(), "no read waits for the silent node");
         assertEquals(1, client.read(1, 1).size());
-        assertEquals(List.of(), a.received());
     }
 }
