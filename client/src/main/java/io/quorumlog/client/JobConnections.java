@@ -13,11 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections on which {@code quorumlog-jobs} is built. Applications use that library or {@link QuorumLogClient} instead.
+ * The connections on which {@code quorumlog-jobs} is built, and so are {@link Replica} and {@link Election}. Applications
+ * use those or {@link QuorumLogClient} instead.
  *
  * <p>The job library can repeat any request whose reply is lost. So for every request, this leaves a silent leader as soon as another one
  * is elected. It is thread-safe.
@@ -61,13 +63,22 @@ public final class JobConnections implements AutoCloseable {
      * @throws AccessException if the cluster refuses this client
      */
     public List<Reply> send(final List<byte[][]> commands, final Duration extraWait) {
+        final long blockNs = BlockTime.ns(commands.get(0));
+        return send(commands, callTime.begin(0), () -> callTime.begin(blockNs).longerBy(Deadlines.ns(extraWait)));
+    }
+
+    /** Does the same with one deadline for the search and the replies. */
+    List<Reply> sendUntil(final List<byte[][]> commands, final long endNs) {
+        return send(commands, CallTime.until(endNs), () -> CallTime.until(endNs));
+    }
+
+    private List<Reply> send(
+            final List<byte[][]> commands, final CallTime searchTime, final Supplier<CallTime> replyTime) {
         finder.survivor().check();
         final List<byte[]> frames = commands.stream().map(Requests::of).toList();
-        final long blockNs = BlockTime.ns(commands.get(0));
-        final NodeConnection connection = leader();
-        watch.guard(connection, blockNs);
-        final CallTime time = callTime.begin(blockNs).longerBy(Deadlines.ns(extraWait));
-        final List<Reply> replies = calls.exchangeOnce(connection, frames, time);
+        final NodeConnection connection = leader(searchTime);
+        watch.guard(connection, BlockTime.ns(commands.get(0)));
+        final List<Reply> replies = calls.exchangeOnce(connection, frames, replyTime.get());
         if (replies.stream().anyMatch(reply -> Replies.isNotLeader(reply) || Replies.isNoLeader(reply))) {
             finder.leaderIs(null);
             pool.drop(connection.address());
@@ -75,8 +86,13 @@ public final class JobConnections implements AutoCloseable {
         return replies;
     }
 
-    private NodeConnection leader() {
-        final CallTime time = callTime.begin(0);
+    /** Finds the leader for the next request. It throws like {@link #send}. */
+    void awaitLeader() {
+        finder.survivor().check();
+        pool.giveBack(leader(callTime.begin(0)));
+    }
+
+    private NodeConnection leader(final CallTime time) {
         final NodeConnection idle = idleLeader(time);
         if (idle != null) {
             return idle;

@@ -24,6 +24,10 @@ final class LibraryThread extends Thread {
         setDaemon(true);
     }
 
+    static boolean isCurrent() {
+        return currentThread() instanceof LibraryThread;
+    }
+
     /** Throws an {@link IllegalStateException} if the current thread belongs to this owner. */
     static void checkMayWaitFor(final Object owner) {
         if (currentThread() instanceof LibraryThread thread && thread.owner.equals(owner)) {
