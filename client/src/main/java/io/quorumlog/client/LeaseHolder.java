@@ -1,0 +1,163 @@
+package io.quorumlog.client;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the work under one lease, renews the lease meanwhile, and releases it afterward. */
+@NullMarked
+final class LeaseHolder {
+    private static final int RENEWALS_PER_LEASE = 10;
+
+    /** The holder gives up this fraction of the lease, for the drift of clocks and for its work to stop. */
+    private static final int MARGIN_DIVISOR = 5;
+
+    private static final long RETRY_MS = 50;
+
+    /** Causes can form a cycle. */
+    private static final int MAX_CAUSES = 20;
+
+    private final StreamLink link;
+    private final ElectionStreams streams;
+    private final long leaseMs;
+    private final Election.Work work;
+    private final Thread workThread;
+    private final LeaseState state;
+    private final Lease lease;
+    private volatile boolean isClosed;
+    private volatile boolean hasWorkEnded;
+
+    /** It must be created before the grant is sent, because the lease counts from then. */
+    LeaseHolder(
+            final StreamLink link,
+            final ElectionStreams streams,
+            final long token,
+            final long leaseMs,
+            final Election.Work work) {
+        this.link = link;
+        this.streams = streams;
+        this.leaseMs = leaseMs;
+        this.work = work;
+        // It is no LibraryThread, because the work may wait for proposals.
+        workThread = new Thread(this::runWork, "quorumlog-work-" + streams.leaseStream);
+        workThread.setDaemon(true);
+        state = new LeaseState(trustedUntilNs(System.nanoTime()), workThread::interrupt);
+        lease = new Lease(link, streams, token, state, workThread);
+    }
+
+    private long trustedUntilNs(final long sentNs) {
+        return sentNs + TimeUnit.MILLISECONDS.toNanos(leaseMs - leaseMs / MARGIN_DIVISOR);
+    }
+
+    /**
+     * Returns once the work has ended, or has outlasted closing by a whole lease. This thread only watches the clock meanwhile, because a
+     * renewal can block for longer than the lease.
+     */
+    void hold() throws InterruptedException {
+        try {
+            new LibraryThread("quorumlog-renew-" + streams.leaseStream, this::renewUntilLost).start();
+            workThread.start();
+            state.awaitRevocation();
+            if (!isClosed && !hasWorkEnded) {
+                StreamLink.LOG.log(WARNING, lease + " is lost, so its work is interrupted");
+            }
+            awaitWork();
+        } finally {
+            state.lose();
+        }
+        if (!workThread.isAlive()) {
+            release();
+        }
+    }
+
+    private void awaitWork() throws InterruptedException {
+        workThread.join(state.isLost() ? leaseMs / MARGIN_DIVISOR : leaseMs);
+        if (workThread.isAlive()) {
+            StreamLink.LOG.log(ERROR, "the work under " + lease + " has not stopped, and may run beside its successor");
+        }
+        // A candidate never runs its work twice at once.
+        while (workThread.isAlive() && !isClosed) {
+            workThread.join(RETRY_MS);
+        }
+    }
+
+    private void runWork() {
+        try {
+            if (lease.isHeld()) {
+                work.run(lease);
+            }
+            if (lease.isHeld()) {
+                StreamLink.LOG.log(
+                        WARNING, "the work has returned, which gives up " + lease + "; awaitLoss would keep it");
+            }
+        } catch (Throwable e) {
+            StreamLink.LOG.log(isWayOfStopping(e) ? DEBUG : ERROR, "the work under " + lease + " has failed: " + e, e);
+        } finally {
+            hasWorkEnded = !state.isLost();
+            state.lose();
+        }
+    }
+
+    /** Returns whether the work has thrown only because it was told to stop. A bug in its cleanup must still be logged. */
+    private boolean isWayOfStopping(final Throwable error) {
+        final Stream<Throwable> causes = Stream.iterate(error, Objects::nonNull, Throwable::getCause);
+        return !lease.isHeld() && causes.limit(MAX_CAUSES).anyMatch(LeaseHolder::followsFromLoss);
+    }
+
+    private static boolean followsFromLoss(final Throwable error) {
+        return error instanceof InterruptedException
+                || error instanceof InterruptedIOException
+                || error instanceof ClosedByInterruptException
+                || error instanceof QuorumLogException;
+    }
+
+    private void renewUntilLost() {
+        try {
+            long confirmed = 0;
+            long pauseMs = leaseMs / RENEWALS_PER_LEASE;
+            for (long number = 1; !state.isLostWithin(pauseMs); number++) {
+                final long sentNs = System.nanoTime();
+                final ReplyError error = streams.renew(lease.token(), number, confirmed);
+                lease.onReply(error);
+                if (!error.exists()) {
+                    state.extendTo(trustedUntilNs(sentNs));
+                    confirmed = number;
+                } else if (!error.isTransient() && !state.isLost()) {
+                    StreamLink.LOG.log(WARNING, "can't renew " + lease + ": " + error.text());
+                }
+                pauseMs = error.isTransient() ? RETRY_MS : leaseMs / RENEWALS_PER_LEASE;
+            }
+        } catch (Throwable e) {
+            StreamLink.LOG.log(ERROR, "can't renew " + lease + ": " + e, e);
+            state.lose();
+        }
+    }
+
+    private void release() {
+        final long endNs = link.deadlineNs();
+        ReplyError error;
+        do {
+            error = streams.release(lease.token(), endNs);
+        } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
+        if (error.exists() && !lease.isFencedBy(error)) {
+            StreamLink.LOG.log(WARNING, "can't release " + lease + ", so it must expire: " + error.text());
+        }
+    }
+
+    /** Tells the work to stop. The lease is still renewed while it does. */
+    void close() {
+        isClosed = true;
+        state.revoke();
+    }
+
+    boolean isWorkThread() {
+        return Thread.currentThread().equals(workThread);
+    }
+}

@@ -1,0 +1,10 @@
+package io.quorumlog.client;
+
+/** Thrown by a write under a {@link Lease} that is lost. Nothing was written, and the lease never returns, so the work should end. */
+public final class LeaseLostException extends ServerErrorException {
+    private static final long serialVersionUID = 1L;
+
+    LeaseLostException(final String message) {
+        super(message);
+    }
+}
