@@ -1,0 +1,127 @@
+package io.quorumlog.client;
+
+import io.quorumlog.codec.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The stream that holds a machine's commands. Thread-safe. */
+@NullMarked
+final class MachineLog {
+    /** The usual size of a batch or a snapshot's chunk. A node with 256 MiB of memory refuses a transaction of 256 KiB. */
+    static final int MESSAGE_BYTES = 128 << 10;
+
+    private static final int READ_COUNT = 32;
+    private static final int BLOCK_MS = 1000;
+
+    /**
+     * Which messages the log has. All IDs are {@link StreamId#NONE} if the stream does not exist.
+     *
+     * @param deleted the highest ID that XDEL has removed
+     * @param hasStart whether the first message is still the one that has created the machine
+     */
+    record Bounds(StreamId first, StreamId last, StreamId deleted, boolean hasStart) {
+        /** Returns whether a message after the given one may be missing. */
+        boolean hasGapAfter(final StreamId id) {
+            return first.isAfter(id) || deleted.isAfter(id);
+        }
+    }
+
+    /** @param follows whether the messages directly follow the position that was asked for */
+    record Page(List<StreamMessage> messages, Bounds bounds, boolean follows) {}
+
+    final String stream;
+
+    private final StreamLink link;
+
+    MachineLog(final StreamLink link, final String prefix) {
+        this.link = link;
+        stream = prefix + "log";
+    }
+
+    /** Adds the start message, unless another replica has been faster. */
+    void create() {
+        final List<Object> command = new ArrayList<>(List.of("XADD", stream, "IFLAST", StreamId.NONE, "*"));
+        command.addAll(MachineMessage.START);
+        final ReplyError error = ReplyError.of(link.call(command.toArray()));
+        if (!error.isConflict()) {
+            error.check();
+        }
+    }
+
+    String clusterId() {
+        final Reply reply = link.call("STATUS");
+        ReplyError.of(reply).check();
+        return Replies.status(reply).getOrDefault("cluster_id", "");
+    }
+
+    /** The result is linearizable. */
+    Bounds bounds() {
+        return parseBounds(link.call(info().toArray()));
+    }
+
+    /** This form returns only the first message, which is small. The short form would also return the last one. */
+    private List<Object> info() {
+        return List.of("XINFO", "STREAM", stream, "FULL", "COUNT", 1);
+    }
+
+    private static Bounds parseBounds(final Reply reply) {
+        if (ReplyError.of(reply).lacksStream()) {
+            return new Bounds(StreamId.NONE, StreamId.NONE, StreamId.NONE, false);
+        }
+        final Map<String, Reply> info = StreamReplies.map(reply);
+        return new Bounds(
+                StreamReplies.id(StreamReplies.member(info, "recorded-first-entry-id")),
+                StreamReplies.id(StreamReplies.member(info, "last-generated-id")),
+                StreamReplies.id(StreamReplies.member(info, "max-deleted-entry-id")),
+                StreamMessage.parseAll(StreamReplies.member(info, "entries")).stream()
+                        .anyMatch(MachineMessage::isStart));
+    }
+
+    /** Waits briefly for messages. XREAD hides trims and deletions, so two more commands prove that it has skipped nothing. */
+    Page readAfter(final StreamId id) {
+        final List<Object> read = List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", BLOCK_MS, "STREAMS", stream, id);
+        final List<Reply> replies = link.pipeline(List.of(read, require(id), info()));
+        final List<Reply> streams = StreamReplies.list(replies.get(0));
+        final boolean hasPosition = exists(id, replies.get(1));
+        final Bounds bounds = parseBounds(replies.get(2));
+        final List<StreamMessage> messages = streams.isEmpty()
+                ? List.of()
+                : StreamMessage.parseAll(StreamReplies.list(streams.get(0)).get(1));
+        return new Page(messages, bounds, hasPosition && !bounds.deleted().isAfter(id));
+    }
+
+    boolean contains(final StreamId id) {
+        return exists(id, link.call(require(id).toArray()));
+    }
+
+    private boolean exists(final StreamId id, final Reply requireReply) {
+        final ReplyError error = ReplyError.of(requireReply);
+        if (error.lacksMessage(stream, id)) {
+            return false;
+        }
+        error.check();
+        return true;
+    }
+
+    List<Object> require(final StreamId id) {
+        return List.of("XREQUIRE", stream, id);
+    }
+
+    /**
+     * Makes one attempt to add a message. It needs the replica's last applied message to exist, so that no replica writes into another
+     * history.
+     */
+    ReplyError add(final List<Object> fields, final StreamId applied, final @Nullable Lease lease) {
+        final List<Object> add = new ArrayList<>(List.of("XADD", stream, "*"));
+        add.addAll(fields);
+        return link.transaction(
+                lease == null ? List.of(require(applied), add) : List.of(lease.fence(), require(applied), add));
+    }
+
+    void trimBefore(final StreamId id) {
+        ReplyError.of(link.callInBackground("XTRIM", stream, "MINID", id)).check();
+    }
+}

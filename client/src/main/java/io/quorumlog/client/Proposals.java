@@ -1,0 +1,243 @@
+package io.quorumlog.client;
+
+import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Deadlines;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's proposals that have no result yet. Futures are completed outside the monitor, because that runs the application's
+ * callbacks. Thread-safe.
+ */
+@NullMarked
+final class Proposals {
+    private static final long MAX_BYTES = 16 << 20;
+
+    /** Timeouts are checked at most this often, because each check looks at all proposals. */
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** This bounds how late a new proposal's short timeout is noticed, and how long the thread outlives closing. */
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+
+    private static final class Proposal {
+        final byte[] command;
+        final @Nullable Lease lease;
+        final long endNs;
+        final CompletableFuture<byte @Nullable []> result = new GuardedFuture<>();
+
+        /** Whether it has returned its room. The monitor guards it. */
+        boolean isOver;
+
+        Proposal(final byte[] command, final @Nullable Lease lease, final long endNs) {
+            this.command = command;
+            this.lease = lease;
+            this.endNs = endNs;
+        }
+    }
+
+    /** Commands that are sent together. They all have the same lease. */
+    record Batch(
+            long number, List<byte[]> commands, @Nullable Lease lease) {}
+
+    private final Duration timeout;
+    private final InflightRoom room;
+    private final Deque<Proposal> unsent = new ArrayDeque<>();
+
+    /** A batch that may be in the log stays whole until it ends, because its results are matched by their order. */
+    private final Map<Long, List<Proposal>> sent = new LinkedHashMap<>();
+
+    private long lastNumber;
+    private boolean isClosed;
+
+    Proposals(final Duration timeout) {
+        this.timeout = timeout;
+        room = new InflightRoom(MAX_BYTES, CallTime.of(timeout, false));
+    }
+
+    /** Returns nothing if it is closed. It throws an {@link UnavailableException} if there is no room in time. */
+    Optional<CompletableFuture<byte @Nullable []>> add(final byte[] command, final @Nullable Lease lease) {
+        final Proposal proposal = new Proposal(command.clone(), lease, Deadlines.after(timeout));
+        takeRoom(proposal);
+        synchronized (this) {
+            if (isClosed) {
+                room.giveBack(command.length);
+                return Optional.empty();
+            }
+            unsent.add(proposal);
+            if (unsent.size() == 1) {
+                notifyAll();
+            }
+        }
+        return Optional.of(proposal.result);
+    }
+
+    private void takeRoom(final Proposal proposal) {
+        try {
+            // A callback must not wait, because its thread may be the one that frees the room.
+            room.take(proposal.command.length, proposal.endNs, !LibraryThread.isCurrent());
+        } catch (UnavailableException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            throw new UnavailableException("16 MiB of proposals are pending, so the command was not sent");
+        }
+    }
+
+    /** Waits for a proposal that must be sent. Returns false if it is closed. */
+    synchronized boolean awaitUnsent() throws InterruptedException {
+        while (unsent.isEmpty() && !isClosed) {
+            wait();
+        }
+        return !isClosed;
+    }
+
+    /** Takes the oldest proposals, which count as sent from now on. A batch of one command may exceed the size. */
+    synchronized Optional<Batch> takeBatch(final int maxBytes) {
+        if (unsent.isEmpty()) {
+            return Optional.empty();
+        }
+        final Lease lease = unsent.getFirst().lease;
+        final List<Proposal> batch = new ArrayList<>();
+        long bytes = 0;
+        while (!unsent.isEmpty() && Objects.equals(unsent.getFirst().lease, lease)) {
+            bytes += MachineMessage.Commands.sizeOf(unsent.getFirst().command);
+            if (bytes > maxBytes && !batch.isEmpty()) {
+                break;
+            }
+            batch.add(unsent.removeFirst());
+        }
+        sent.put(++lastNumber, batch);
+        return Optional.of(new Batch(
+                lastNumber, batch.stream().map(proposal -> proposal.command).toList(), lease));
+    }
+
+    synchronized boolean isPending(final long number) {
+        return sent.containsKey(number);
+    }
+
+    /** Makes the proposals of a batch that is certainly not in the log the next to be sent. */
+    synchronized void putBack(final long number) {
+        final List<Proposal> batch = Objects.requireNonNullElse(sent.remove(number), List.of());
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            if (!batch.get(i).isOver) {
+                unsent.addFirst(batch.get(i));
+            }
+        }
+        notifyAll();
+    }
+
+    void complete(final long number, final List<byte @Nullable []> results) {
+        final List<Proposal> batch = end(number);
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).result.complete(results.get(i));
+        }
+    }
+
+    /** Fails a batch that is certainly not in the log. */
+    void refuse(final long number, final QuorumLogException cause) {
+        fail(end(number), cause);
+    }
+
+    private synchronized List<Proposal> end(final long number) {
+        final List<Proposal> batch = Objects.requireNonNullElse(sent.remove(number), List.of());
+        batch.forEach(this::returnRoom);
+        return batch;
+    }
+
+    private void returnRoom(final Proposal proposal) {
+        if (!proposal.isOver) {
+            proposal.isOver = true;
+            room.giveBack(proposal.command.length);
+        }
+    }
+
+    private static void fail(final List<Proposal> proposals, final QuorumLogException cause) {
+        proposals.forEach(proposal -> proposal.result.completeExceptionally(cause));
+    }
+
+    /** Fails the proposals that time out, until it is closed. It needs a thread of its own, because the others can block. */
+    void enforceTimeouts() {
+        while (!isClosed()) {
+            // The application's callbacks may have left the flag set, which would end the pause.
+            Thread.interrupted();
+            LockSupport.parkNanos(Math.max(CHECK_INTERVAL_NS, nextTimeoutNs() - System.nanoTime()));
+            final long nowNs = System.nanoTime();
+            giveUp(proposal -> nowNs - proposal.endNs >= 0, "the timeout has passed");
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    private synchronized long nextTimeoutNs() {
+        return pending()
+                .mapToLong(proposal -> proposal.endNs)
+                .reduce(Deadlines.after(LONGEST_PAUSE), Deadlines::earlier);
+    }
+
+    private Stream<Proposal> pending() {
+        return Stream.concat(sent.values().stream().flatMap(List::stream), unsent.stream())
+                .filter(proposal -> !proposal.isOver);
+    }
+
+    /** Returns how many proposals it has failed. */
+    private int giveUp(final Predicate<Proposal> condition, final String reason) {
+        final List<Proposal> uncertain;
+        final List<Proposal> neverSent;
+        synchronized (this) {
+            uncertain = sent.values().stream()
+                    .flatMap(List::stream)
+                    .filter(proposal -> !proposal.isOver && condition.test(proposal))
+                    .toList();
+            neverSent = unsent.stream().filter(condition).toList();
+            uncertain.forEach(this::returnRoom);
+            neverSent.forEach(this::returnRoom);
+            unsent.removeIf(proposal -> proposal.isOver);
+            sent.values().removeIf(batch -> batch.stream().allMatch(proposal -> proposal.isOver));
+        }
+        fail(uncertain, new UncertainException(reason + ", so the command may or may not be applied"));
+        fail(neverSent, new UnavailableException(reason + ", and the command was not stored"));
+        return uncertain.size() + neverSent.size();
+    }
+
+    /** Waits until the proposals that are pending now have ended, but not beyond the deadline. */
+    void awaitPending(final long endNs) {
+        final CompletableFuture<?>[] results;
+        synchronized (this) {
+            results = pending().map(proposal -> proposal.result).toArray(CompletableFuture<?>[]::new);
+        }
+        try {
+            CompletableFuture.allOf(results).get(endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Each proposal's own future reports its outcome.
+        }
+    }
+
+    /** Refuses further proposals, fails the pending ones, and returns their number. */
+    int close(final String reason) {
+        synchronized (this) {
+            isClosed = true;
+            notifyAll();
+        }
+        return giveUp(proposal -> true, reason);
+    }
+}
