@@ -29,7 +29,7 @@ final class MachineLog {
         }
     }
 
-    /** @param follows whether the messages directly follow the position that was asked for */
+    /** The result of a read. {@code follows} says whether the messages directly follow the position that was asked for. */
     record Page(List<StreamMessage> messages, Bounds bounds, boolean follows) {}
 
     final String stream;

@@ -13,7 +13,7 @@ sealed interface MachineMessage {
     /** The fields of the log's first message. */
     List<Object> START = List.of(FORMAT, 1, "kind", "start");
 
-    /** @throws IllegalStateException if the message has a newer format, or is malformed */
+    /** Throws an {@link IllegalStateException} if the message has a newer format, or is malformed. */
     static MachineMessage parse(final StreamMessage message) {
         if (!message.hasFormat(FORMAT)) {
             return new Foreign();
