@@ -25,32 +25,32 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** A proxy for one node, which records requests and injects faults. It replaces the node's port in replies, so no client goes around it. */
-final class Wire implements AutoCloseable {
-    interface Fault {
+public final class Wire implements AutoCloseable {
+    public interface Fault {
         /** Returns the reply, or null to close the connection. The request runs only if the node is called. */
         String reply(Callable<String> node) throws Exception;
     }
 
-    static final Fault LOSE_REPLY = node -> {
+    public static final Fault LOSE_REPLY = node -> {
         node.call();
         return null;
     };
 
     /** Delays a reply or a request until the test opens it. */
-    static final class Gate {
+    public static final class Gate {
         private final CountDownLatch reached = new CountDownLatch(1);
         private final CountDownLatch opened = new CountDownLatch(1);
 
-        String pass(final String reply) throws InterruptedException {
+        public String pass(final String reply) throws InterruptedException {
             reached.countDown();
             return opened.await(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS) ? reply : null;
         }
 
-        void awaitReached() {
+        public void awaitReached() {
             ProcessCluster.untilTrue("a request at the gate", () -> reached.getCount() == 0);
         }
 
-        void open() {
+        public void open() {
             opened.countDown();
         }
     }
@@ -68,7 +68,7 @@ final class Wire implements AutoCloseable {
     private final int port;
     private volatile UnaryOperator<String> rewrite = UnaryOperator.identity();
 
-    Wire(final int port) throws IOException {
+    public Wire(final int port) throws IOException {
         this.port = port;
         threads.execute(() -> {
             try {
@@ -83,16 +83,16 @@ final class Wire implements AutoCloseable {
         });
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
     /** Applies to the requests that start with this text. */
-    void always(final String start, final Fault fault) {
+    public void always(final String start, final Fault fault) {
         faults.put(start, fault);
     }
 
-    void once(final String start, final Fault fault) {
+    public void once(final String start, final Fault fault) {
         always(start, node -> faults.remove(start) != null ? fault.reply(node) : node.call());
     }
 
@@ -113,15 +113,15 @@ final class Wire implements AutoCloseable {
         return "$" + word.length() + "\r\n" + word + "\r\n";
     }
 
-    void heal(final String start) {
+    public void heal(final String start) {
         faults.remove(start);
     }
 
-    void heal() {
+    public void heal() {
         faults.clear();
     }
 
-    List<String> requests(final String start) {
+    public List<String> requests(final String start) {
         return requests.stream().filter(request -> request.startsWith(start)).toList();
     }
 
@@ -145,7 +145,7 @@ final class Wire implements AutoCloseable {
     }
 
     /** Lets the program make progress, before a test asserts that something has not happened. */
-    void awaitMore(final String start, final int count) {
+    public void awaitMore(final String start, final int count) {
         final int goal = requests(start).size() + count;
         ProcessCluster.untilTrue(
                 count + " more of " + start, () -> requests(start).size() >= goal);

@@ -1,0 +1,195 @@
+package io.quorumlog.machines;
+
+import static io.quorumlog.machines.Counter.add;
+import static io.quorumlog.machines.Counter.sumOf;
+import static io.quorumlog.machines.MachineFixture.PATIENCE;
+import static io.quorumlog.machines.MachineFixture.failureOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.client.HistoryChangedException;
+import io.quorumlog.client.Replica;
+import io.quorumlog.client.UnavailableException;
+import io.quorumlog.client.UncertainException;
+import io.quorumlog.libraries.Wire;
+import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Snapshots, and what replicas do if their log is trimmed, damaged or replaced. */
+@Tag("slow")
+@NullMarked
+final class ReplicaHistoryIT {
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster(1);
+
+    @RegisterExtension
+    final MachineFixture machines = new MachineFixture(CLUSTER);
+
+    /** Returns a replica with the sum 1, whose first snapshot is stored. */
+    private Replica<Counter> started() {
+        final Replica<Counter> replica = machines.open();
+        replica.propose(add(1));
+        machines.awaitFirstSnapshot();
+        return replica;
+    }
+
+    private String chunksOf(final String snapshot) {
+        return "machine:" + machines.name + ":snapshot:" + snapshot;
+    }
+
+    @Test
+    void overtakenReplicaLoadsASnapshotAndThenProposes() throws IOException {
+        final Replica<Counter> ahead = started();
+        final Wire wire = machines.wire();
+        final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
+        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        reads.awaitReached();
+        for (int i = 0; i < 2; i++) {
+            ahead.propose(add(10));
+            machines.snapshot();
+        }
+
+        final CompletableFuture<byte @Nullable []> result = lagging.proposeAsync(add(100));
+        wire.awaitMore("EXEC", 2);
+        wire.once("XRANGE", node -> "-OOM too many long replies\r\n");
+        reads.open();
+
+        assertEquals(121, sumOf(result.join()));
+        assertEquals(121, ahead.read(Counter::sum));
+        assertEquals(2, ((List<?>) machines.call("KEYS", chunksOf("*"))).size());
+        assertEquals(
+                -1L,
+                machines.call("TTL", chunksOf(machines.ids(machines.snapshots).get(1))));
+        assertFalse(ahead.hasDiverged() || lagging.hasDiverged());
+        assertEquals(List.of(), machines.errors());
+    }
+
+    @Test
+    void damagedSnapshotIsSkippedForTheOlderOne() {
+        final Replica<Counter> replica = started();
+        replica.propose(add(10));
+        machines.snapshot();
+        final String chunks = chunksOf(machines.ids(machines.snapshots).get(1));
+        machines.call("DEL", chunks);
+        // These bytes would restore: a digest, no proposers, and the sum 0.
+        machines.call("XADD", chunks, "0-1", "data", "\0".repeat(20));
+
+        assertEquals(11, machines.open().read(Counter::sum));
+        machines.awaitError("can't restore the snapshot");
+    }
+
+    @Test
+    void snapshotThatCannotBeRestoredIsNotPublished() {
+        final Replica<Counter> replica = machines.open(machines.client(), () -> new Counter() {
+            @Override
+            public void restore(final DataInputStream in) {}
+        });
+
+        replica.propose(add(1));
+
+        machines.awaitError("restore has not read all");
+        assertEquals(List.of(), machines.call("KEYS", "machine:" + machines.name + ":snapshot*"));
+        assertEquals(2, sumOf(replica.propose(add(1))));
+    }
+
+    @Test
+    void deletedMessageIsRepairedEvenIfTheFirstSnapshotFails() {
+        final AtomicInteger failuresLeft = new AtomicInteger();
+        final Replica<Counter> replica = machines.open(machines.client(), () -> new Counter() {
+            @Override
+            public void snapshot(final DataOutputStream out) throws IOException {
+                if (failuresLeft.getAndSet(0) > 0) {
+                    throw new StackOverflowError("planted");
+                }
+                super.snapshot(out);
+            }
+        });
+        replica.propose(add(1));
+        machines.awaitFirstSnapshot();
+        replica.propose(add(10));
+        final List<String> ids = machines.ids(machines.log);
+        replica.propose(add(100));
+
+        failuresLeft.set(1);
+        machines.call("XDEL", machines.log, ids.get(ids.size() - 1));
+
+        machines.awaitError("planted");
+        ProcessCluster.untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
+        assertEquals(111, machines.open().read(Counter::sum));
+    }
+
+    @Test
+    void gapThatNoSnapshotCoversIsNeverSkipped() throws IOException {
+        final Replica<Counter> ahead = started();
+        final Wire wire = machines.wire();
+        final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
+        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        reads.awaitReached();
+        ahead.propose(add(10));
+        ahead.propose(add(100));
+        ahead.close();
+        final List<String> ids = machines.ids(machines.log);
+
+        machines.call("XDEL", machines.log, ids.get(ids.size() - 2));
+        reads.open();
+
+        assertInstanceOf(HistoryChangedException.class, failureOf(lagging.ended()));
+        final IllegalStateException refusal = assertThrows(IllegalStateException.class, machines::open);
+        assertInstanceOf(HistoryChangedException.class, refusal.getCause());
+    }
+
+    @Test
+    void logThatIsDeletedAloneIsNotCreatedAgain() {
+        final Replica<Counter> replica = started();
+
+        machines.call("DEL", machines.log);
+
+        assertThrows(IllegalStateException.class, () -> replica.read(Counter::sum));
+        assertInstanceOf(HistoryChangedException.class, failureOf(replica.ended()));
+        assertThrows(IllegalStateException.class, machines::open);
+        assertEquals(0L, machines.call("EXISTS", machines.log));
+    }
+
+    @Test
+    void replicaNeitherWritesNorReadsANewMachineWithItsName() throws IOException {
+        started().close();
+        final Wire wire = machines.wire();
+        final Replica<Counter> old = machines.open(machines.client(wire, PATIENCE), Counter::new);
+        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        reads.awaitReached();
+        machines.call("DEL", machines.log, machines.snapshots);
+        final Replica<Counter> fresh = started();
+
+        final CompletableFuture<byte @Nullable []> result = old.proposeAsync(add(100));
+        wire.awaitMore("EXEC", 2);
+        reads.open();
+
+        assertTrue(String.valueOf(failureOf(old.ended()).getMessage()).contains("created again"));
+        assertTrue(
+                failureOf(result) instanceof UnavailableException || failureOf(result) instanceof UncertainException);
+        assertEquals(1, fresh.read(Counter::sum));
+    }
+
+    @Test
+    void newerFormatStopsTheReplica() {
+        final Replica<Counter> replica = started();
+
+        machines.call("XADD", machines.log, "*", "quorumlog-machine", 2, "kind", "commands");
+
+        assertTrue(String.valueOf(failureOf(replica.ended()).getMessage()).contains("newer quorumlog-client"));
+    }
+}
