@@ -183,7 +183,8 @@ final class ReplicaState<M extends StateMachine> {
     }
 
     private void recordFailure(final Throwable cause) {
-        if (recordStop(this + " has stopped after message " + position.id() + ": " + cause, cause)) {
+        final String where = position.equals(MachinePosition.NONE) ? "" : " after message " + position.id();
+        if (recordStop(this + " has stopped" + where + ": " + cause, cause)) {
             StreamLink.LOG.log(ERROR, stopReason, cause);
         }
     }

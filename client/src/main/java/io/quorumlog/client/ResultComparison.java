@@ -49,7 +49,7 @@ final class ResultComparison {
                     "the replicas of " + stream + " have diverged: up to message "
                             + batch.base().id()
                             + ", apply has returned other results here than in replica " + batch.from()
-                            + "; either can be wrong, so correct the state machine and restart all replicas");
+                            + "; either can be wrong, so before you restart one, see 'Make all replicas equal again' in the manual");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.Replica;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.libraries.Wire;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
@@ -84,12 +85,20 @@ final class ReplicaHistoryIT {
         replica.propose(add(10));
         machines.snapshot();
         final String chunks = chunksOf(machines.ids(machines.snapshots).get(1));
+        final byte[] data = lastValueOf(machines.client().command("XRANGE", chunks, "-", "+"));
+        // Only the checksum can show this change, which is to the sum.
+        data[data.length - 1]++;
         machines.call("DEL", chunks);
-        // These bytes would restore: a digest, no proposers, and the sum 0.
-        machines.call("XADD", chunks, "0-1", "data", "\0".repeat(20));
+        machines.call("XADD", chunks, "0-1", "data", data);
 
         assertEquals(11, machines.open().read(Counter::sum));
         machines.awaitError("can't restore the snapshot");
+    }
+
+    private static byte[] lastValueOf(final Reply reply) {
+        return reply instanceof Reply.Array array
+                ? lastValueOf(array.values().get(array.values().size() - 1))
+                : ((Reply.Bulk) reply).bytes();
     }
 
     @Test
