@@ -1,7 +1,5 @@
 package io.quorumlog.client;
 
-import static java.lang.System.Logger.Level.ERROR;
-
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -142,7 +140,7 @@ public final class Election implements AutoCloseable {
         try (link) {
             compete();
         } catch (Throwable e) {
-            StreamLink.LOG.log(ERROR, "this process has stopped competing for " + streams.leaseStream + ": " + e, e);
+            Failures.log("this process has stopped competing for " + streams.leaseStream, e);
             ended.completeExceptionally(e);
         }
         // The application's callbacks must not see the interrupt with which closing has ended a wait.

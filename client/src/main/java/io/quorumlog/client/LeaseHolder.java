@@ -135,7 +135,7 @@ final class LeaseHolder {
                 pauseMs = error.isTransient() ? RETRY_MS : leaseMs / RENEWALS_PER_LEASE;
             }
         } catch (Throwable e) {
-            StreamLink.LOG.log(ERROR, "can't renew " + lease + ": " + e, e);
+            Failures.log("can't renew " + lease, e);
             state.lose();
         }
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LibraryThread extends Thread {
-    /** The owner of all threads and futures that are created without one. */
+    /** The owner of the threads and futures of all replicas and elections, which are created without one. */
     static final Object SHARED_OWNER = new Object();
 
     private final Object owner;
@@ -24,14 +24,14 @@ final class LibraryThread extends Thread {
         setDaemon(true);
     }
 
-    static boolean isCurrent() {
-        return currentThread() instanceof LibraryThread;
+    static boolean isCurrent(final Object owner) {
+        return currentThread() instanceof LibraryThread thread && thread.owner.equals(owner);
     }
 
     /** Throws an {@link IllegalStateException} if the current thread belongs to this owner. */
     static void checkMayWaitFor(final Object owner) {
-        if (currentThread() instanceof LibraryThread thread && thread.owner.equals(owner)) {
-            throw new IllegalStateException("a callback on the thread " + thread.getName()
+        if (isCurrent(owner)) {
+            throw new IllegalStateException("a callback on the thread " + currentThread().getName()
                     + " must not wait for a result that depends on this thread: chain the work with thenCompose,"
                     + " or move it to another thread, for example with thenRunAsync");
         }

@@ -90,7 +90,7 @@ final class Proposals {
     private void takeRoom(final Proposal proposal) {
         try {
             // A callback must not wait, because its thread may be the one that frees the room.
-            room.take(proposal.command.length, proposal.endNs, !LibraryThread.isCurrent());
+            room.take(proposal.command.length, proposal.endNs, !LibraryThread.isCurrent(LibraryThread.SHARED_OWNER));
         } catch (UnavailableException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;

@@ -218,7 +218,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (state.isRunning() && !LibraryThread.isCurrent() && !state.isInsideMachine()) {
+        if (state.isRunning() && !LibraryThread.isCurrent(LibraryThread.SHARED_OWNER) && !state.isInsideMachine()) {
             proposals.awaitPending(Deadlines.after(CLOSING_WAIT));
             saver.awaitIdle(link.deadlineNs());
         }

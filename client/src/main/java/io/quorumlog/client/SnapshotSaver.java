@@ -1,6 +1,5 @@
 package io.quorumlog.client;
 
-import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
 import java.io.IOException;
@@ -76,8 +75,7 @@ final class SnapshotSaver {
     }
 
     private void logFailure(final StreamId mark, final Throwable cause) {
-        StreamLink.LOG.log(
-                ERROR, "the snapshot " + mark + " has failed, so " + stream + " is not trimmed: " + cause, cause);
+        Failures.log("the snapshot " + mark + " has failed, so " + stream + " is not trimmed", cause);
     }
 
     private void end(final @Nullable FileChannel file) {

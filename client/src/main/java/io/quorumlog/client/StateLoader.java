@@ -1,7 +1,5 @@
 package io.quorumlog.client;
 
-import static java.lang.System.Logger.Level.ERROR;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +84,7 @@ final class StateLoader<M extends StateMachine> {
                 throw overtaken();
             }
             restoreFailure = e;
-            StreamLink.LOG.log(ERROR, "can't restore the snapshot " + snapshot.mark() + " of " + log.stream, e);
+            Failures.log("can't restore the snapshot " + snapshot.mark() + " of " + log.stream, e);
             return Optional.empty();
         }
         input.checkDownload();

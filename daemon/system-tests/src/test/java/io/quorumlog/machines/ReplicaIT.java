@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
+import io.quorumlog.client.Subscription;
 import io.quorumlog.client.TooBigException;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
@@ -198,6 +199,28 @@ final class ReplicaIT {
         assertThrows(IllegalStateException.class, () -> replica.read(counter -> replica.proposeAsync(add(100))));
         assertThrows(IllegalArgumentException.class, () -> replica.read(counter -> counter));
         assertEquals(2, replica.read(Counter::sum));
+    }
+
+    @Test
+    void listenerOfATailWaitsForRoom() throws IOException {
+        final Wire wire = machines.wire();
+        final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
+        final Wire.Gate reads = holdBackNextRead(wire);
+        final QuorumLogClient client = machines.client();
+        final CompletableFuture<Thread> listener = new CompletableFuture<>();
+        final int count = 17_000;
+
+        final Subscription tail = machines.own(client.tail(client.append(add(1)), entry -> {
+            listener.complete(Thread.currentThread());
+            IntStream.range(0, count).forEach(i -> assertFalse(replica.proposeAsync(entry.payload()).isCancelled()));
+        }));
+        ProcessCluster.untilTrue(
+                "the listener's wait",
+                () -> tail.ended().isDone() || listener.join().getState() == Thread.State.TIMED_WAITING);
+        reads.open();
+
+        assertEquals(List.of(), machines.errors());
+        ProcessCluster.untilTrue("all commands", () -> replica.readLocal(Counter::sum) == count);
     }
 
     @Test
