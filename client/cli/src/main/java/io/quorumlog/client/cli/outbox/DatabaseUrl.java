@@ -24,9 +24,9 @@ final class DatabaseUrl {
     private static final Pattern SCHEME = Pattern.compile("(?:jdbc:)?(\\w+)[\\w+:]*://|jdbc:(\\w+):");
 
     /** It is strict, so that no part of a password with special characters is taken for a host or a database, which errors name. */
-    private static final Pattern URL = Pattern.compile("(?:jdbc:)?postgres(?:ql)?(?:\\+\\w+)?://"
+    private static final Pattern URL = Pattern.compile("(?<jdbc>jdbc:)?postgres(?:ql)?(?<dialect>\\+\\w+)?://"
             + "(?:(?<user>[^:/?]*)(?::(?<password>[^/?]*))?@)?"
-            + "(?<address>(?<hosts>[\\w.,:\\[\\]-]+)/(?<database>[^?@=]*)(?<query>\\?\\w+=.*|))");
+            + "(?<hosts>[\\w.,:\\[\\]-]+)/(?<database>[^?@=]*)(?<query>\\?\\w+=.*|)");
 
     /** What looks like the first parameter is the end of a password with / and ?, and then the real address. */
     private static final Pattern PASSWORD_AS_QUERY = Pattern.compile("\\?(\\w+)=[^&]*@[\\w.,:\\[\\]-]+/");
@@ -82,8 +82,20 @@ final class DatabaseUrl {
         return parts.group("query").matches("(\\?|.*&)" + name + "=.*");
     }
 
+    private static boolean isJdbc(final Matcher parts) {
+        return parts.group("jdbc") != null;
+    }
+
+    /** The driver reads a + as a space, and libpq reads it as a plus sign. SQLAlchemy reads it as a space only in a parameter. */
+    private static String forDriver(final Matcher parts) {
+        final boolean isLibpq = !isJdbc(parts) && parts.group("dialect") == null;
+        final String database = isJdbc(parts) ? parts.group("database") : encodePlus(parts.group("database"));
+        final String query = isLibpq ? encodePlus(parts.group("query")) : parts.group("query");
+        return "jdbc:postgresql://" + parts.group("hosts") + "/" + database + query;
+    }
+
     private static Properties parse(final Matcher parts) {
-        final Properties driver = Driver.parseURL("jdbc:postgresql://" + parts.group("address"), null);
+        final Properties driver = Driver.parseURL(forDriver(parts), null);
         if (driver == null && hasParameter(parts, "service")) {
             throw new IllegalArgumentException("the JDBC driver can't read " + VARIABLE
                     + " or its service; name the service in PGSERVICE instead");
@@ -107,7 +119,7 @@ final class DatabaseUrl {
     private static void addLibpqSettings(final Properties driver, final Matcher parts, final LibpqSources sources) {
         final Map<String, LibpqSetting> settings = sources.read(driver, hasParameter(parts, "service"));
         removeOverriddenAddress(settings, parts);
-        new DatabaseTls(settings, sources, driver).apply(parts.group().startsWith("jdbc:"));
+        new DatabaseTls(settings, sources, driver).apply(isJdbc(parts));
         settings.keySet().removeAll(DatabaseTls.KEYWORDS);
         new DriverSettings(driver, sources.warnings()).apply(settings.values());
 
@@ -134,7 +146,11 @@ final class DatabaseUrl {
     }
 
     private static String decode(final String text) {
-        return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+        return URLDecoder.decode(encodePlus(text), UTF_8);
+    }
+
+    private static String encodePlus(final String text) {
+        return text.replace("+", "%2B");
     }
 
     private static IllegalArgumentException invalid() {

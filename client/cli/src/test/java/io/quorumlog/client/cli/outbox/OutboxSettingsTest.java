@@ -35,6 +35,22 @@ final class OutboxSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "postgresql, a+b+c d, a+b+c d",
+        "postgres, a+b+c d, a+b+c d",
+        "postgresql+psycopg, a+b+c d, a b+c d",
+        "jdbc:postgresql, a b+c d, a b+c d"
+    })
+    void plusFollowsTheRuleOfTheUrlsForm(final String scheme, final String database, final String parameter) {
+        final String text = "a+b%2Bc%20d";
+        final PGSimpleDataSource source =
+                parse(scheme + "://db/" + text + "?sslmode=verify-full&sslrootcert=" + text + "&password=" + text);
+        assertEquals(database, source.getDatabaseName());
+        assertEquals(parameter, source.getSslRootCert());
+        assertEquals(parameter, source.getPassword());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "'', is not set",
         "jdbc:mysql://db/shop?password=secret, is for mysql",
         "jdbc:oracle:thin:ada/secret@db, is for oracle",
