@@ -65,6 +65,14 @@ final class OutboxConnectionIT {
         final String url = postgres.url().replace("postgres@", "ada:secret@");
         outbox(url + "?channel_binding=require&require_auth=scram-sha-256", "status")
                 .expect(0, "waiting:0");
+
+        // Each of several hosts gets the same settings.
+        final String twice = url.replace("@", "@127.0.0.1:" + postgres.port() + ",");
+        final Path root = Files.copy(ca.ca(), cluster.directory().resolve("root+ca.crt"));
+        outbox(twice + "?sslmode=verify-full&sslrootcert=" + root, "status").expect(0, "waiting:0");
+        variables.remove("PGSSLCERT");
+        variables.remove("PGSSLKEY");
+        outbox(twice + "?sslrootcert=system", "status").expect(1, "SSL error");
     }
 
     private void enableTls(final TestCertificates ca) throws IOException {
@@ -101,6 +109,12 @@ final class OutboxConnectionIT {
             readOnly.sql("ALTER DATABASE postgres SET default_transaction_read_only = on");
             final String both = postgres.url().replace("@", "@127.0.0.1:" + readOnly.port() + ",");
             outbox(both, "status").expect(0, "own relay: 'b'");
+
+            // Without a primary, a standby tells the status.
+            readOnly.sql("BEGIN READ WRITE; CREATE SCHEMA a;" + OutboxAdmin.schemaIn("a") + "; COMMIT");
+            postgres.stop();
+            outbox(both, "status").expect(0, "waiting:0");
+            outbox(both + "?target_session_attrs=read-write", "status").expect(1, "the session is read-only");
         }
     }
 }

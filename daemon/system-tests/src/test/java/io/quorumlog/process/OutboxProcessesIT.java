@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.Jobs;
+import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.processes.NodeProcess;
 import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -77,9 +80,14 @@ final class OutboxProcessesIT {
     }
 
     private NodeProcess startRelay() throws IOException {
+        return startRelay(postgres.url());
+    }
+
+    private NodeProcess startRelay(final String url) throws IOException {
         final Path log = Files.createTempFile(cluster.directory(), "relay", ".log");
-        final NodeProcess relay =
-                NodeProcess.start(log, command("run").redirectErrorStream(true).redirectOutput(log.toFile()));
+        final ProcessBuilder builder = command("run").redirectErrorStream(true).redirectOutput(log.toFile());
+        builder.environment().put("QUORUMLOG_OUTBOX_URL", url);
+        final NodeProcess relay = NodeProcess.start(log, builder);
         relays.add(relay);
         return relay;
     }
@@ -145,6 +153,33 @@ final class OutboxProcessesIT {
         arguments.addAll(List.of("--restore", backup));
         ToolRun.run(cluster, Version.TODAY.script("node", arguments), "").expect(0, "");
         cluster.setting("join", true).startAll();
+    }
+
+    @Test
+    void relayGetsPastAHostThatNoLongerAnswers() throws IOException {
+        start(single);
+        insert("second");
+        postgres.sql("ALTER DATABASE postgres SET default_transaction_read_only = on");
+        try (PostgresServer first = new PostgresServer()) {
+            first.sql(OutboxAdmin.schema());
+            first.sql("INSERT INTO quorumlog_outbox (queue, fields) VALUES ('mail', '{\"name\": \"first\"}')");
+            // Only connect_timeout can end the wait for the first host in time.
+            final NodeProcess relay = startRelay(postgres.url().replace("@", "@127.0.0.1:" + first.port() + ",")
+                    + "?target_session_attrs=read-write&connect_timeout=1&socketTimeout=3600");
+            untilTrue("the first host's job", () -> !jobNames().isEmpty());
+
+            first.stop();
+            try (ServerSocket silent = new ServerSocket(first.port(), 50, InetAddress.getLoopbackAddress())) {
+                final String reasons = silent.getLocalPort() + ": it did not answer in time; 127.0.0.1:"
+                        + postgres.port() + ": the session is read-only";
+                untilTrue("both hosts' reasons", () -> relay.output().contains(reasons));
+                assertEquals(List.of("first"), jobNames());
+
+                postgres.sql("BEGIN READ WRITE; ALTER DATABASE postgres RESET ALL; COMMIT");
+                awaitEmptyOutbox();
+            }
+        }
+        assertEquals(List.of("first", "second"), jobNames());
     }
 
     private enum Fault {

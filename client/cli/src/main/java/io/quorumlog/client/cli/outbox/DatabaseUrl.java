@@ -51,7 +51,7 @@ final class DatabaseUrl {
         }
         final Properties driver = parse(parts);
         addLibpqSettings(driver, parts, new LibpqSources(environment, warnings));
-        final PGSimpleDataSource source = new PGSimpleDataSource();
+        final PGSimpleDataSource source = new FailoverDataSource();
         for (final PGProperty property : PGProperty.values()) {
             source.setProperty(property, property.getOrDefault(driver));
         }
