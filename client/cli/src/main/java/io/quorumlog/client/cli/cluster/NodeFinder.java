@@ -31,7 +31,7 @@ record NodeFinder(DataDirectory data) {
                 ? List.<OsProcess>of()
                 : OsProcess.withText(data.path().toString())) {
             for (int id : missing) {
-                if (process.commandLineContains(data.node(id).toString()) && isNode(process, id)) {
+                if (process.commandLineContains(data.node(id).toString()) && isJavaNode(process, id)) {
                     running.putIfAbsent(id, process);
                 }
             }
@@ -52,9 +52,17 @@ record NodeFinder(DataDirectory data) {
         }
     }
 
+    /** The shell that creates a class archive has the node's arguments too, and can outlive the node. */
+    private boolean isJavaNode(OsProcess process, int id) throws IOException, InterruptedException {
+        return process.commandLineContains("-jar") ? isNode(process, id) : holdsLock(process, id);
+    }
+
     /** The lock file identifies a node whose directory was moved or linked after it started. */
     private boolean isNode(OsProcess process, int id) throws IOException, InterruptedException {
-        return process.hasArguments("--data-dir", data.node(id).toString())
-                || process.hasOpen(data.node(id).resolve(DirectoryLocks.FILE_NAME));
+        return process.hasArguments("--data-dir", data.node(id).toString()) || holdsLock(process, id);
+    }
+
+    private boolean holdsLock(OsProcess process, int id) {
+        return process.hasOpen(data.node(id).resolve(DirectoryLocks.FILE_NAME));
     }
 }
