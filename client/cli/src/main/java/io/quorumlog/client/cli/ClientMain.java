@@ -11,7 +11,7 @@ import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.JsonMessages;
-import io.quorumlog.client.cli.stream.StreamWrites;
+import io.quorumlog.client.cli.stream.ValueArguments;
 import io.quorumlog.client.cli.text.ArgumentBytes;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
@@ -269,7 +269,7 @@ public final class ClientMain {
 
     /** The words of a one-shot command; a payload of several is joined by single blanks, as the shell has cut it. */
     private static List<byte[]> joined(List<byte[]> words) {
-        int marker = StreamWrites.restMarker(words);
+        int marker = ValueArguments.restMarker(words);
         if (marker >= 0) {
             return joined(words, marker, marker + 1);
         }

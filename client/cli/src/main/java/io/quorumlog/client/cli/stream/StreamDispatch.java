@@ -145,7 +145,7 @@ public final class StreamDispatch {
         boolean hasOption = false;
         for (int i = 1; i < typed.size() && known != Command.XADD; i++) {
             String word = text(typed.get(i));
-            hasOption = known.takes(i) && Options.isOption(word);
+            hasOption = known.takes(i) && Options.isOption(word) && !ValueArguments.isFreeText(typed, i);
             if (hasOption
                     && (i < typed.size() - 1
                             || !session.commands()

@@ -9,7 +9,6 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.server.QuotedWords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,35 +17,14 @@ import org.jspecify.annotations.NullMarked;
 public final class StreamWrites {
     public static final String XADD = "xadd";
 
-    /** After a field of xadd, it makes the rest of the line the value. */
-    private static final byte[] REST = {'-', '-'};
-
-    private static final int FIRST_VALUE = 4;
-
     private StreamWrites() {}
-
-    /** The position of the {@code --} in an xadd; -1 if there is none. */
-    public static int restMarker(List<byte[]> words) {
-        for (int i = 0; i < words.size(); i++) {
-            if (isMarker(words.subList(0, i), words.get(i))) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
-    private static boolean isMarker(List<byte[]> before, byte[] word) {
-        return before.size() >= FIRST_VALUE
-                && Arrays.equals(word, REST)
-                && Words.command(before).equals(XADD);
-    }
 
     /** Splits the line of a stream command. With {@code isEscaped}, the caller will unescape each word once more. */
     public static List<byte[]> words(byte[] line, boolean isEscaped) {
         List<byte[]> words = new ArrayList<>();
         for (QuotedWords reader = new QuotedWords(line); reader.hasNext(); ) {
             byte[] word = reader.next();
-            if (!reader.wasQuoted() && isMarker(words, word)) {
+            if (!reader.wasQuoted() && ValueArguments.isRestMarker(words, word)) {
                 words.add(reader.rest());
                 break;
             }

@@ -25,6 +25,7 @@ public final class Keywords {
             Map.entry("nomkstream", 0),
             Map.entry("earliest", 0),
             Map.entry("nokey", 0),
+            Map.entry("replace", 0),
             Map.entry("keepref", 0),
             Map.entry("delref", 0),
             Map.entry("acked", 0));
@@ -43,16 +44,20 @@ public final class Keywords {
             "earliest",
             "nokey");
 
+    /** No keyword follows these. */
+    private static final Set<String> LAST = Set.of("streams", "fields");
+
     private Keywords() {}
 
-    /** The positions of the keywords. For xadd, the last one is that of the ID; for a read, that of STREAMS. */
+    /** The positions of the keywords. For xadd, the last one is that of the ID; for a read, that of STREAMS; for xjobadd, that of FIELDS. */
     public static List<Integer> positions(final List<byte[]> words) {
         final String command = Words.command(words);
         final int first = switch (command) {
             case "xread", "xreadgroup" -> 1;
             case "read" -> at(words, 1).startsWith("--") ? 3 : 2;
             case "xadd", "xcfgset" -> 2;
-            case "xnack" -> 4;
+            case "xjobadd" -> 3;
+            case "xnack", "xjobdone" -> 4;
             case "xgroup" -> at(words, 1).equals("policy") ? 4 : words.size();
             case "xpending" -> at(words, 3).equals("idle") ? 3 : words.size();
             default -> words.size();
@@ -64,7 +69,7 @@ public final class Keywords {
             final String keyword = at(words, position);
             if (command.equals("xadd")
                     ? !OF_XADD.contains(keyword)
-                    : keyword.equals("streams") || command.equals("xpending")) {
+                    : LAST.contains(keyword) || command.equals("xpending")) {
                 break;
             }
             final boolean isOff =
