@@ -818,3 +818,30 @@ tests:
           - exp_labels: {severity: warning, job: quorumlog, stream: s, group: deferred}
             exp_annotations:
               summary: Its pending messages hold up group deferred of stream s
+
+  - name: unfinished tracked jobs warn before submissions are refused, and ended ones do not
+    interval: 1m
+    input_series:
+      - series: quorumlog_tracked_jobs_max_bytes{job="quorumlog", instance="node1:7500"}
+        values: "1000x30"
+      - series: quorumlog_tracked_jobs_bytes{job="quorumlog", instance="node1:7500"}
+        values: "1000x30"
+      # The leader changes after minute 10, and the new one has counted by minute 13.
+      - series: quorumlog_tracked_jobs_backlog_ratio{job="quorumlog", instance="node1:7500"}
+        values: "0.74x5 0.8x4 stale"
+      - series: quorumlog_tracked_jobs_backlog_ratio{job="quorumlog", instance="node2:7500"}
+        values: "_x13 0.1x17"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorumlogTrackedJobsNearlyFull
+      - eval_time: 6m
+        alertname: QuorumlogTrackedJobsNearlyFull
+        exp_alerts: &backlog
+          - exp_labels: {severity: warning, job: quorumlog}
+            exp_annotations:
+              summary: Unfinished tracked jobs use 80% of their room in quorumlog
+      - eval_time: 12m
+        alertname: QuorumlogTrackedJobsNearlyFull
+        exp_alerts: *backlog
+      - eval_time: 15m
+        alertname: QuorumlogTrackedJobsNearlyFull

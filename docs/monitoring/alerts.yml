@@ -152,6 +152,14 @@ groups:
         annotations:
           summary: "Streams use {{ $value | humanizePercentage }} of table-bytes on {{ $labels.instance }}"
 
+      - alert: QuorumlogTrackedJobsNearlyFull
+        # Ended jobs do not count. Only the leader reports the ratio. Looking back bridges the gap at a failover.
+        expr: max by (job) (last_over_time(quorumlog_tracked_jobs_backlog_ratio[3m])) > 0.75
+        labels:
+          severity: warning
+        annotations:
+          summary: "Unfinished tracked jobs use {{ $value | humanizePercentage }} of their room in {{ $labels.job }}"
+
       - alert: QuorumlogGroupBehind
         # Only the leader reports groups. Looking back bridges the gap at a failover, which would restart the delay.
         expr: |

@@ -27,9 +27,16 @@ final class Eviction {
         this.room = room;
         before = found;
         oldBeforeMs = oldBeforeMs(streams);
-        // One queue's backlog must not cost all others their last outcomes.
-        outcomesLeft = found.outcomes - (room.isDiskLow() ? 0 : room.reserveJobs());
-        deadJobsLeft = found.deadJobs - room.reserveJobs();
+        // One queue's backlog must not cost all others their last outcomes and dead jobs, unless those keep small
+        // queues out.
+        final long fitting = Math.max(0, found.outcomes + found.deadJobs - room.excessJobs());
+        outcomesLeft = found.outcomes - (room.isDiskLow() ? 0 : kept(fitting, found.deadJobs));
+        deadJobsLeft = found.deadJobs - kept(fitting, found.outcomes);
+    }
+
+    /** If not all ended jobs fit, each of the two kinds keeps half of what does, and whatever the other kind leaves. */
+    private long kept(final long fitting, final long ofOtherKind) {
+        return Math.min(room.reserveJobs(), Math.max(fitting / 2, fitting - ofOtherKind));
     }
 
     static long oldBeforeMs(final Streams streams) {

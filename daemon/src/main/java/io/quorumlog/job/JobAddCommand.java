@@ -7,7 +7,6 @@ import io.quorumlog.command.stream.Replacement;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
-import io.quorumlog.request.Errors;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
@@ -16,13 +15,12 @@ import io.quorumlog.stream.JobId;
 import io.quorumlog.stream.JobRow;
 import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.stream.ScheduleRows;
-import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.ScheduledTime;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XJOBADD, the only command that creates a row. It decides on uniqueness and room, and {@link NewJob} makes the change. */
+/** XJOBADD. It decides on uniqueness, {@link JobAdmission} on room, and {@link NewJob} makes the change. */
 final class JobAddCommand extends JobWriteCommand {
     // The codes of its reply.
     private static final int DUPLICATE = 0;
@@ -152,36 +150,33 @@ final class JobAddCommand extends JobWriteCommand {
         if (error != null) {
             return refuse(error);
         }
-        final Step noRoom = checkTable(job);
+        final JobAdmission admission = new JobAdmission(job.queue(), room, sweeper, call);
+        final Step noRoom = job.growsSchedule() ? admission.checkSchedule() : null;
         if (noRoom != null) {
             return noRoom;
+        }
+        if (job.replaced() == null && !admission.hasRoomForRow()) {
+            return admission.mayReplaceOutcome() ? planInPlaceOfOutcome(job, admission) : admission.awaitRowOrRefuse();
         }
         final int code = job.replaced() == null ? ADDED : REPLACED;
         return result ->
                 job.store(IdmpRows.EFFECT_BYTES) ? answer(code, job.id(), job.queue(), result) : result.changed(false);
     }
 
-    /** Returns null if the table has room. */
-    private @Nullable Step checkTable(final NewJob job) {
-        if (job.growsSchedule() && job.queue().select(JobStream.SCHEDULED) && !room.hasForDelayedJob()) {
-            final String error = noRoom(TableRoom.Use.SCHEDULED_MESSAGE, "delayed tracked jobs");
-            // Ended jobs can make room in the table, but not under the limit on scheduled messages.
-            return streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE) ? refuse(error) : awaitRoomOrRefuse(error);
-        }
-        if (job.replaced() == null && job.queue().select(JobStream.QUEUE) && !room.hasForJob()) {
-            return awaitRoomOrRefuse(noRoom(TableRoom.Use.TRACKED_JOB, "tracked jobs"));
-        }
-        return null;
-    }
-
-    private String noRoom(final TableRoom.Use use, final String jobs) {
-        streams.room().warn(use);
-        return Errors.REDIS_OOM + jobs + " have filled their share of table-bytes=" + streams.tableLimitText()
-                + "; finish or cancel some, or raise the setting on all members";
+    private Step planInPlaceOfOutcome(final NewJob job, final JobAdmission admission) {
+        final int otherBytes = IdmpRows.EFFECT_BYTES + admission.trimBytes();
+        return result -> {
+            if (!job.store(otherBytes)) {
+                return result.changed(false);
+            }
+            admission.trimOldestOutcome();
+            return answer(ADDED, job.id(), job.queue(), result);
+        };
     }
 
     private Step awaitRoomOrRefuse(final String error) {
-        return result -> sweeper.makeRoom(call.arrivedNs()) ? result.outcome(Outcome.POLL_TABLE) : result.error(error);
+        return result ->
+                sweeper.makeRoom(call.arrivedNs(), false) ? result.outcome(Outcome.POLL_TABLE) : result.error(error);
     }
 
     /** IDMP remembers the whole reply, in the place of a message's ID. */

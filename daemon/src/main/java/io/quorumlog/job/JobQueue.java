@@ -103,6 +103,25 @@ final class JobQueue {
         return latest.due() == null && select(JobStream.SCHEDULED) && ScheduleCursor.holderOf(key, streams) != null;
     }
 
+    /** The number of scheduled, unread and pending messages, whether they are tracked or plain. */
+    long unfinishedMessages() {
+        final long scheduled = select(JobStream.SCHEDULED) ? streams.row().length() : 0;
+        select(JobStream.QUEUE);
+        final StreamTree tree = streams.tree();
+        final long unread = tree.end() - tree.rankAfter(groups.row().lastId());
+        return scheduled + unread + groups.row().pending();
+    }
+
+    /** Counts the older outcomes, and selects their stream. After a clock was set back, IDs no longer tell any age, so all count. */
+    long outcomesBefore(final long timeMs) {
+        if (!select(JobStream.OUTCOME)
+                || groups.isInFuture(streams.row().lastId().ms())) {
+            return streams.row().length();
+        }
+        final StreamTree tree = streams.tree();
+        return tree.rankFrom(new StreamId().set(timeMs, 0)) - tree.first();
+    }
+
     // Tracked jobs, whose messages are not read.
 
     Job latest(final ScheduleKey key) {

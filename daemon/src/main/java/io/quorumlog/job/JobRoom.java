@@ -6,11 +6,12 @@ import io.quorumlog.stream.JobRows;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;
-import io.quorumlog.table.RowKind;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.TableShare;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
 
 /** How much of the table and the disks tracked jobs may take, and what they have lost to those limits. */
 final class JobRoom {
@@ -44,29 +45,65 @@ final class JobRoom {
         return reserveBytes() / JobRows.ROW_BYTES;
     }
 
-    /** Whether the selected queue may add a row. */
-    boolean hasForJob() {
-        final long bytes = streams.jobs().bytes();
-        final boolean isWithinShare = bytes < shareBytes() || (bytes < shareBytes() + reserveBytes() && isSmallQueue());
-        return isWithinShare && streams.room().has(TableRoom.Use.TRACKED_JOB);
+    /** A queue is small if its unfinished jobs take less. */
+    long smallQueueBytes() {
+        return shareBytes() / SMALL_QUEUE_DIVISOR;
     }
 
-    private boolean isSmallQueue() {
-        return streams.room().bytesOfStream(RowKind.TRACKED_JOB) < shareBytes() / SMALL_QUEUE_DIVISOR;
+    long smallQueueJobs() {
+        return smallQueueBytes() / JobRows.ROW_BYTES;
+    }
+
+    boolean hasShareLeft() {
+        return streams.jobs().bytes() < shareBytes();
+    }
+
+    boolean hasReserveLeft() {
+        return streams.jobs().bytes() < shareBytes() + reserveBytes();
+    }
+
+    /** The rows of replaced outcomes stay until the next sweep. They must leave some of the reserve and of the table to small queues. */
+    boolean hasForReplacement() {
+        return streams.jobs().bytes() < shareBytes() + reserveBytes() / 4 * 3
+                && TableShare.least(streams.tableBytes(), streams.maxTableBytes()) > 0;
+    }
+
+    /** Ended jobs must leave half of the reserve free, or one small queue's results would keep out all other small queues. */
+    private long endedJobsLimitBytes() {
+        return shareBytes() + reserveBytes() / 2;
+    }
+
+    /** How many ended jobs are beyond that limit; negative while there is room under it. */
+    long excessJobs() {
+        return (streams.jobs().bytes() - endedJobsLimitBytes()) / JobRows.ROW_BYTES;
+    }
+
+    /** Whether unfinished jobs of this size may leave a queue no room, even after the sweeper has evicted all that it should. */
+    boolean isFilledBy(final long unfinishedBytes, final boolean isSmallQueue) {
+        return unfinishedBytes >= (isSmallQueue ? endedJobsLimitBytes() : backlogLimitBytes());
+    }
+
+    /** The part of the share that outcomes and dead jobs always leave to unfinished ones. */
+    private long backlogLimitBytes() {
+        return shareBytes() - 2 * reserveBytes();
     }
 
     /** Whether the selected schedule may take another tracked job. Large ones leave an eighth of the limit to plain messages. */
     boolean hasForDelayedJob() {
         final ScheduleRows schedule = streams.schedules();
-        final long limit = schedule.limit() - schedule.limit() / 8;
+        final long limit = delayedJobsLimit();
         final boolean isSmall = streams.row().length() * ScheduleRows.KEYED_WEIGHT < limit / SMALL_QUEUE_DIVISOR;
         return (schedule.used() < limit || isSmall)
                 && !schedule.isAtLimit()
                 && streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE);
     }
 
+    private long delayedJobsLimit() {
+        return streams.schedules().limit() - streams.schedules().limit() / 8;
+    }
+
     boolean hasForProgress() {
-        return streams.jobs().bytes() < shareBytes()
+        return hasShareLeft()
                 && TableShare.isUnlimited(streams.tableBytes(), streams.maxTableBytes())
                 && hasDiskFor(DiskUse.MESSAGES);
     }
@@ -90,7 +127,18 @@ final class JobRoom {
         staged.unlessDiscarded(() -> dropped.merge(what, count, Long::sum));
     }
 
-    JobFigures figures() {
-        return new JobFigures(streams.jobs().count(), streams.jobs().bytes(), shareBytes(), new EnumMap<>(dropped));
+    /** @param unfinishedBytes empty if they have not been counted */
+    JobFigures figures(final OptionalLong unfinishedBytes) {
+        final OptionalDouble backlog =
+                unfinishedBytes.stream().mapToDouble(this::backlogRatio).findAny();
+        return new JobFigures(
+                streams.jobs().count(), streams.jobs().bytes(), shareBytes(), backlog, new EnumMap<>(dropped));
+    }
+
+    /** Delayed jobs have a limit of their own, so the limit that is nearer decides. */
+    private double backlogRatio(final long unfinishedBytes) {
+        return Math.max(
+                (double) unfinishedBytes / backlogLimitBytes(),
+                (double) streams.schedules().used() / delayedJobsLimit());
     }
 }

@@ -3,9 +3,11 @@ package io.quorumlog.job;
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,11 @@ final class JobSweeper implements BackgroundTask {
     /** Submissions that arrive before then do not wait, because the last round has evicted all that it could. */
     private long exhaustedUntilNs = Long.MIN_VALUE;
 
+    private long endedRoundStartNs = Long.MIN_VALUE;
+
+    /** Whether the totals cover all rows. */
+    private boolean isCounted;
+
     private boolean isSweepWanted;
     private boolean isRoomWanted;
 
@@ -57,11 +64,33 @@ final class JobSweeper implements BackgroundTask {
         this.room = room;
     }
 
-    /** A submission lacks room in the table. Returns whether it should wait, and ask again. */
-    boolean makeRoom(final long arrivedNs) {
-        final boolean mayFind = term != raft.term() || arrivedNs >= exhaustedUntilNs;
+    /** Whether a round may find room for a submission, because none has just failed to. */
+    boolean mayFindRoom(final long arrivedNs) {
+        return term != raft.term() || arrivedNs >= exhaustedUntilNs;
+    }
+
+    /**
+     * A submission lacks room in the table. Returns whether it should wait, and ask again.
+     *
+     * @param mayUseReserve if so, and if other jobs have just taken that, it is refused only after a round that starts later
+     */
+    boolean makeRoom(final long arrivedNs, final boolean mayUseReserve) {
+        final boolean isOutdated =
+                endedRoundStartNs <= arrivedNs && streams.jobs().count() != rowsAfterRound;
+        final boolean mayFind = mayFindRoom(arrivedNs) || (mayUseReserve && isOutdated);
         isRoomWanted |= mayFind;
         return mayFind;
+    }
+
+    /** What the last pass has found. They are empty on a new leader, whose totals from an earlier term may be outdated. */
+    SweepTotals totals() {
+        return term == raft.term() ? totals : new SweepTotals();
+    }
+
+    /** The size of the unfinished jobs at the last pass. It is empty unless this member leads, and has examined all rows. */
+    OptionalLong unfinishedBytes() {
+        final boolean isKnown = raft.role() == RoleKind.LEADER && term == raft.term() && isCounted;
+        return isKnown ? OptionalLong.of(totals.unfinishedBytes) : OptionalLong.empty();
     }
 
     boolean isMakingRoom() {
@@ -120,6 +149,7 @@ final class JobSweeper implements BackgroundTask {
         roundStartNs = iterationNs;
         notBeforeNs = iterationNs;
         rowsAfterRound = streams.jobs().count();
+        isCounted = rowsAfterRound == 0;
         sweptNs = Long.MIN_VALUE;
         exhaustedUntilNs = Long.MIN_VALUE;
     }
@@ -143,6 +173,7 @@ final class JobSweeper implements BackgroundTask {
 
     private void onPassEnded(final SweepTotals found) {
         totals = found;
+        isCounted = found.isComplete;
         if (found.isComplete) {
             sweptNs = roundStartNs;
         }
@@ -158,6 +189,7 @@ final class JobSweeper implements BackgroundTask {
 
     private void endRound() {
         pass = null;
+        endedRoundStartNs = roundStartNs;
         rowsAfterRound = streams.jobs().count();
         final long durationNs = iterationNs - roundStartNs;
         final long pauseNs = PAUSE_NS

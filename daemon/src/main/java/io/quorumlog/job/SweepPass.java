@@ -7,7 +7,6 @@ import io.quorumlog.stream.JobRows;
 import io.quorumlog.stream.JobSettingRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;
 import java.util.Objects;
@@ -33,6 +32,8 @@ final class SweepPass {
     private final TableScan jobs;
     private long fingerprint;
     private long deadJobs;
+    private long unfinishedBytes;
+    private long endedBytes;
     private long deadJobsToDrop;
 
     private int rowsLeft;
@@ -78,7 +79,7 @@ final class SweepPass {
     }
 
     private void enter(final JobQueue queue) {
-        final long oldOutcomes = countOldOutcomes(queue);
+        final long oldOutcomes = queue.outcomesBefore(oldBeforeMs);
         queues.pass();
         final long trimmed = trimOutcomes(oldOutcomes);
         totals.addOutcomes(streams.row().length(), oldOutcomes - trimmed);
@@ -87,22 +88,14 @@ final class SweepPass {
         final SweepTotals.Swept last = previous.queues.get(number);
         fingerprint = new QueueSurvey(queue).fingerprint();
         deadJobs = 0;
+        unfinishedBytes = 0;
+        endedBytes = 0;
         deadJobsToDrop = last == null || eviction == null ? 0 : eviction.deadJobsToDrop(last.deadJobs());
         if (last != null && last.fingerprint() == fingerprint && deadJobsToDrop == 0) {
             totals.add(number, last);
         } else {
             jobs.pass(streams.jobs().prefix(number), 0, JobRows.PREFIX_LENGTH);
         }
-    }
-
-    /** Selects the outcome stream. After a clock was set back, its IDs no longer tell any age. */
-    private long countOldOutcomes(final JobQueue queue) {
-        if (!queue.select(JobStream.OUTCOME)
-                || streams.groups().isInFuture(streams.row().lastId().ms())) {
-            return streams.row().length();
-        }
-        final StreamTree tree = streams.tree();
-        return tree.rankFrom(new StreamId().set(oldBeforeMs, 0)) - tree.first();
     }
 
     private long trimOutcomes(final long old) {
@@ -133,7 +126,7 @@ final class SweepPass {
                 return false;
             }
         }
-        totals.add(queue.settings.number(), new SweepTotals.Swept(fingerprint, deadJobs));
+        totals.add(queue.settings.number(), new SweepTotals.Swept(fingerprint, deadJobs, unfinishedBytes, endedBytes));
         return true;
     }
 
@@ -146,7 +139,7 @@ final class SweepPass {
         streams.onTablePruning();
         if (!isUnknown && !isEvicted) {
             jobs.pass();
-            deadJobs += isDead ? 1 : 0;
+            count(row);
             return true;
         }
         if (!streams.writer().reserve(JobRows.FORGET_BYTES)) {
@@ -159,6 +152,16 @@ final class SweepPass {
             Objects.requireNonNull(eviction).onDeadJobDropped();
         }
         return true;
+    }
+
+    private void count(final JobRow row) {
+        final JobPlace place = row.pointer().place();
+        deadJobs += place == JobPlace.DEAD ? 1 : 0;
+        if (place.hasEnded()) {
+            endedBytes += JobRows.bytesOf(row);
+        } else {
+            unfinishedBytes += JobRows.bytesOf(row);
+        }
     }
 
     private boolean isOld(final StreamId id) {

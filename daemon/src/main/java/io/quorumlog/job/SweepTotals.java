@@ -5,7 +5,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 /** What a {@link SweepPass} has found. */
 final class SweepTotals {
     /** A queue whose rows were examined. While its streams and its group have the same fingerprint, no job has become unknown. */
-    record Swept(long fingerprint, long deadJobs) {}
+    record Swept(long fingerprint, long deadJobs, long unfinishedBytes, long endedBytes) {}
 
     /** By the number of the queue. */
     final Long2ObjectHashMap<Swept> queues = new Long2ObjectHashMap<>();
@@ -18,6 +18,8 @@ final class SweepTotals {
     // Of all queues.
     long outcomes;
     long deadJobs;
+    long unfinishedBytes;
+    long endedBytes;
 
     // Of the queue that has the most.
     long mostOldOutcomes;
@@ -31,6 +33,13 @@ final class SweepTotals {
     void add(final long queue, final Swept swept) {
         queues.put(queue, swept);
         deadJobs += swept.deadJobs();
+        unfinishedBytes += swept.unfinishedBytes();
+        endedBytes += swept.endedBytes();
         mostDeadJobs = Math.max(mostDeadJobs, swept.deadJobs());
+    }
+
+    long endedBytesOf(final long queue) {
+        final Swept swept = queues.get(queue);
+        return swept == null ? 0 : swept.endedBytes();
     }
 }

@@ -64,6 +64,6 @@ public final class TrackedJobs {
 
     /** Null unless a queue has the setting JOBS. */
     public @Nullable JobFigures figures() {
-        return streams.jobSettings().count() == 0 ? null : room.figures();
+        return streams.jobSettings().count() == 0 ? null : room.figures(sweeper.unfinishedBytes());
     }
 }

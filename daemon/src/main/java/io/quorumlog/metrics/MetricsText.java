@@ -72,7 +72,7 @@ public final class MetricsText {
         known("disk_free_bytes", "Free space on the log's disk.", node.diskFreeBytes());
         single("damaged_files", GAUGE, "Damaged log files found.", node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
-            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "Earliest expiry time of a certificate or CA.");
+            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "Earliest expiry of a certificate or CA.");
             sample(node.certificateExpiryMs() / MS_PER_SECOND);
             metric("tls_certificate_warning_timestamp_seconds", GAUGE, "When the first renewal is overdue.");
             sample(node.certificateWarningMs() / MS_PER_SECOND);
@@ -97,12 +97,12 @@ public final class MetricsText {
         }
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
-        single("clients_held_back", GAUGE, "Clients that are paused by backpressure.", loop.clientsHeldBack());
-        single("clients_blocked", GAUGE, "Clients that wait in a read with BLOCK.", replica.blockedClients());
+        single("clients_held_back", GAUGE, "Clients paused by backpressure.", loop.clientsHeldBack());
+        single("clients_blocked", GAUGE, "Clients waiting in a blocking read.", replica.blockedClients());
         single(
                 "clients_stalled_total",
                 COUNTER,
-                "Connections whose requests made no progress.",
+                "Connections with stalled requests.",
                 replica.stalledConnectionsTotal());
         single(
                 "users_file_invalid",
@@ -128,7 +128,7 @@ public final class MetricsText {
             labelled("role", role.toString(), role.toString().equals(status.role()) ? 1 : 0);
         }
         single("term", GAUGE, "The Raft term.", status.term());
-        single("leader_id", GAUGE, "ID of the leader; 0 if no leader is known.", status.leaderId());
+        single("leader_id", GAUGE, "ID of the leader; 0 if unknown.", status.leaderId());
         single("blank", GAUGE, "1 while this member's data is incomplete.", replica.isBlank() ? 1 : 0);
         membership(status);
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
@@ -142,7 +142,7 @@ public final class MetricsText {
         single(
                 "members",
                 GAUGE,
-                "Members of the cluster, including learners.",
+                "Members, including learners.",
                 status.members().size());
         single("members_connected", GAUGE, "Connected members, including this node.", connected.size());
         single("voters", GAUGE, "Members that vote.", status.voters());
@@ -158,14 +158,14 @@ public final class MetricsText {
     private void log(final NodeStatus status) {
         single("first_index", GAUGE, "Index of the log's first entry.", status.firstIndex());
         single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
-        single("durable_index", GAUGE, "Highest index that is durable on this node.", status.durableIndex());
+        single("durable_index", GAUGE, "Highest durable index on this node.", status.durableIndex());
         single("commit_index", GAUGE, "Highest index known to be committed.", status.commitIndex());
         single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
         single(
                 "live_bytes",
                 GAUGE,
-                "Estimated part of the log that is still needed.",
+                "Estimated live part of the log.",
                 status.space().liveBytes());
         single(
                 "reclaimable_bytes",
@@ -181,12 +181,8 @@ public final class MetricsText {
                         ? 1
                         : 0);
         final NodeStatus.Gathering gathering = status.space().gathering();
-        single(
-                "gathered_messages_total",
-                COUNTER,
-                "Messages that this node has copied into packs.",
-                gathering.messages());
-        single("gathered_bytes_total", COUNTER, "Bytes that gathering has appended to the log.", gathering.bytes());
+        single("gathered_messages_total", COUNTER, "Messages this node copied into packs.", gathering.messages());
+        single("gathered_bytes_total", COUNTER, "Bytes appended by gathering.", gathering.bytes());
         single(
                 "gathering_paused",
                 GAUGE,
@@ -225,7 +221,7 @@ public final class MetricsText {
 
     private void groups(final GroupLags all, final int detailLabelBytes) {
         single("groups", GAUGE, "Leader: consumer groups that exist.", all.groups());
-        single("groups_lag_messages", GAUGE, "Leader: the lag of all groups together.", all.lag());
+        single("groups_lag_messages", GAUGE, "Leader: total lag of all groups.", all.lag());
         single("groups_pending_messages", GAUGE, "Leader: pending messages of all groups.", all.pending());
         single(
                 "groups_oldest_pending_age_seconds",
@@ -283,7 +279,7 @@ public final class MetricsText {
     }
 
     private void waiting(final GroupLags.Waiting all) {
-        single("groups_waiting_messages", GAUGE, "Leader: messages that wait for their ORDERBY key.", all.messages());
+        single("groups_waiting_messages", GAUGE, "Leader: messages waiting for an ORDERBY key.", all.messages());
         single("groups_held_up", GAUGE, "Leader: groups that one key or their retries hold up.", all.heldUpGroups());
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
@@ -319,7 +315,7 @@ public final class MetricsText {
     }
 
     private void schedules(final ScheduleFigures all) {
-        single("scheduled_messages", GAUGE, "Leader: messages that wait for their time.", all.messages());
+        single("scheduled_messages", GAUGE, "Leader: messages not yet moved.", all.messages());
         single("scheduled_limit_messages", GAUGE, "Leader: the most that table-bytes allows.", all.limit());
         single("scheduled_errors", GAUGE, "Leader: messages that can't move.", all.errors());
         metric("scheduled_overdue_seconds", GAUGE, "Leader: how late the most overdue message is.");
@@ -334,6 +330,10 @@ public final class MetricsText {
         single("tracked_jobs", GAUGE, "Tracked jobs, including ended ones.", all.jobs());
         single("tracked_jobs_bytes", GAUGE, "Their size in the table.", all.bytes());
         single("tracked_jobs_max_bytes", GAUGE, "Their share of table-bytes.", all.maxBytes());
+        if (all.backlogRatio().isPresent()) {
+            metric("tracked_jobs_backlog_ratio", GAUGE, "Leader: refusals start at 1.");
+            sample(all.backlogRatio().getAsDouble());
+        }
         metric("tracked_jobs_dropped_total", COUNTER, "What they lost to a limit while this member led.");
         for (final JobFigures.Drop what : JobFigures.Drop.values()) {
             final long count = all.dropped().getOrDefault(what, 0L);
@@ -362,7 +362,7 @@ public final class MetricsText {
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
         single("appends_total", COUNTER, "Acknowledged appends and messages.", status.appendsTotal());
-        single("reads_total", COUNTER, "READ, TAIL and LAST requests, and reads of streams.", status.readsTotal());
+        single("reads_total", COUNTER, "READ, TAIL, LAST and stream reads.", status.readsTotal());
         metric("errors_total", COUNTER, "Error replies, by error code.");
         final List<String> codes = ErrorCounts.CODES;
         for (int i = 0; i < codes.size(); i++) {
@@ -377,7 +377,7 @@ public final class MetricsText {
         if (peers.isEmpty()) {
             return;
         }
-        metric("peer_connected", GAUGE, "1 if this node is connected to the peer.");
+        metric("peer_connected", GAUGE, "1 if the peer is connected.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.connected() ? 1 : 0);
         }
@@ -427,7 +427,7 @@ public final class MetricsText {
         }
         bareKnown("process_resident_memory_bytes", "Resident memory.", process.residentBytes());
         bareKnown("process_open_fds", "Open file descriptors.", process.openFiles());
-        bareKnown("process_max_fds", "Maximum number of open file descriptors.", process.maxFiles());
+        bareKnown("process_max_fds", "Limit on open file descriptors.", process.maxFiles());
         bare("process_start_time_seconds", GAUGE, "Unix time of this process's start.");
         sample(process.startTimeMs() / MS_PER_SECOND);
         bare("jvm_gc_collection_seconds", "summary", "Time spent in garbage collection.");

@@ -1,6 +1,7 @@
 package io.quorumlog.status;
 
 import java.util.Map;
+import java.util.OptionalDouble;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,10 +9,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param jobs those that have a row, including ended ones
  * @param maxBytes their share of the table
+ * @param backlogRatio how much of their room unfinished jobs take; only a leader that has counted them knows it
  * @param dropped what this member has dropped while it led
  */
 @NullMarked
-public record JobFigures(long jobs, long bytes, long maxBytes, Map<Drop, Long> dropped) {
+public record JobFigures(long jobs, long bytes, long maxBytes, OptionalDouble backlogRatio, Map<Drop, Long> dropped) {
     /** What tracked jobs can lose for lack of room. */
     public enum Drop {
         /** It was trimmed before its MAXAGE. */

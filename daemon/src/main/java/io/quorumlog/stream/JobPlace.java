@@ -16,6 +16,11 @@ public enum JobPlace {
         this.code = (byte) code;
     }
 
+    /** Whether a job here is dead, done or canceled. */
+    public boolean hasEnded() {
+        return this != SCHEDULED && this != QUEUE;
+    }
+
     static JobPlace of(final byte code) {
         return BY_CODE[code];
     }

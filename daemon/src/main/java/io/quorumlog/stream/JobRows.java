@@ -64,6 +64,14 @@ public final class JobRows {
         return rows.bytes(TYPE);
     }
 
+    /** A row's part of {@link #bytes}. */
+    public static int bytesOf(final JobRow job) {
+        final JobRow.Progress progress = job.progress();
+        return RowMap.ROW_OVERHEAD
+                + (job.isLatest() ? LATEST_KEY_LENGTH : EARLIER_KEY_LENGTH)
+                + (progress == null ? ATTEMPT : PROGRESS + progress.text().capacity());
+    }
+
     /** The start of a queue's keys, which is valid until the next call of any method. */
     public DirectBuffer prefix(final long queue) {
         buffer.putByte(0, TYPE);

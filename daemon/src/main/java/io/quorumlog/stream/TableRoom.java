@@ -26,7 +26,7 @@ public final class TableRoom {
         CONSUMER("new consumers", "Reuse consumer names"),
         IDEMPOTENT_ID("idempotent IDs", "Reuse IDMP producer names, lower IDMP-DURATION"),
         SCHEDULED_MESSAGE("scheduled messages", "Cancel some of them"),
-        TRACKED_JOB("tracked jobs", "Finish or cancel some of them"),
+        TRACKED_JOB("tracked jobs", "Finish or cancel jobs in the queues that have the most"),
         DELETION_MARK("records of deleted pending messages", "Acknowledge messages before you delete them"),
         PENDING_MESSAGE("pending messages", "Finish or purge the pending ones");
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ReplicaClient;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,43 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tracking never stalls a queue, whether its share, the table or the disk is full. */
 @Tag("slow")
-class JobRoomTest extends TrackedQueueFixture {
-    private static final int TABLE_BYTES = 128 << 10;
-    private static final int JOB_BYTES = 64;
-    private static final int SHARE_JOBS = TABLE_BYTES / 4 / JOB_BYTES;
-    private static final int RESERVE_JOBS = SHARE_JOBS / 16;
+class JobRoomTest extends SmallTableFixture {
     private static final long ONLY_FOR_FOLLOW_UPS = 236L << 20;
     private static final long ONLY_FOR_ACKNOWLEDGMENTS = 180L << 20;
-
-    @BeforeEach
-    void shrinkTable() {
-        restartWithTable(TABLE_BYTES);
-    }
-
-    private void restartWithTable(final long bytes) {
-        member.limits = member.limits.withTableBytes(bytes);
-        member.restart();
-    }
 
     private void setFreeDisk(final long bytes) {
         member.disk.free = bytes;
         member.idle(4);
-    }
-
-    /** Repeats a request with a new number for {@code #} until it is refused, and returns how many were accepted. */
-    private int fill(final String request) {
-        for (int count = 0; ; count++) {
-            assertTrue(count < 10 * SHARE_JOBS, "there is no limit");
-            final ParsedReply reply = reply(request.replace("#", Integer.toString(count)));
-            if (reply.text().startsWith("-")) {
-                assertError("OOM", "table-bytes", reply);
-                return count;
-            }
-        }
-    }
-
-    private List<String> jobsIn(final String state, final int count) {
-        return IntStream.range(0, count).mapToObj(i -> jobIn(state, state + i)).toList();
     }
 
     @Test
@@ -206,14 +175,14 @@ class JobRoomTest extends TrackedQueueFixture {
     @ParameterizedTest
     @ValueSource(strings = {"dead", "canceled"})
     void shareOfJobsThatHaveJustEndedRefusesWithoutWaitingForThemToAge(final String state) {
-        jobsIn(state, SHARE_JOBS);
+        jobsIn(state, SHARE_JOBS + RESERVE_JOBS);
         // As on a real node, several iterations pass between two attempts of the request.
         final ReplicaClient producer =
                 new ReplicaClient(member.replica, () -> IntStream.range(0, 20).forEach(i -> member.iterate()));
         producer.send("XJOBADD q new FIELDS");
         producer.offerAndAwait();
-        assertError("OOM", "table-bytes", ParsedReply.await(producer).get(0));
-        assertEquals(SHARE_JOBS, trackedJobs());
+        assertError("OOM", "submit more slowly", ParsedReply.await(producer).get(0));
+        assertEquals(SHARE_JOBS + RESERVE_JOBS, trackedJobs());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.quorumlog.replica.Replica;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the metrics of a replica in memory from the text that a node would serve. */
 public final class MetricSamples {
@@ -15,11 +16,16 @@ public final class MetricSamples {
 
     /** The name includes its labels, but not the prefix {@code quorumlog_}. */
     public static long value(final Replica replica, final String name) {
+        return Long.parseLong(Objects.requireNonNull(text(replica, name), name));
+    }
+
+    /** Null if the replica has no such sample. */
+    public static @Nullable String text(final Replica replica, final String name) {
         final Histogram.Copy times = new Histogram().copy();
         final Figures figures = new Figures(replica.figures(), times, 0);
         final NodeFigures node =
                 new NodeFigures(1, "1", "fsync", figures, 0, new FlushFigures(times, 0), 0, 0, 0, 0, PROCESS);
         final Map<String, String> samples = MetricsTextTest.samples(new String(MetricsText.of(node), UTF_8));
-        return Long.parseLong(Objects.requireNonNull(samples.get("quorumlog_" + name), name));
+        return samples.get("quorumlog_" + name);
     }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -267,7 +268,7 @@ class MetricsTextTest {
                 17,
                 groups,
                 groups == null ? null : new ScheduleFigures(3, 400, 1, 2500, "later"),
-                new JobFigures(2, 128, 4096, Map.of(JobFigures.Drop.RESULT, 1L)),
+                new JobFigures(2, 128, 4096, OptionalDouble.of(1 / 3.0), Map.of(JobFigures.Drop.RESULT, 1L)),
                 times(4),
                 acknowledgements);
         return new String(
