@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** The message that a done or canceled job leaves. It keeps what there is room for, because a job must always be able to end. */
 final class JobOutcome {
@@ -60,6 +61,18 @@ final class JobOutcome {
     static boolean isOutcome(final DirectBuffer fields) {
         final FieldCursor field = new FieldCursor(fields).skip(2);
         return JobId.claimedBy(fields) != null && field.nextIs(STATE) && field.nextIs(ATTEMPTS);
+    }
+
+    /** What an outcome says of its job; null for any other message. */
+    static @Nullable JobPlace placeOf(final DirectBuffer fields) {
+        final DirectBuffer state = isOutcome(fields) ? MessageFields.value(fields, STATE) : null;
+        if (state == null) {
+            return null;
+        }
+        if (state.compareTo(MessageFields.word(JobState.DONE.text)) == 0) {
+            return JobPlace.DONE;
+        }
+        return state.compareTo(MessageFields.word(JobState.CANCELED.text)) == 0 ? JobPlace.CANCELED : null;
     }
 
     void keepResult(final DirectBuffer result) {

@@ -181,10 +181,10 @@ final class JobQueue {
 
     /** The tracked or plain job at a position. */
     Job read(final JobStream stream, final StreamId id) {
-        if (!select(stream) || !streams.tree().contains(id)) {
+        final DirectBuffer fields = fieldsAt(stream, id);
+        if (fields == null) {
             return Job.UNKNOWN;
         }
-        final DirectBuffer fields = fields(id);
         final JobRow row = streams.jobs().ofMessage(settings.number(), streams.row().number, id, fields);
         if (row != null) {
             return of(row);
@@ -226,6 +226,12 @@ final class JobQueue {
     DirectBuffer fields(final Job job) {
         select(job.stream());
         return fields(job.message());
+    }
+
+    /** The same for a position, whose stream it selects; null if there is no such message. */
+    @Nullable
+    DirectBuffer fieldsAt(final JobStream stream, final StreamId id) {
+        return select(stream) && streams.tree().contains(id) ? fields(id) : null;
     }
 
     private DirectBuffer fields(final StreamId id) {

@@ -43,6 +43,7 @@ public final class TrackedJobs {
             case XJOBLIST -> new JobListCommand(call);
             case XJOBCANCEL -> new JobCancelCommand(call, room);
             case XJOBRETRY -> new JobRetryCommand(call);
+            case XJOBTRACK -> new JobTrackCommand(call, room, sweeper);
             default -> throw Invariant.impossible(command + " is no command for tracked jobs");
         };
     }

@@ -25,6 +25,7 @@ public enum Keyword {
     DELREF,
     DONE,
     DROPPED,
+    EARLIER,
     EARLIEST,
     ENDED,
     ENTRIESADDED,

@@ -58,6 +58,7 @@ class StreamRightsTest {
         M   XJOBCANCEL S queue:1-0
         M   XJOBCANCEL S scheduled:1-0
         M   XJOBRETRY S key:k
+        M   XJOBTRACK S 17:k queue:1-0
         CM  XGROUP CREATE S g 0 MKSTREAM
         CM  XGROUP CREATECONSUMER S g c
         CM  XGROUP DELCONSUMER S g c

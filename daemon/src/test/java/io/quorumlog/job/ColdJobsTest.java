@@ -85,6 +85,20 @@ class ColdJobsTest extends TrackedQueueFixture {
         }
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "MULTI;#;EXEC"})
+    void coldMessagesCanBeTrackedAgain(final String script) {
+        scatterJobs();
+        final List<String> requests = STATES.stream()
+                .map(state -> trackRequest(brief("key:" + state + 1).text("serial") + ":" + state + 1))
+                .toList();
+        run("XCFGSET q JOBS OFF", setting("q"));
+        dropCaches();
+        runScript(script.replace("#", String.join(";", requests)));
+        STATES.forEach(state -> assertEquals(state, state("key:" + state + 1)));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -37,6 +37,7 @@ class JobFuzzTest extends TrackedQueueFixture {
             "XJOBCANCEL q key:@ NOFIELDS running dead done",
             "XJOBRETRY q key:@",
             "XJOBRETRY q dead:# dead",
+            "XJOBTRACK q 17:@ queue:# EARLIER",
             "XNACK q g FAIL IDS 1 #",
             "XNACK q g SILENT IDS 1 #",
             "XNACK q g FATAL IDS 1 #",

@@ -173,6 +173,11 @@ abstract class TrackedQueueFixture {
         return brief(reference).text("position").split(":", -1)[1];
     }
 
+    /** The request that tracks a job again, at the position that it has now. */
+    String trackRequest(final String job) {
+        return "XJOBTRACK q " + job + " " + brief(job).text("position");
+    }
+
     /** Follows the cursor to its end. The arguments start with the count. */
     List<ParsedReply> list(final String arguments) {
         final List<ParsedReply> records = new ArrayList<>();

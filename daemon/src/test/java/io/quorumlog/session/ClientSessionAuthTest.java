@@ -107,6 +107,7 @@ class ClientSessionAuthTest {
             Command.XJOBPROGRESS,
             Command.XJOBCANCEL,
             Command.XJOBRETRY,
+            Command.XJOBTRACK,
             Command.XSETID,
             Command.XCFGSET,
             Command.XGROUP,
