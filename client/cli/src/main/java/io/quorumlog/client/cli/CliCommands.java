@@ -100,6 +100,7 @@ public final class CliCommands {
             command("xjoblist").printsTable().runs(StreamDispatch::send),
             command("xjobcancel").printsTable().runs(StreamDispatch::send),
             command("xjobretry").printsTable().runs(StreamDispatch::send),
+            command("xjobtrack").printsTable().runs(StreamDispatch::send),
             command("xjobprogress").runs(StreamDispatch::send),
             command("xjobdone").runs(StreamDispatch::send),
             command("xadd").runs(StreamDispatch::send),
@@ -127,10 +128,24 @@ public final class CliCommands {
             command("compaction").runs(ClusterCommands::compaction),
             command("backup").options("--full", "--stale", "--verify").runs(CliCommands::needsShell),
             command("import")
-                    .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing")
+                    .options(
+                            "--state",
+                            "--match",
+                            "--prefix",
+                            "--finish",
+                            "--trust-source",
+                            "--skip-existing",
+                            "--tracked")
                     .runs(CliCommands::needsShell),
             command("export")
-                    .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing")
+                    .options(
+                            "--state",
+                            "--match",
+                            "--prefix",
+                            "--finish",
+                            "--trust-source",
+                            "--skip-existing",
+                            "--tracked")
                     .runs(CliCommands::needsShell),
             command("erase").options(Confirmation.YES).runs(CliCommands::needsShell),
             command(OutboxCommand.NAME).runs(CliCommands::needsShell),
