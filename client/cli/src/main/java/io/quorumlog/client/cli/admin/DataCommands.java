@@ -119,7 +119,8 @@ public record DataCommands(
                             parsed.hasMatchedOption("--state")
                                     ? path(parsed.matchedOptionValue("--state", ""), "--state")
                                     : null,
-                            parsed.hasMatchedOption("--finish"));
+                            parsed.hasMatchedOption("--finish"),
+                            parsed.hasMatchedOption("--tracked"));
         }
     }
 

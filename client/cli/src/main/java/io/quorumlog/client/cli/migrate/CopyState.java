@@ -38,6 +38,7 @@ final class CopyState implements AutoCloseable {
     private static final String SOURCE = "source";
     private static final String REPLICATION_ID = "replication-id";
     private static final String GROUP = "group";
+    private static final String TRACKED = "tracked";
     private static final String FORMAT = "quorumlog-copy 2 ";
 
     /** Of version 0.4, which has fewer kinds of lines. */
@@ -57,6 +58,8 @@ final class CopyState implements AutoCloseable {
             REPLICATION_ID,
             new HashSet<>(),
             GROUP,
+            new HashSet<>(),
+            TRACKED,
             new HashSet<>());
 
     private final Path path;
@@ -197,11 +200,24 @@ final class CopyState implements AutoCloseable {
     }
 
     void addGroup(final String stream, final String group) {
-        add(GROUP, stream.length() + ":" + stream + group);
+        add(GROUP, pair(stream, group));
     }
 
     boolean hasGroup(final String stream, final String group) {
-        return values(GROUP).contains(stream.length() + ":" + stream + group);
+        return values(GROUP).contains(pair(stream, group));
+    }
+
+    /** The jobs that a queue has in this stream are tracked on the target. Queues may share a dead-letter stream. */
+    void addTracked(final SourceQueue queue, final String stream) {
+        add(TRACKED, pair(stream, queue.name()));
+    }
+
+    boolean isTracked(final SourceQueue queue, final String stream) {
+        return values(TRACKED).contains(pair(stream, queue.name()));
+    }
+
+    private static String pair(final String stream, final String other) {
+        return stream.length() + ":" + stream + other;
     }
 
     void set(String stream, MessageId id) {

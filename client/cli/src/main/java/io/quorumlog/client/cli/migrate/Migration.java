@@ -28,7 +28,7 @@ public final class Migration {
     /** The two sides of a stream expire at most this far apart. */
     static final long EXPIRY_SLACK_MS = 5000;
 
-    private interface Step {
+    interface Step {
         void run() throws IOException;
     }
 
@@ -40,6 +40,7 @@ public final class Migration {
     private final Selection selection;
     private final Set<String> names;
     private final Preflight preflight;
+    private final TrackedCopy tracked;
     private final Findings keptGroups = new Findings();
     private final Findings replacedGroups = new Findings();
     private final ProgressLine progress = new ProgressLine();
@@ -73,10 +74,11 @@ public final class Migration {
         selection = new Selection(source, target, pattern, prefix, skipsExisting);
         names = selection.names;
         preflight = new Preflight(target);
+        tracked = new TrackedCopy(source, target, prefix);
     }
 
     /** Without a state file, it uses one in the working directory. */
-    public void run(@Nullable Path stateFile, boolean finishes) throws IOException {
+    public void run(@Nullable Path stateFile, boolean finishes, boolean tracks) throws IOException {
         source.identify();
         target.identify();
         checkServers(finishes);
@@ -90,7 +92,13 @@ public final class Migration {
                 checkSource(state, path);
                 selection.scan(state);
                 selection.check(state, path);
+                if (tracks) {
+                    tracked.select(selection.ofAllRuns(), state);
+                }
             });
+            if (!tracked.hasQueues()) {
+                selection.requireStreams(path);
+            }
 
             List<String> all = List.copyOf(names);
             for (int i = 0; i < all.size(); i += STREAMS_PER_STEP) {
@@ -113,13 +121,15 @@ public final class Migration {
                 summary.add(
                         "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
             }
-            summary.addAll(preflight.warnings(finishes, path));
+            summary.addAll(preflight.warnings(finishes, tracks, path));
             retry(() -> summary.addAll(flushAndListOmissions(state, finishes)));
             if (finishes) {
                 retry(() -> state.finish(all, selection.namesOnTarget("*")));
+                summary.addAll(tracked.run(state, this::retry));
             }
         }
         summary.forEach(report);
+        tracked.requireComplete();
     }
 
     private void checkServers(boolean finishes) throws IOException {
@@ -230,7 +240,7 @@ public final class Migration {
         final Set<String> configured = source.clusterId == null ? Set.of() : names;
         for (final String name : configured) {
             retry(() -> configure(PolicyCopy.policies(copier(name).source(), prefix)));
-            retry(() -> delayedRetries += PolicyCopy.delayedRetries(copier(name).source()));
+            retry(() -> delayedRetries += PolicyCopy.delayedRetries(copier(name).source(), tracked.groupOf(name)));
         }
         if (delayedRetries > 0) {
             summary.add("due at once: " + delayedRetries + " pending messages whose XNACK DELAY had not ended");

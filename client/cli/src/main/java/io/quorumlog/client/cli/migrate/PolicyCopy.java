@@ -10,6 +10,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Copies a stream's settings and the policies of its groups from another cluster. */
 final class PolicyCopy {
@@ -17,12 +18,16 @@ final class PolicyCopy {
 
     /** Of XCFGSET. They are empty if the stream is gone, or its cluster is too old for policies. */
     static List<Reply> settings(final RemoteStream source) throws IOException {
-        final Reply settings = source.server().attempt("XINFO", "CONFIG", source.key());
+        return settingsIn(source.server().attempt("XINFO", "CONFIG", source.key()), source.server());
+    }
+
+    /** The same, from the reply to XINFO CONFIG. */
+    static List<Reply> settingsIn(final Reply settings, final Server server) throws IOException {
         if (StreamReplies.isNoStream(settings)
                 || (settings instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown"))) {
             return List.of();
         }
-        return StreamReplies.array(source.server().checked(settings, "XINFO"), 0);
+        return StreamReplies.array(server.checked(settings, "XINFO"), 0);
     }
 
     /** Version 0.5 stores it also with SCHEDULE, where it would delete messages before they are due. */
@@ -72,11 +77,11 @@ final class PolicyCopy {
         return commands;
     }
 
-    /** The number of pending messages that wait for the end of an XNACK DELAY.  */
-    static long delayedRetries(final RemoteStream source) throws IOException {
+    /** The number of pending messages that wait for the end of an XNACK DELAY, without those of one group. */
+    static long delayedRetries(final RemoteStream source, final @Nullable String exceptGroup) throws IOException {
         long count = 0;
         for (final String group : settings(source).isEmpty() ? List.<String>of() : source.groupNames()) {
-            count += state(source, group).delayedRetries();
+            count += group.equals(exceptGroup) ? 0 : state(source, group).delayedRetries();
         }
         return count;
     }

@@ -147,7 +147,7 @@ final class Preflight {
         return false;
     }
 
-    List<String> warnings(final boolean finishes, final Path state) {
+    List<String> warnings(final boolean finishes, final boolean tracks, final Path state) {
         final List<String> lines = new ArrayList<>();
         losses.lines()
                 .forEach(loss -> lines.add((finishes ? "deleted at once: " : "--finish will delete at once: ") + loss));
@@ -157,12 +157,13 @@ final class Preflight {
                             ? "delete those streams on the target; then import them with --match and a new state file"
                             : "continue from that with --trust-source --state " + state));
         }
-        if (!trackedQueues.isEmpty()) {
+        if (!tracks && !trackedQueues.isEmpty()) {
             lines.add("not copied: the setting JOBS of " + trackedQueues.join(", ")
                     + ". Those tracked jobs become plain, so they hold no keys and can't be looked up"
                     + (target.clusterId == null
                             ? ""
-                            : "; to track new jobs, run queue create --tracked after the copy"));
+                            : "; to keep them tracked, run this again with --tracked"
+                                    + "; to track only new jobs, run queue create --tracked after the copy"));
         }
         obstacles.lines().forEach(obstacle -> lines.add("--finish will be refused: " + obstacle));
         final long limit = target.figure("table_limit_bytes");

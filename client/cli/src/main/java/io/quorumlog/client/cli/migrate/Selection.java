@@ -70,11 +70,7 @@ final class Selection {
                     + " lacks them: " + Findings.ofNames(lost)
                     + "; to copy them again, use a new --state file, or leave them out with --match");
         }
-        if (names.isEmpty() && !finishedEarlier.isEmpty()) {
-            throw new StreamException(
-                    path + " says that this copy is finished; another run would undo the target's changes since");
-        }
-        if (names.isEmpty() && skipped.isEmpty() && !pattern.equals("*")) {
+        if (names.isEmpty() && finishedEarlier.isEmpty() && skipped.isEmpty() && !pattern.equals("*")) {
             throw new StreamException("no stream on " + source.name + " matches " + Server.shown(pattern));
         }
         final Set<String> existing = existing(state);
@@ -86,6 +82,21 @@ final class Selection {
         }
         skipped.addAll(existing);
         names.removeAll(skipped);
+    }
+
+    /** The streams that this run copies, and those that earlier runs have finished. */
+    Set<String> ofAllRuns() {
+        final Set<String> all = new TreeSet<>(names);
+        all.addAll(finishedEarlier);
+        return all;
+    }
+
+    /** Fails if all streams are finished or skipped. */
+    void requireStreams(final Path path) {
+        if (names.isEmpty() && !finishedEarlier.isEmpty()) {
+            throw new StreamException(
+                    path + " says that this copy is finished; another run would undo the target's changes since");
+        }
         if (names.isEmpty() && !skipped.isEmpty()) {
             throw new StreamException("nothing is left to copy, because " + target.name
                     + " has every stream already; delete them there, or use --prefix");

@@ -1,0 +1,63 @@
+package io.quorumlog.client.cli.migrate;
+
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.optional;
+import static io.quorumlog.client.streams.StreamReplies.value;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorumlog.client.streams.JobName;
+import io.quorumlog.client.streams.JobRecord;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.util.List;
+
+/**
+ * A job of the source, without its payload.
+ *
+ * @param id empty for a plain job
+ * @param isLatest whether its key names it
+ * @param retryMs the time of a retrying job's next run; otherwise 0
+ */
+record ListedJob(String id, boolean isLatest, String position, long attempts, long retryMs) {
+    /** For a full record. */
+    static ListedJob of(final Reply reply) {
+        final JobRecord record = new JobRecord(reply);
+        final List<Reply> map = array(reply, 0);
+        final List<Reply> fields = array(array(value(map, "message"), 2).get(1), 2);
+        return new ListedJob(
+                record.isTracked() ? claimedId(fields) : "",
+                false,
+                Server.text(value(map, "position")),
+                attemptsIn(reply),
+                record.state().equals("retrying") ? record.nextRunMs() : 0);
+    }
+
+    static long attemptsIn(final Reply record) {
+        final Reply attempts = optional(array(record, 0), "attempts");
+        return attempts == null ? 0 : number(attempts);
+    }
+
+    /** The ID that a message starts with; empty if it has none. */
+    static String claimedId(final List<Reply> fields) {
+        final JobName name = JobName.of(
+                fields.stream().limit(JobName.WORDS).map(StreamReplies::bytes).toList());
+        return name == null ? "" : new String(name.id(), ISO_8859_1);
+    }
+
+    boolean isTracked() {
+        return !id.isEmpty();
+    }
+
+    String key() {
+        return id.substring(id.indexOf(':') + 1);
+    }
+
+    String messageId() {
+        return position.substring(position.indexOf(':') + 1);
+    }
+
+    ListedJob withLatestSerial(final String serial) {
+        return new ListedJob(id, id.startsWith(serial + ":"), position, attempts, retryMs);
+    }
+}
