@@ -25,6 +25,7 @@ public class NetworkCluster extends ProcessCluster {
             List.of("sh", "-c", "mount --bind \"$1\" /etc/hosts && shift && exec \"$@\"", "sh");
 
     private final boolean isNamed;
+    private int clientMachines;
     private TestNetwork network;
 
     /** @param size number of members, 1 to 9 */
@@ -44,9 +45,15 @@ public class NetworkCluster extends ProcessCluster {
         return new NetworkCluster(size, true);
     }
 
+    /** Adds machines on which a test can run clients, and cut them off. Their numbers follow those of the members. */
+    public NetworkCluster withClientMachines(final int count) {
+        clientMachines = count;
+        return this;
+    }
+
     @Override
     public void open() throws IOException {
-        network = TestNetwork.create(size());
+        network = TestNetwork.create(size() + clientMachines);
         super.open();
         for (int id = 1; isNamed && id <= size(); id++) {
             tellNames(id);

@@ -126,7 +126,7 @@ public final class TestNetwork implements AutoCloseable {
     }
 
     /** What to put before a command that is to run on a machine. */
-    List<String> on(final int id) {
+    public List<String> on(final int id) {
         return List.of("ip", "netns", "exec", namespace(id));
     }
 
@@ -165,6 +165,12 @@ public final class TestNetwork implements AutoCloseable {
     /** Lets nobody hear a machine, which still hears the others. */
     public void mute(final int id) {
         shell(others(id).mapToObj(other -> dropping(id, other)).collect(Collectors.joining()));
+    }
+
+    /** Drops the packets of at least this size that a machine sends to the others. Smaller ones still arrive. */
+    public void dropLargePackets(final int id, final int bytes) {
+        final String rule = "-A INPUT -s " + host(id) + " -m length --length " + bytes + ": -j DROP\n";
+        shell(others(id).mapToObj(other -> iptables(other) + rule).collect(Collectors.joining()));
     }
 
     /** Drops all that a machine sends and all that is sent to it, the test's too. */
