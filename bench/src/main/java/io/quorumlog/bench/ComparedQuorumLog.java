@@ -4,7 +4,6 @@ import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.client.QuorumLogClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** quorumlog with its default settings and its Java client. */
@@ -39,9 +38,7 @@ final class ComparedQuorumLog implements ComparedCluster {
 
     @Override
     public Client connect(final String log) {
-        final QuorumLogClient client = QuorumLogClient.connect(cluster.addresses().stream()
-                .map(address -> "127.0.0.1:" + address.getPort())
-                .collect(Collectors.joining(",")));
+        final QuorumLogClient client = QuorumLogClient.connect(cluster.servers());
         return new Client() {
             @Override
             public CompletableFuture<?> append(final byte[] payload) {

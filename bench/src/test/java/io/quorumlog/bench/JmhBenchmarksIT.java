@@ -21,6 +21,8 @@ final class JmhBenchmarksIT extends BenchScript {
     /** An unplanned election, or a transfer that times out, would end the benchmark. */
     private static final String STABLE_LEADER = " -p electionTimeoutMs=2000";
 
+    private static final Pattern RATIO = Pattern.compile("per second; ratio [0-9]+\\.[0-9]{2} ");
+
     @Test
     void commitsAreMeasuredInThroughputAndLatency() {
         final String json = benchmark("commit -wi 0 -i 1 -r 1 -p inFlight=16");
@@ -50,6 +52,16 @@ final class JmhBenchmarksIT extends BenchScript {
         final String json = benchmark("read -wi 0 -i 1 -r 1 -p entries=20000");
 
         assertAllPositive(2, sections(json, "primaryMetric"), "score");
+    }
+
+    @Test
+    @Tag("faults")
+    void proposalsReadsAndAHandoverAreMeasured() {
+        final String json = benchmark("state-machines -wi 0 -i 1 -r 200ms -p load=propose-16,read");
+
+        assertAllPositive(3, sections(json, "primaryMetric"), "score");
+        final String output = read(directory.resolve("output"));
+        assertEquals(2, output.lines().filter(RATIO.asPredicate()).count(), output);
     }
 
     /** Runs last, when the other classes leave more processor time for its short warm-up. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -106,6 +107,13 @@ public final class LocalCluster implements AutoCloseable {
     /** Where clients reach the members, in the order of their ids. */
     public List<InetSocketAddress> addresses() {
         return addresses;
+    }
+
+    /** Returns the members' addresses as a list for a client library. */
+    public String servers() {
+        return addresses.stream()
+                .map(address -> "127.0.0.1:" + address.getPort())
+                .collect(Collectors.joining(","));
     }
 
     /** Where clients reach a member. */

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,19 +96,13 @@ public final class LibrariesMain implements Callable<Integer> {
         }
     }
 
-    private static String servers(final LocalCluster cluster) {
-        return cluster.addresses().stream()
-                .map(address -> "127.0.0.1:" + address.getPort())
-                .collect(Collectors.joining(","));
-    }
-
     private void startPrograms(final Contender system) throws IOException {
         String broker = "redis://127.0.0.1:" + system.prepare().address().getPort();
         Path clone = ROOT;
         final ProcessBuilder node =
                 new ProcessBuilder(TOOLS + "/nodejs/bin/node", ROOT + "/client/javascript/bench/loads.mjs");
         if (system instanceof ClusterContender nodes) {
-            broker = servers(nodes.cluster());
+            broker = nodes.cluster().servers();
             clone = clusters.isEmpty() ? ROOT : Path.of(nodes.name());
             clusters.add(nodes.cluster());
             java.add(new LoadProgram(system.name(), javaLoads(clone, broker)));
