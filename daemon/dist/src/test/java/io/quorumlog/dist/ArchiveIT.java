@@ -155,6 +155,38 @@ final class ArchiveIT {
         assertFalse(usesClassArchive("client", Map.of()));
     }
 
+    @Test
+    @Tag("slow")
+    void examplesOfAStateMachineAndAnElectionRunAsTheirPagesSay() throws Exception {
+        final int port = FreePorts.nextRun(2);
+        final String server = "127.0.0.1:" + (port + 1);
+        node = start(
+                List.of(home + "/bin/quorumlog-node"),
+                Map.of("QUORUMLOG_CLUSTER", "1=127.0.0.1:" + port + ":" + (port + 1)));
+        await().atMost(PATIENCE)
+                .until(() -> client(server, "xadd", "up", "*", "a", "b").status() == 0);
+        final Map<String, String> environment = Map.of("QUORUMLOG_SERVERS", server);
+
+        final String typed = "printf 'color=blue\\ncolor\\n' | " + exampleCommand("state-machines.md");
+        final Outcome store = run(List.of("/bin/sh", "-c", typed), environment);
+        assertTrue(store.output().contains("> blue\n"), store.output());
+
+        final Process service = start(List.of("/bin/sh", "-c", "exec " + exampleCommand("elections.md")), environment);
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> client(server, "xrange", "ticks").output().contains("process " + service.pid()));
+        } finally {
+            service.destroyForcibly();
+        }
+    }
+
+    private String exampleCommand(final String page) throws IOException {
+        return Files.readAllLines(home.resolve("docs/develop").resolve(page)).stream()
+                .filter(line -> line.startsWith("java -cp lib/"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static void awaitNames(final Path place, final String regex) {
         // The archive is written at a low priority.
         await(regex)
