@@ -79,16 +79,17 @@ class FakeTrackedJobsTest(unittest.TestCase):
             self.jobs.drain(queue, cancel)
         self.assertEqual([BulkResult(refused=1), BulkResult(changed=1)], results)
 
-    def test_id_that_is_used_as_a_key_gets_one_warning(self) -> None:
+    def test_plain_id_that_is_used_as_a_key_gets_one_warning(self) -> None:
         for call in ("status", "cancel"):
             mail = FakeJobs().declare("mail", tracked=True)
-            job_id = mail.submit(FIELDS).id
+            job_id = "1798931365842-0"
             with self.assertNoLogs("quorumlog"):
+                getattr(mail.job(mail.submit(FIELDS).id), call)()
                 getattr(mail.job("other"), call)()
             with self.assertLogs("quorumlog") as logs:
                 getattr(mail.job(job_id), call)()
                 getattr(mail.job(job_id), call)()
-            self.assertEqual([True], ["job_by_id" in line for line in logs.output])
+            self.assertEqual([True], ["from submit" in line for line in logs.output])
 
     def test_remedy_for_a_running_job_has_all_unfinished_states(self) -> None:
         handle = self.mail.submit(FIELDS)

@@ -185,6 +185,50 @@ class KeyCancellationTest(TrackedTest):
             self.assertTrue(self.mail.cancel("k"))
 
 
+class IdAsKeyTest(TrackedTest):
+    ID = "1798931365842000:k"
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.link.always("XINFO CONFIG mail$", TRACKED_CONFIG)
+        self.link.always("MULTI", [[0, "unknown"], 0])
+        self.link.always("XJOBGET", [UNKNOWN])
+        self.link.always(f"XJOBGET mail {self.ID}", [brief("scheduled", 1798931365842000)])
+
+    def test_usual_key_costs_no_further_request(self) -> None:
+        self.mail.cancel("17:k")
+        self.mail.job("k").status()
+        self.link.once("XJOBGET", [full("ready", key=self.ID)])
+        self.mail.job(self.ID).status()
+        expected = ["XJOBGET mail FULL key:k", f"XJOBGET mail FULL key:{self.ID}"]
+        self.assertEqual(expected, self.link.requests("XJOBGET"))
+
+    def test_lost_reply_is_repeated_by_id_without_a_warning(self) -> None:
+        self.script(f"XJOBCANCEL mail {self.ID}$", LOST_REPLY, [0, "canceled"])
+        with self.assertNoLogs("quorumlog"):
+            self.assertIsNone(self.mail.cancel(self.ID))
+        self.assertEqual([], self.link.requests("MULTI|XCANCEL"))
+
+    def test_lost_reply_for_a_key_does_not_lead_to_the_id(self) -> None:
+        self.link.once("XJOBGET mail key:", [["state", "untracked"]])
+        self.link.once("MULTI", LOST_REPLY)
+        self.assertIsNone(self.mail.cancel(self.ID))
+        self.assertEqual([], self.link.requests("XJOBCANCEL"))
+
+    def test_refused_lookup_leaves_the_key(self) -> None:
+        self.link.always("MULTI", [[0, "unknown"], 1])
+        for error in (JobsError("NOPERM"), JobsError("NOGROUP"), OLD_NODE, OLD_LEVEL):
+            self.link.once("XJOBGET", error)
+            self.assertTrue(self.mail.cancel(self.ID))
+
+    def test_outage_and_refused_cancellation_are_not_taken_for_a_missing_job(self) -> None:
+        self.link.once("XJOBCANCEL", JobsError("NOPERM"))
+        self.assertRaisesRegex(JobsError, "right add", self.mail.cancel, self.ID)
+        self.link._timeout = 0
+        self.link.once("XJOBGET", JobsError("NOLEADER"))
+        self.assertRaisesRegex(JobsError, "NOLEADER", self.mail.cancel, self.ID)
+
+
 class ListingTest(TrackedTest):
     def setUp(self) -> None:
         super().setUp()

@@ -87,7 +87,7 @@ class Case:
 
     def step(self, step: str, job: Job | None = None) -> None:
         call, _, expected = step.partition(" -> ")
-        words = call.split()
+        words = call.split() if call.startswith("during ") else [self.expand(word) for word in call.split()]
         if words[0] == "during":
             self.during.append(step.removeprefix("during "))
         elif words[0] == "progress" and job:
@@ -97,6 +97,10 @@ class Case:
             assert answer == expected, f"{call} has answered {answer}"
         else:
             self.call(words, job)
+
+    def expand(self, word: str) -> str:
+        start, has_name, name = word.partition("$")
+        return start + self.handles[name].id if has_name else word.replace("longest", "k" * 1024)
 
     def answer(self, words: list[str], job: Job | None, expected: str) -> str:
         try:

@@ -19,7 +19,7 @@ from .._tracked.cluster_store import ClusterStore
 from .._tracked.job_handle import JobHandle, JobStatus, status_of
 from .._tracked.job_poller import JobPoller
 from .._tracked.job_record import JobRecord, JobState, check_states
-from .._tracked.job_store import JobStore
+from .._tracked.job_store import CHANGED, UNCERTAIN, JobStore
 from .._tracked.remedies import explained, with_remedy
 from .._tracked.submission import HolderId, Submission, Until
 from .._values.errors import JobsError, has_code, send_error
@@ -28,6 +28,7 @@ from .._values.fields import (
     Fields,
     NewJob,
     as_map,
+    as_text,
     encode,
     scheduled_stream,
     split_serial,
@@ -151,13 +152,27 @@ class Queue:
     def cancel(self, key: str) -> bool | None:
         """Cancels the scheduled or recurring job with this key, and returns whether there was one.
 
-        It also cancels the key's latest tracked job, if that is scheduled, ready or retrying.
+        It also cancels the key's latest tracked job, if that is scheduled, ready or retrying. If no job has this key,
+        and it is a tracked job's ID, it cancels only that job, in the same states.
 
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
         """
         return self._producer.calls.track(lambda: self._cancel(key))
 
     def _cancel(self, key: str) -> bool | None:
+        """It decides between key and ID first, because after a lost reply, a canceled key would seem unused."""
+        text = as_text(key)
+        job_id = self._job_store.id_in_place_of_key(Reference("key", text.encode())) if self._may_be_id(text) else None
+        if job_id is None:
+            return self._cancel_key(key)
+        verdict = checked(self._job_store.cancel([job_id], ())[0])
+        return None if verdict == UNCERTAIN else verdict == CHANGED
+
+    def _may_be_id(self, text: str) -> bool:
+        """A cluster's serials have at least 16 digits, so a key such as 17:mail costs no lookup."""
+        return re.match(r"[0-9]{16,18}:", text) is not None
+
+    def _cancel_key(self, key: str) -> bool | None:
         failures: list[JobsError] = []
         self._link.retry(lambda: self._setup.checked(self.name, True))
         if self._link.retry(lambda: self._setup.key_cancellation.attempt(self.name, key), failures.append):
@@ -233,8 +248,11 @@ class Queue:
         return JobHandle(self, Reference.parse(job_id.encode()), is_added)
 
     def job(self, key: str) -> JobHandle:
-        """Returns a handle for a key's latest tracked job, without a request."""
-        return JobHandle(self, Reference.of_key(key))
+        """Returns a handle for a key's latest tracked job, without a request.
+
+        If no job has this key, and it is a tracked job's ID, the handle's calls act on that job.
+        """
+        return JobHandle(self, Reference.of_key_or_long_id(key))
 
     def job_by_id(self, job_id: str) -> JobHandle:
         """Returns a handle for the tracked job with this ID, without a request."""

@@ -13,6 +13,7 @@ from .._values.middleware import running_job
 
 _MAX_QUEUES = 10_000
 _MAX_GROUPS = 10
+_PLAIN_ID = r"\d{13}-\d+"
 
 
 class Warnings:
@@ -58,14 +59,15 @@ class Warnings:
             log.warning("the handler of %s has submitted its own key, which adds nothing; use until='started'", job)
 
     def on_unknown_key(self, queue: str, key: str) -> None:
-        if re.match(r"\d{16}:", key) and not self._has_warned_of_id:
+        if re.fullmatch(_PLAIN_ID, key) and not self._has_warned_of_id:
             self._has_warned_of_id = True
-            log.warning("no job of %r has the key %r, which looks like a job's ID; use job_by_id", queue, key)
+            remedy = "only a job from submit can be found by its ID"
+            log.warning("no job of %r has the key %r, which looks like a job's ID; %s", queue, key, remedy)
 
     def on_nothing_canceled(self, queue: str, key: str) -> None:
-        if re.fullmatch(r"\d{13}-\d+|\d{16}:.+", str(key)) and not self._has_warned_of_id:
+        if re.fullmatch(_PLAIN_ID + r"|\d{16}:.+", str(key)) and not self._has_warned_of_id:
             self._has_warned_of_id = True
-            remedy = "only the keys of schedule, repeat and submit can be canceled, and job_by_id takes an ID"
+            remedy = "it takes a key of schedule, repeat or submit, or the ID of a tracked job that this user may read"
             log.warning(
                 "cancel found no job of %r with the key %s, which looks like a job's ID; %s", queue, key, remedy
             )

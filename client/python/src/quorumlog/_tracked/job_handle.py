@@ -156,7 +156,7 @@ class JobHandle:
 
     def status(self) -> JobStatus:
         """Asks the cluster for the job. If there is none, the state is "unknown"."""
-        [record] = self._queue._job_store.get([self._reference], is_full=True)
+        [record] = self._queue._job_store.find([self._reference], is_full=True)
         return status_of(self._queue, record)
 
     def wait(self, timeout: Duration | None = None) -> JobStatus:
@@ -224,7 +224,7 @@ class JobHandle:
         """It acts by ID, because a repeat by key could reach the job's successor."""
         if not self._reference.is_key:
             return action([self._reference], states)[0]
-        [record] = self._queue._job_store.get([self._reference], is_full=False)
+        [record] = self._queue._job_store.find([self._reference], is_full=False)
         _warn_of_id_as_key(self._queue, record)
         return action([record.reference], states)[0] if record.reference.is_id else record.state
 

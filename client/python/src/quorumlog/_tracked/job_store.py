@@ -4,8 +4,8 @@ import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 
-from .._values.errors import JobsError
-from .._values.reference import Reference
+from .._values.errors import JobsError, is_retriable
+from .._values.reference import MAX_KEY_BYTES, Reference
 from .job_record import JobRecord, JobState
 
 MAX_RECORDS = 100  # The most that one command returns.
@@ -28,6 +28,30 @@ class JobStore(ABC):
 
     @abstractmethod
     def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]: ...
+
+    def find(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
+        """Like `get`, but a key that names nothing is tried as a job's ID."""
+        records = self.get(references, is_full=is_full, retries=retries)
+        unknown = (index for index, record in enumerate(records) if record.state == "unknown")
+        ids = {index: job_id for index in unknown if (job_id := references[index].as_id())}
+        if ids:
+            for index, record in zip(ids, self.get(list(ids.values()), is_full=is_full, retries=retries), strict=True):
+                if record.state != "unknown":
+                    records[index] = record
+        return records
+
+    def id_in_place_of_key(self, key: Reference) -> Reference | None:
+        """Returns the key as an ID, if it names a job only as that."""
+        job_id = key.as_id()
+        if job_id is None:
+            return None
+        try:
+            [record] = self.find([key if len(key.name) <= MAX_KEY_BYTES else job_id], is_full=False)
+        except JobsError as error:
+            if is_retriable(error):
+                raise
+            return None  # The queue may be plain, or the user may have only the right to cancel by key.
+        return job_id if record.reference == job_id and record.state != "unknown" else None
 
     @abstractmethod
     def pages(

@@ -5,6 +5,8 @@ from typing import NamedTuple
 
 MAX_KEY_BYTES = 1024
 
+_ID = re.compile(rb"(?s)([1-9][0-9]{0,17}):(.{1,%d})" % MAX_KEY_BYTES)
+
 
 class Reference(NamedTuple):
     """It is key:KEY, the ID SERIAL:KEY, or a position such as dead:ID. Another client's key need not be UTF-8."""
@@ -24,13 +26,25 @@ class Reference(NamedTuple):
         return Reference("key", key.encode())
 
     @staticmethod
+    def of_key_or_long_id(text: object) -> "Reference":
+        """The ID of a job with a long key is too long to be a key itself."""
+        if isinstance(text, str) and len(text.encode()) > MAX_KEY_BYTES:
+            return Reference("key", text.encode()).as_id() or Reference.of_key(text)
+        return Reference.of_key(text)
+
+    @staticmethod
     def of_id(job_id: object) -> "Reference":
         """It is strict, because the cluster refuses a whole poll that has one invalid reference."""
-        found = re.fullmatch(r"(?s)([1-9][0-9]{0,17}):(.+)", job_id) if isinstance(job_id, str) else None
-        if not found:
+        found = Reference("key", job_id.encode()).as_id() if isinstance(job_id, str) else None
+        if found is None:
             remedy = "only submit returns such an ID, and queue.job takes a key"
             raise ValueError(f"a tracked job's ID has the form SERIAL:KEY, unlike {job_id!r:.80}; {remedy}")
-        return Reference(found[1], Reference.of_key(found[2]).name)
+        return found
+
+    def as_id(self) -> "Reference | None":
+        """Reads a key as a job's ID, if it has that form."""
+        found = _ID.fullmatch(self.name) if self.is_key else None
+        return Reference(found[1].decode(), found[2]) if found else None
 
     @property
     def is_key(self) -> bool:

@@ -81,7 +81,10 @@ class FakeQueue(Queue):
     def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
         return rule
 
-    def _cancel(self, key: str) -> bool:
+    def _may_be_id(self, text: str) -> bool:
+        return True  # A test's clock may make a serial short.
+
+    def _cancel_key(self, key: str) -> bool:
         with self._recorder.lock:
             latest = Reference("key", as_text(key).encode())
             verdict = self._recorder.recording(self.name).cancel_job(latest, CANCELABLE, self._recorder.now())
