@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
-from .._values.fields import Command
+from .._values.fields import KEY, Command
 from .._values.job import Job
 from .report import Report
 
@@ -50,7 +50,9 @@ class HeldJob:
         return ["XPENDING", self.queue, group, self.id, self.id, 1]
 
     def __repr__(self) -> str:
-        return f"job {self.id} of {self.queue!r}"
+        """It names a tracked job by the job's ID, as its handler and its handle do."""
+        job_id = self.id if self.serial is None else f"{self.serial}:{self.fields[KEY].decode(errors='replace')}"
+        return f"job {job_id} of {self.queue!r}"
 
 
 def parse_attempt(rows: Any) -> int:
