@@ -1,6 +1,9 @@
 import unittest
 
+from shared_cases import lines
+
 from quorumlog import Job, Reject
+from quorumlog._setup.setup import declared_policy
 from quorumlog._worker.outcome import failure
 from quorumlog._worker.report import Report
 
@@ -28,7 +31,24 @@ def reason_of(error: Exception) -> bytes:
     return report.reason.encode()
 
 
+def repeated(words: str) -> str:
+    return "".join(int(count) * chr(int(code, 16)) for count, code in (word.split("*") for word in words.split()))
+
+
 class ReasonTest(unittest.TestCase):
+    def test_shared_cases(self) -> None:
+        for line in lines("texts.txt"):
+            if line.startswith("cut "):
+                text, expected = map(repeated, line.removeprefix("cut ").split(" -> "))
+                self.assertEqual(expected.encode(), reason_of(Reject(text)), line)
+
+    def test_mark_ends_a_reason_that_has_grown_beyond_the_limit(self) -> None:
+        report = failure(Job.of({}), ValueError("a" * 1000), "time-limit")[1]
+        assert report
+        self.assertRegex(report.reason or "", r"^(?=.{1024}$)the time limit is over: ValueError: a+\.\.\.$")
+        of_celery = Report("fail", reason="€" * 400).command(declared_policy("mail", None, {}), "c", ["1-0"])
+        self.assertIn(("€" * 340 + "...").encode(), of_celery)
+
     def test_root_cause_is_named_once(self) -> None:
         self.assertEqual(b"OSError: refused", reason_of(OSError("refused")))
         self.assertEqual(b"ValueError: a; caused by OSError: refused", reason_of(caused(ValueError("a"), GroupError())))

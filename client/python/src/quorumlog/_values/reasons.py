@@ -10,6 +10,15 @@ MAX_DETAIL_BYTES = 800
 _WRAPPER_CHARS = 200
 _MAX_CAUSES = 20  # The causes can form a cycle.
 _CAUSED_BY = "; caused by "
+CUT_MARK = "..."
+
+
+def cut(text: str, max_bytes: int = MAX_BYTES) -> str:
+    """It counts bytes, including those of the mark, so that the server never cuts that off."""
+    encoded = text[: max_bytes + 1].encode(errors="replace")
+    if len(encoded) <= max_bytes:
+        return text
+    return encoded[: max_bytes - len(CUT_MARK)].decode(errors="ignore") + CUT_MARK
 
 
 def describe(error: BaseException) -> str:
@@ -18,16 +27,15 @@ def describe(error: BaseException) -> str:
         return chosen
     text, cause = _summary(error), _summary(_root_cause(error))
     is_too_long = len(text) > _WRAPPER_CHARS and len((text + _CAUSED_BY + cause).encode(errors="replace")) > MAX_BYTES
-    wrapper = text[:_WRAPPER_CHARS] + "..." if is_too_long else text
-    return text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause
+    wrapper = text[:_WRAPPER_CHARS] + CUT_MARK if is_too_long else text
+    return cut(text if text == cause or cause in wrapper else wrapper + _CAUSED_BY + cause)
 
 
 def with_details(reason: str, details: str | None) -> str:
     """The details start in the second line, so that no error message can pose as them."""
     if details is None:
-        return reason
-    shortened = reason.encode(errors="replace")[: MAX_BYTES - MAX_DETAIL_BYTES - 1].decode(errors="ignore")
-    return shortened.replace("\n", " ") + "\n" + details
+        return cut(reason)
+    return cut(reason, MAX_BYTES - MAX_DETAIL_BYTES - 1).replace("\n", " ") + "\n" + details
 
 
 def is_caused_by(error: BaseException, cause: BaseException | None) -> bool:
@@ -57,6 +65,6 @@ def _summary(error: BaseException) -> str:
 
 def _message(error: BaseException) -> str:
     try:
-        return str(error)[:MAX_BYTES]
+        return cut(str(error))
     except Exception:
         return ""

@@ -8,7 +8,7 @@ from .._tracked.remedies import lacks_tracked_jobs
 from .._values.errors import JobsError, has_code
 from .._values.fields import Command, Word
 from .._values.log import log
-from .._values.reasons import MAX_BYTES
+from .._values.reasons import cut
 
 _XNACK_MODES = {"fail": "FAIL", "release": "SILENT", "reject": "FATAL"}
 
@@ -38,7 +38,7 @@ class Report(NamedTuple):
         if self.delay_ms is not None:
             words += ["DELAY", self.delay_ms]
         if self.reason is not None:
-            words += ["REASON", self.reason[:MAX_BYTES].encode(errors="replace")]
+            words += ["REASON", cut(self.reason).encode(errors="replace")]
         return [*words, "IFOWNER", consumer, "IDS", len(ids), *ids]
 
     def completion(self, policy: Policy, owner: str | None, ids: Sequence[str]) -> Command:

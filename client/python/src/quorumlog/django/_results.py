@@ -17,7 +17,7 @@ from django.utils.json import normalize_json
 from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError, Reject
 from .._values.job import Job
-from .._values.reasons import MAX_DETAIL_BYTES
+from .._values.reasons import CUT_MARK, MAX_DETAIL_BYTES
 
 UNKNOWN_WORKER = "unknown"
 
@@ -63,8 +63,14 @@ def store_error(job: Job, running: TaskResult, error: TaskError) -> None:
     heading = "{path} on {worker}, started at {started_at}\n".format(
         path=error.exception_class_path, **_run_of(running)
     )
-    room = MAX_DETAIL_BYTES - len(heading.encode())
-    job._failure_details = heading + error.traceback.encode(errors="replace")[-room:].decode(errors="ignore")
+    job._failure_details = heading + _end_of(error.traceback, MAX_DETAIL_BYTES - len(heading.encode()))
+
+
+def _end_of(text: str, max_bytes: int) -> str:
+    encoded = text.encode(errors="replace")
+    if len(encoded) <= max_bytes:
+        return encoded.decode()
+    return CUT_MARK + encoded[len(encoded) - max_bytes + len(CUT_MARK) :].decode(errors="ignore")
 
 
 def _run_of(running: TaskResult) -> dict[str, str]:
