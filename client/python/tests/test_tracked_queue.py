@@ -76,6 +76,16 @@ class SubmissionTest(TrackedTest):
         ]
         self.assertEqual(["7:k"] * 3, [handle.id for handle in handles])
 
+    def test_send_with_an_id_recommends_it(self) -> None:
+        mail: Any = self.mail
+        for name, arguments in {"send": [], "send_in": [1], "send_at": [datetime.now(timezone.utc)]}.items():
+            with self.assertRaisesRegex(TypeError, "'job_id'; use submit"):
+                getattr(mail, name)(*arguments, FIELDS, job_id="k")
+            with self.assertRaisesRegex(TypeError, "'key'; use submit"):
+                asyncio.run(getattr(mail, "a" + name)(*arguments, FIELDS, key="k"))
+        self.assertRaisesRegex(TypeError, "unexpected keyword", mail.send, FIELDS, priority=1)
+        self.assertEqual("1-0", mail.send(fields=FIELDS))
+
     def test_until_reaches_the_node(self) -> None:
         self.mail.submit(FIELDS, key="k", until="started")
         self.assertRegex(self.link.wait_for("XJOBADD"), "mail k UNTIL STARTED IDMP")

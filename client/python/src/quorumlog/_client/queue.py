@@ -39,6 +39,7 @@ from .._values.job import Job, ScheduledJob, utc
 from .._values.middleware import Chain
 from .._values.reference import Reference
 from .counts import read_counts
+from .id_options import refusing_id_options
 
 
 class Queue:
@@ -83,6 +84,7 @@ class Queue:
     def _record_row(self, row: Row) -> None:
         """Lets the test client see what an outbox has inserted."""
 
+    @refusing_id_options
     def send(self, fields: Fields) -> str:
         """Adds a job, and returns its ID."""
         return self._add(fields)
@@ -99,10 +101,12 @@ class Queue:
         """
         return self._add(fields, deduplication_id=_required(deduplication_id))
 
+    @refusing_id_options
     def send_in(self, delay: Duration, fields: Fields) -> str:
         """Adds a job after a delay, by the cluster's clock. It gets another ID then."""
         return self._add(fields, time_text(delay))
 
+    @refusing_id_options
     def send_at(self, time: datetime, fields: Fields) -> str:
         """Adds a job at a time, which needs a zone. It gets another ID then."""
         return self._add(fields, _absolute_time(time))
@@ -321,15 +325,18 @@ class Queue:
         with explained(self.name, "add"):
             return self._on_submitted(await self._producer.asend(job, None))
 
+    @refusing_id_options
     async def _asend(self, fields: Fields) -> str:
         return await self._aadd(fields)
 
     async def _asend_once(self, deduplication_id: str, fields: Fields) -> str:
         return await self._aadd(fields, deduplication_id=_required(deduplication_id))
 
+    @refusing_id_options
     async def _asend_in(self, delay: Duration, fields: Fields) -> str:
         return await self._aadd(fields, time_text(delay))
 
+    @refusing_id_options
     async def _asend_at(self, time: datetime, fields: Fields) -> str:
         return await self._aadd(fields, _absolute_time(time))
 
