@@ -17,6 +17,7 @@ from scripted_link import LOST_REPLY, until
 from scripted_tracking import UNKNOWN, TrackedTest, brief, done, full
 
 from quorumlog import JobHandle, JobNotDone, JobsError, JobStatus, WaitTimeout
+from quorumlog._tracked.due_waits import DueWaits
 from quorumlog._tracked.job_poller import _Loop
 from quorumlog._tracked.job_record import JobRecord
 from quorumlog._tracked.wait import Wait
@@ -154,7 +155,7 @@ class WaitingTest(TrackedTest):
             for _ in range(20_000):
                 loop.add(wait)
                 loop._await_due()
-                loop._due.clear()
+                loop._due.take(0)
                 loop._timeline.append((1e-6, 0, wait))
                 loop._await_due()
                 loop._timeline.clear()
@@ -230,6 +231,33 @@ class WaitingTest(TrackedTest):
             until(lambda: all(wait.has_ended() for wait in waits))
         self.assertEqual(([100, 100, 50], 8, 250), (sizes[False], max(sizes[True]), sum(sizes[True])))
         self.assertGreaterEqual(time.monotonic() - started, 200 / 2000)
+
+    def test_poll_does_not_look_at_the_waits_that_stay_behind(self) -> None:
+        self.link.always("XJOBGET", JobsError("NOLEADER"))
+        loop = _Loop()
+        loop._arrivals.extend(self.handle._new_wait(3600) for _ in range(5000))
+        loop._await_due()
+        seen = set()
+
+        def look(wait: Wait, name: str) -> Any:
+            seen.add(wait)
+            return object.__getattribute__(wait, name)
+
+        with patch.object(Wait, "__getattribute__", look):
+            loop._poll_most_urgent()
+        self.assertEqual((100, 4900), (len(seen), len(loop._due)))
+
+    def test_due_waits_go_by_deadline_and_then_by_urgency_and_none_is_kept(self) -> None:
+        with patch("quorumlog._tracked.wait.time") as clock:
+            clock.monotonic.side_effect = [0, 0, 0, 0, 65]
+            old, older, last, oldest, new = (self.handle._new_wait(timeout) for timeout in (99, 99, 65, 99, 99))
+        due = DueWaits()
+        for wait, polled_at in ((oldest, 10), (older, 60), (old, 61), (last, 62)):
+            wait.next_poll(polled_at)
+            due.add(wait)
+        due.add(new)
+        self.assertEqual([last, oldest, new, older, old, None], [due.take(65.1) for _ in range(6)])
+        self.assertEqual([], due._deadlines)
 
     def test_results_do_not_count_toward_the_rate(self) -> None:
         loop = self.jobs._poller._own_loop()

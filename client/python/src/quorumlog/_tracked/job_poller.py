@@ -9,6 +9,7 @@ from collections import defaultdict, deque
 
 from .._producer.daemon_threads import DaemonThreads
 from .._values.errors import JobsError
+from .due_waits import DueWaits
 from .job_store import MAX_RECORDS
 from .wait import Wait
 
@@ -50,7 +51,7 @@ class _Loop:
         self._running = threading.Lock()  # The polling thread holds it, and owns the following fields.
         self._timeline: list[tuple[float, int, Wait]] = []  # In this heap, a canceled wait stays until it is due.
         self._numbers = itertools.count()
-        self._due: list[Wait] = []
+        self._due = DueWaits()
         self._rests_until = 0.0
 
     def add(self, wait: Wait) -> None:
@@ -87,17 +88,18 @@ class _Loop:
         if self._timeline and not self._due:
             self._wakeup.acquire(timeout=max(0, self._timeline[0][0] - time.monotonic()))
         while self._arrivals:
-            self._due.append(self._arrivals.popleft())
+            self._due.add(self._arrivals.popleft())
         while self._timeline and self._timeline[0][0] <= time.monotonic():
             _, _, wait = heapq.heappop(self._timeline)
-            self._due.append(wait)
+            self._due.add(wait)
 
     def _poll_most_urgent(self) -> None:
         now = self._rests_until = time.monotonic()
-        due = sorted(self._drop_ended(self._due), key=lambda wait: wait.urgency(now), reverse=True)
-        self._due = due[MAX_RECORDS:]
+        due: list[Wait] = []
+        while len(due) < MAX_RECORDS and (wait := self._due.take(now)):
+            due += self._drop_ended([wait])
         waits_by_queue = defaultdict(list)
-        for wait in due[:MAX_RECORDS]:
+        for wait in due:
             waits_by_queue[wait.store.queue].append(wait)
         for of_queue in waits_by_queue.values():
             self._poll(of_queue)

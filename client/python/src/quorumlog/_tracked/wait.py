@@ -33,9 +33,9 @@ class Wait:
         self.record: JobRecord | None = None  # That of the last poll that was answered.
         self.outage: Exception | None = None
         self._started = time.monotonic()
-        self._deadline = self._started + min(max(0, timeout), store.longest_wait)
+        self.deadline = self._started + min(max(0, timeout), store.longest_wait)
         self._polled_at = self._started
-        self._pause = _SHORTEST_PAUSE
+        self.pause = _SHORTEST_PAUSE
         self._ends: list[JobRecord | Exception | None] = []  # Only the first counts.
         self._wake: Callable[[], object] = lambda: None
 
@@ -62,12 +62,12 @@ class Wait:
         self._wake = lambda: loop.call_soon_threadsafe(asleep.cancel)
         try:
             start(self)
-            await asyncio.wait([asleep], timeout=None if self._deadline == math.inf else self._time_left())
+            await asyncio.wait([asleep], timeout=None if self.deadline == math.inf else self._time_left())
         finally:
             self._ends.append(None)
 
     def _time_left(self) -> float:
-        return self._deadline + _LAST_ANSWER - time.monotonic()
+        return self.deadline + _LAST_ANSWER - time.monotonic()
 
     def final_record(self) -> JobRecord | None:
         """Returns None after a timeout."""
@@ -97,16 +97,16 @@ class Wait:
 
     def next_poll(self, polled_at: float) -> float:
         """Returns when it is due again, and ends it if that was its last poll."""
-        if polled_at >= self._deadline:
+        if polled_at >= self.deadline:
             self.end(None)
         pause = (polled_at - self._started) * _PAUSE_PER_SECOND_WAITED
         self._polled_at = polled_at
-        self._pause = min(max(_SHORTEST_PAUSE, pause), _LONGEST_PAUSE)
-        return min(self._deadline, polled_at + self._pause)
+        self.pause = min(max(_SHORTEST_PAUSE, pause), _LONGEST_PAUSE)
+        return min(self.deadline, polled_at + self.pause)
 
     def urgency(self, now: float) -> float:
-        """A backlog stretches all pauses by one factor, so that a new wait stays fast. A last poll goes first."""
-        return math.inf if now >= self._deadline else (now - self._polled_at) / self._pause
+        """A backlog stretches all pauses by one factor, so that a new wait stays fast."""
+        return (now - self._polled_at) / self.pause
 
     def has_ended(self) -> bool:
         return bool(self._ends)
