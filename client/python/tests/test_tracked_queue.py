@@ -78,7 +78,8 @@ class SubmissionTest(TrackedTest):
 
     def test_send_with_an_id_recommends_it(self) -> None:
         mail: Any = self.mail
-        for name, arguments in {"send": [], "send_in": [1], "send_at": [datetime.now(timezone.utc)]}.items():
+        sends: dict[str, list[object]] = {"send": [], "send_in": [1], "send_at": [datetime.now(timezone.utc)]}
+        for name, arguments in sends.items():
             with self.assertRaisesRegex(TypeError, "'job_id'; use submit"):
                 getattr(mail, name)(*arguments, FIELDS, job_id="k")
             with self.assertRaisesRegex(TypeError, "'key'; use submit"):
