@@ -45,6 +45,7 @@ class Connection {
     /** Why the connection has ended. @type {Error | undefined} */
     failure;
     #settings;
+    #ref;
     #client;
     #abort = new AbortController();
     #waiting = 0;
@@ -53,8 +54,14 @@ class Connection {
     /** It keeps the process alive only while a reply is due. @type {NodeJS.Timeout | undefined} */
     #timer;
 
-    /** @param {string} address @param {Settings} settings @param {number} patienceMs how long the node may be silent */
-    constructor(address, settings, patienceMs) {
+    /**
+     * @param {string} address
+     * @param {Settings} settings
+     * @param {number} patienceMs how long the node may be silent
+     * @param {{ref?: boolean}} options whether a request keeps the process alive
+     */
+    constructor(address, settings, patienceMs, {ref = true} = {}) {
+        this.#ref = ref;
         this.address = address;
         this.patienceMs = patienceMs;
         this.#settings = settings;
@@ -140,9 +147,11 @@ class Connection {
         this.#waiting++;
         if (!this.#timer) {
             this.#tickedAt = performance.now();
-            this.#timer = setInterval(() => this.#tick(), TICK_MS);
+            this.#timer = setInterval(() => this.#tick(), TICK_MS).unref();
         }
-        this.#timer.ref();
+        if (this.#ref) {
+            this.#timer.ref();
+        }
         try {
             return await request;
         } finally {

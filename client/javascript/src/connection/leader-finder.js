@@ -45,8 +45,9 @@ class LeaderFinder {
     /**
      * Tries each address once.
      * @param {() => boolean} isClosed
+     * @param {{ref?: boolean}} [options] of the connection
      */
-    async find(isClosed) {
+    async find(isClosed, options) {
         /** @type {Map<string, Error>} */
         const troubles = new Map();
         /** @type {string[]} */
@@ -58,7 +59,7 @@ class LeaderFinder {
                 this.#greetingMs = hasTimedOut && named.length === 0 ? this.#slowGreetingMs() : this.#greetingMs;
                 throw searchError(troubles, named);
             }
-            const connection = new Connection(node, this.#settings, this.#greetingMs);
+            const connection = new Connection(node, this.#settings, this.#greetingMs, options);
             try {
                 await this.open(connection);
                 if (connection.status.isLeader && !isClosed()) {

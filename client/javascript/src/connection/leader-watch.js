@@ -48,7 +48,7 @@ class LeaderWatch {
 
     /** @param {string} node */
     #start(node) {
-        const probe = {connection: new Connection(node, this.#settings, USUAL_MS), neededAt: 0};
+        const probe = {connection: new Connection(node, this.#settings, USUAL_MS, {ref: false}), neededAt: 0};
         this.#probes.set(node, probe);
         void this.#run(probe);
         return probe;

@@ -19,8 +19,11 @@ const finders = new WeakMap();
 /**
  * The first repeat follows at once.
  * @param {number} earlierFailures
+ * @param {{ref?: boolean}} [options] whether the wait keeps the process alive
  */
-const backOff = earlierFailures => sleep(Math.min(500, 25 * earlierFailures) * (0.5 + Math.random() / 2));
+function backOff(earlierFailures, options) {
+    return sleep(Math.min(500, 25 * earlierFailures) * (0.5 + Math.random() / 2), undefined, options);
+}
 
 /** @param {number} notAfter */
 function requireBefore(notAfter) {
@@ -50,10 +53,15 @@ class Link {
     #patience = new Patience();
     #refreshedAt = 0;
     #isClosed = false;
+    #ref;
 
-    /** @param {import('./settings.js').Settings} settings */
-    constructor(settings) {
+    /**
+     * @param {import('./settings.js').Settings} settings
+     * @param {{ref?: boolean}} options whether a request keeps the process alive
+     */
+    constructor(settings, {ref = true} = {}) {
         this.settings = settings;
+        this.#ref = ref;
         this.#finder = finders.get(settings) ?? new LeaderFinder(settings);
         finders.set(settings, this.#finder);
     }
@@ -133,7 +141,7 @@ class Link {
                     throw error;
                 }
             }
-            await backOff(failures);
+            await backOff(failures, {ref: this.#ref});
         }
     }
 
@@ -160,7 +168,7 @@ class Link {
     }
 
     async #findLeader() {
-        this.#leader = await this.#finder.find(() => this.#isClosed);
+        this.#leader = await this.#finder.find(() => this.#isClosed, {ref: this.#ref});
         this.#refreshedAt = performance.now();
         return this.#leader;
     }

@@ -4,6 +4,8 @@
 
 /** @import {QueueOptions} from '../../api.js' */
 
+/** @typedef {(queue: string, options: QueueOptions) => Promise<void>} Declare */
+
 class LazyQueues {
     /** The options of each group that has yet to be declared. @type {Map<string, QueueOptions[]>} */
     #waiting = new Map();
@@ -11,7 +13,7 @@ class LazyQueues {
     #attempts = new Map();
     #declare;
 
-    /** @param {(queue: string, options: QueueOptions) => Promise<void>} declare */
+    /** @param {Declare} declare */
     constructor(declare) {
         this.#declare = declare;
     }
@@ -37,20 +39,21 @@ class LazyQueues {
     /**
      * Makes one attempt, if the queue still needs one.
      * @param {string} queue
+     * @param {Declare} declare which may use another link than the client's
      */
-    async declare(queue) {
+    async declare(queue, declare = this.#declare) {
         const groups = this.#waiting.get(queue);
         if (groups && !this.#attempts.has(queue)) {
-            this.#attempts.set(queue, this.#attempt(queue, groups));
+            this.#attempts.set(queue, this.#attempt(queue, groups, declare));
         }
         await this.#attempts.get(queue);
     }
 
-    /** @param {string} queue @param {QueueOptions[]} groups */
-    async #attempt(queue, groups) {
+    /** @param {string} queue @param {QueueOptions[]} groups @param {Declare} declare */
+    async #attempt(queue, groups, declare) {
         try {
             for (const options of groups) {
-                await this.#declare(queue, options);
+                await declare(queue, options);
             }
             this.#waiting.delete(queue);
         } finally {

@@ -13,8 +13,9 @@ class Condition {
      * Resolves to whether a predicate holds before the time is up.
      * @param {() => boolean} holds
      * @param {number} mostMs
+     * @param {{ref?: boolean}} options whether the wait keeps the process alive
      */
-    async wait(holds, mostMs) {
+    async wait(holds, mostMs, {ref = true} = {}) {
         if (holds()) {
             return true;
         }
@@ -22,6 +23,9 @@ class Condition {
         const {promise, resolve} = Promise.withResolvers();
         const waiter = {holds, wake: resolve};
         const timer = setTimeout(resolve, Math.max(0, Math.min(mostMs, LONGEST_TIMER_MS)));
+        if (!ref) {
+            timer.unref();
+        }
         this.#waiters.add(waiter);
         await promise;
         clearTimeout(timer);

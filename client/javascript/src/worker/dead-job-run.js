@@ -51,14 +51,14 @@ class DeadJobRun extends JobRun {
      * @override
      * @param {import('./outcome.js').Ending} ending
      */
-    end(ending) {
+    decide(ending) {
         const report = ending.report?.forAttempt?.(this.#call, Math.random()) ?? ending.report;
         const isGivenUp = report?.kind === 'reject' || (report?.kind === 'fail' && this.#call >= MAX_CALLS);
-        super.end({...ending, report: isGivenUp ? COMPLETE : report});
         if (isGivenUp) {
             const letter = `the letter ${this.#held.id} stays in '${this.#held.queue}'`;
             this.#receiver.log.failure('error', `onDead has given up ${this.job}, and ${letter}`, ending.error);
         }
+        return {...ending, report: isGivenUp ? COMPLETE : report};
     }
 }
 

@@ -11,7 +11,7 @@ const {RELEASE} = require('./report.js');
  * @property {import('../values/job.js').Job} job
  * @property {string} targets names the streams that its follow-ups go to
  * @property {() => Promise<Ending>} storeFollowUps
- * @property {(ending: Ending) => void} end
+ * @property {(ending: Ending) => Promise<void>} end
  */
 
 const PAUSE_MS = 250;
@@ -66,7 +66,7 @@ class DeferredRuns {
             this.problem = undefined;
             this.#log.info('no follow-ups are waiting any longer');
         }
-        run.end(ending);
+        void run.end(ending);
     }
 }
 

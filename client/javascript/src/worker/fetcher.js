@@ -48,7 +48,7 @@ class Fetcher {
         }
         await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, BLOCK_MS);
         if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
-            await this.recover();
+            await this.recover(this.#link);
             this.#nextRecovery = performance.now() + BLOCK_MS;
         }
         const free = ledger.freeSlots();
@@ -143,7 +143,9 @@ class Fetcher {
             const queue = String(name);
             for (const [id, words] of messages) {
                 const {jobId, stored} = parseMessage(words);
-                jobs.push(new HeldJob(queue, id.toString(), stored, consumer, jobId));
+                const job = new HeldJob(queue, id.toString(), stored, consumer, jobId);
+                job.timeout = this.#policies.of(queue).timeout;
+                jobs.push(job);
             }
             if (this.#rotates) {
                 const served = this.#order.splice(0, this.#order.indexOf(queue) + 1);
@@ -153,16 +155,19 @@ class Fetcher {
         return jobs;
     }
 
-    /** Releases the unknown jobs of retired names, and deletes the consumers that have no jobs left. */
-    async recover() {
+    /**
+     * Releases the unknown jobs of retired names, and deletes the consumers that have no jobs left.
+     * @param {Link} link
+     */
+    async recover(link) {
         for (const [name, retiredAt] of [...this.#ledger.retired]) {
-            const held = this.#ledger.select(job => job.consumer === name);
+            const held = this.#ledger.select(job => job.consumer === name && job.needsCluster);
             const hasNoRead = this.#ledger.isClosing || performance.now() - retiredAt > LATE_READ_MS;
             const isDone = hasNoRead && held.length === 0;
             const {queues, group} = this.#policies;
-            await Promise.all(queues.map(queue => this.#releaseUnknown(queue, name, held)));
+            await Promise.all(queues.map(queue => this.#releaseUnknown(link, queue, name, held)));
             if (isDone) {
-                await Promise.all(queues.map(queue => this.#link.call('XGROUP', 'DELCONSUMER', queue, group, name)));
+                await Promise.all(queues.map(queue => link.call('XGROUP', 'DELCONSUMER', queue, group, name)));
                 this.#ledger.retired.delete(name);
             }
         }
@@ -170,21 +175,22 @@ class Fetcher {
 
     /**
      * Reading the consumer's history instead would use up attempts.
+     * @param {Link} link
      * @param {string} queue
      * @param {string} name
      * @param {HeldJob[]} held
      */
-    async #releaseUnknown(queue, name, held) {
+    async #releaseUnknown(link, queue, name, held) {
         const known = new Set(held.filter(job => job.queue === queue && job.ownership !== 'lost').map(job => job.id));
         const policy = this.#policies.of(queue);
         let ids = ['0'];
         do {
             /** @type {any[][]} */
-            const rows = await this.#link.call('XPENDING', queue, policy.group, `(${ids.at(-1)}`, '+', PAGE, name);
+            const rows = await link.call('XPENDING', queue, policy.group, `(${ids.at(-1)}`, '+', PAGE, name);
             ids = rows.map(row => String(row[0]));
             const unknown = ids.filter(id => !known.has(id));
             if (unknown.length > 0) {
-                await this.#link.call(...reportCommand(RELEASE, policy, name, unknown));
+                await link.call(...reportCommand(RELEASE, policy, name, unknown));
             }
         } while (ids.length === PAGE);
     }

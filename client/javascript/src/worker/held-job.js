@@ -2,15 +2,25 @@
 
 'use strict';
 
-const {FAIL} = require('./report.js');
+/** @import {Confirmation} from './confirmation.js' */
+/** @import {Report} from './report.js' */
 
-/** @typedef {'waiting' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State */
+/**
+ * @typedef {'waiting' | 'ready' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State
+ */
 /** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
-/** @typedef {{controller: AbortController, timeLimit: number}} Run */
-/** @typedef {{job: HeldJob, consumer: string, report: import('./report.js').Report}} PendingReport */
+/** @typedef {{context: {controller: AbortController, timeLimit: number}, failAsHung: () => void}} Run */
+/**
+ * A report, with the consumer name under which it has begun.
+ * @typedef {{job: HeldJob, consumer: string, report: Report, confirmation?: Confirmation}} PendingReport
+ */
+/**
+ * A time by both clocks, because the monotonic one stops while a machine sleeps.
+ * @typedef {{monotonic: number, wall: number}} Moment
+ */
 /**
  * A job as it was when its renewal was sent.
- * @typedef {{job: HeldJob, consumer: string, deliveries: number, state: State, sentAt: number}} Renewal
+ * @typedef {{job: HeldJob, consumer: string, deliveries: number, state: State, sentAt: Moment}} Renewal
  */
 
 /** @type {Record<Cancellation, string>} */
@@ -20,6 +30,13 @@ const EXPLANATIONS = {
     'time-limit': 'its time limit is over',
     closing: 'the worker is closing, and its grace period is over',
 };
+
+/**
+ * Returns 0 if the job is no longer pending.
+ * @param {any[][]} rows
+ * @returns {number}
+ */
+const parseAttempt = ([row]) => (row ? row[3] : 0);
 
 /** Only the ledger changes its state. */
 class HeldJob {
@@ -31,18 +48,25 @@ class HeldJob {
     deliveries = 1;
     /** When it was delivered, or when its last successful renewal was sent. */
     renewedAt = 0;
+    /** When the last read or renewal that has proved the ownership was sent. @type {Moment} */
+    provenAt = {monotonic: 0, wall: 0};
+    /** Its queue's timeout, for which such a proof is valid. */
+    timeout = Infinity;
+    /** They are sent in order. Only a late success can follow another report. @type {PendingReport[]} */
+    reports = [];
 
     // These describe its latest run.
     /** @type {Run | undefined} */
     run;
     startedAt = 0;
-    /** The renewer sets this, if the queue has a limit. */
+    /** The renewer sets this, if the queue has a limit or the handler hangs. */
     attempt = 0;
     /** @type {Cancellation | undefined} */
     cancellation;
-    report = FAIL;
-    /** The consumer name under which the run has ended. */
-    reportsAs = '';
+    /** When the handler began to hang, or the job was delivered again after that. */
+    hungAt = 0;
+    /** Whether the worker has failed the run while its handler hung. */
+    isOverdue = false;
     /** How many of its handler's calls of `close` are waiting. */
     pendingCloses = 0;
     /** What the latest of those calls waits for, or has waited for. @type {Promise<void> | undefined} */
@@ -77,19 +101,30 @@ class HeldJob {
         return this.isInHandler || this.state === 'finishing';
     }
 
+    get isUnstarted() {
+        return this.state === 'waiting' || this.state === 'ready';
+    }
+
     get needsSlot() {
-        return this.isActive || this.state === 'waiting' || this.ownership === 'redelivered';
+        return this.isActive || this.isUnstarted || this.ownership === 'redelivered';
+    }
+
+    /** It is false if only a handler is left, whose job needs neither a renewal nor a report. */
+    get needsCluster() {
+        return !this.isInHandler || this.ownership !== 'lost' || this.reports.length > 0;
     }
 
     /**
-     * Asks for the number of its attempt, which a delivery does not tell. It is 0 if the job is no longer pending.
-     * @param {import('../connection/link.js').Link} link
+     * Asks for the number of its attempt, which a delivery does not tell.
      * @param {string} group
-     * @returns {Promise<number>}
      */
+    attemptCommand(group) {
+        return ['XPENDING', this.queue, group, this.id, this.id, 1];
+    }
+
+    /** @param {import('../connection/link.js').Link} link @param {string} group */
     async readAttempt(link, group) {
-        const [row] = await link.call('XPENDING', this.queue, group, this.id, this.id, 1);
-        return row ? row[3] : 0;
+        return parseAttempt(await link.call(...this.attemptCommand(group)));
     }
 
     toString() {
@@ -99,3 +134,4 @@ class HeldJob {
 
 exports.EXPLANATIONS = EXPLANATIONS;
 exports.HeldJob = HeldJob;
+exports.parseAttempt = parseAttempt;

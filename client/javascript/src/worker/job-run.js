@@ -6,13 +6,16 @@
 /** @import {Dispatcher} from './dispatcher.js' */
 /** @import {Ending} from './outcome.js' */
 const {AsyncLocalStorage} = require('node:async_hooks');
+const {LONGEST_TIMER_MS} = require('../values/condition.js');
 const {hasCode, isRetriable} = require('../values/errors.js');
 const {addCommand, streamOf} = require('../values/fields.js');
 const {HandlerContext, Job} = require('../values/job.js');
 const {backOff} = require('../connection/link.js');
+const {Setup} = require('../setup/setup.js');
+const {Announcement} = require('./announcement.js');
 const {Completion} = require('./completion.js');
 const {ProgressReporter} = require('./progress-reporter.js');
-const {failure, underPolicy} = require('./outcome.js');
+const {failure, hang, underPolicy} = require('./outcome.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
 /**
@@ -33,13 +36,23 @@ function callingRun() {
     return run?.context.hasEnded ? undefined : run;
 }
 
-const FATES = {
-    done: 'counts as done',
-    failed: 'has used an attempt',
-    postponed: 'is given back without using an attempt',
-    rejected: 'becomes a dead letter',
-    lost: "is no longer this worker's",
-};
+/** A process that has nothing else to do waits this long for the report of a handler that has outlasted closing. */
+const LAST_REPORT_MS = 2000;
+
+/**
+ * Keeps the process alive for a limited time, which a worker that has closed does not do.
+ * @template T
+ * @param {Promise<T>} promise
+ * @param {number} mostMs
+ */
+async function keepingAlive(promise, mostMs) {
+    const timer = setTimeout(() => {}, Math.min(mostMs, LONGEST_TIMER_MS));
+    try {
+        return await promise;
+    } finally {
+        clearTimeout(timer);
+    }
+}
 
 class JobRun {
     /** Names the streams that the follow-ups of a deferred run go to. */
@@ -80,7 +93,8 @@ class JobRun {
 
     #attempt() {
         const {link, policies} = this.#receiver;
-        return link.retry(() => this.#held.readAttempt(link, policies.group));
+        const attempt = link.retry(() => this.#held.readAttempt(link, policies.group));
+        return keepingAlive(attempt, Infinity);
     }
 
     /** @param {Dispatcher} dispatcher @returns {unknown} */
@@ -108,16 +122,38 @@ class JobRun {
         this.context.hasEnded = true;
         this.#duration = performance.now() - this.#held.startedAt;
         this.#receiver.ledger.leaveHandler(this.#held);
+        const finished = this.#finish(ending);
+        await (this.#receiver.ledger.isClosing ? keepingAlive(finished, LAST_REPORT_MS) : finished);
+    }
+
+    /** @param {Ending} ending */
+    async #finish(ending) {
         if (ending.outcome === 'done' && this.#isTracked) {
             this.#completion = new Completion(this.#held, this.context.result);
             ending.report = {...COMPLETE, completion: this.#completion};
         }
         if (ending.outcome === 'done' && this.context.followUps.jobs.length > 0) {
             await this.#finishWithFollowUps();
-            this.#receiver.outages.onSuccess(this);
         } else {
-            this.end(ending);
+            await this.end(ending);
         }
+    }
+
+    /** Fails the job's delivery while the handler hangs. Only the run's first failure is announced. */
+    failAsHung() {
+        const held = this.#held;
+        const {ledger, log} = this.#receiver;
+        const ending = this.decide(underPolicy(hang(), this, log));
+        const report = ending.report ?? FAIL;
+        if (held.isOverdue) {
+            log.warn(`${held} was delivered again, and fails because its earlier handler has not stopped`);
+            ledger.failAsHung(held, report);
+            return;
+        }
+        this.#duration = performance.now() - held.startedAt;
+        const announcement = this.#announcement(ending, this.#listener, false);
+        ledger.failAsHung(held, report, announcement.confirmation);
+        void announcement.makeWhenAnswered();
     }
 
     /**
@@ -139,6 +175,9 @@ class JobRun {
      * @returns {Ending}
      */
     #failure(error, cancellation) {
+        if (this.#held.isOverdue) {
+            return {outcome: 'lost', error};
+        }
         try {
             return underPolicy(failure(error, cancellation), this, this.#receiver.log);
         } catch {
@@ -151,16 +190,18 @@ class JobRun {
         for (let failures = 0; ; failures++) {
             try {
                 const ending = await this.storeFollowUps();
-                this.end(ending);
+                this.#receiver.outages.onSuccess(this);
+                await this.end(ending);
                 return;
             } catch (error) {
                 if (error.kind === 'full' || hasCode(error, 'TRYAGAIN')) {
+                    this.#receiver.outages.onSuccess(this);
                     this.#defer(error);
                     return;
                 }
                 this.#receiver.outages.onFailure(this, error);
             }
-            await backOff(failures);
+            await backOff(failures, {ref: false});
         }
     }
 
@@ -189,17 +230,15 @@ class JobRun {
         try {
             for (const {queue} of jobs) {
                 if (lazyQueues.has(queue)) {
-                    await lazyQueues.declare(queue);
+                    await lazyQueues.declare(queue, this.#declarer());
                 }
             }
             isSent = true;
             await receiver.transactions.transaction([acknowledgment, ...additions]);
         } catch (error) {
-            if (receiver.hasEnded) {
-                return {outcome: 'lost'};
-            }
-            if (hasCode(error, 'CONFLICT')) {
-                return {outcome: this.#mayBeStored ? 'done' : 'lost'};
+            this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
+            if (receiver.hasEnded || hasCode(error, 'CONFLICT')) {
+                return this.#mayBeStored ? {outcome: 'done', isUnconfirmed: true} : {outcome: 'lost'};
             }
             if (isSent && this.#completion?.fallBack(error)) {
                 return this.storeFollowUps();
@@ -207,12 +246,18 @@ class JobRun {
             if (!isRetriable(error)) {
                 return this.#failure(error);
             }
-            this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
             throw error;
         }
         await this.#client.warnings.onAdded(jobs);
         this.#completion?.warnIfDropped(receiver.log);
         return {outcome: 'done'};
+    }
+
+    /** Once the worker closes, the client's own link may be closed too. */
+    #declarer() {
+        const {ledger, transactions} = this.#receiver;
+        const setup = ledger.isClosing ? new Setup(transactions) : this.#client.setup;
+        return setup.declare.bind(setup);
     }
 
     #acknowledgment() {
@@ -223,30 +268,38 @@ class JobRun {
     }
 
     /**
-     * Calls the listener, and passes the report to the ledger.
+     * Returns the ending with the report that the worker sends.
      * @param {Ending} ending
      */
-    end(ending) {
-        void this.#announce(ending);
-        this.#receiver.ledger.endRun(this.#held, ending.report);
+    decide(ending) {
+        return ending;
     }
 
-    /** @param {Ending} ending */
-    async #announce({outcome, error}) {
-        const {log} = this.#receiver;
-        try {
-            if (outcome === 'failed' || outcome === 'rejected') {
-                log.failure('warn', `${this.#held} has failed`, error);
-            }
-            if (this.#held.cancellation) {
-                log.warn(`the canceled handler of ${this.#held} has ended, and the job ${FATES[outcome]}`);
-            }
-            if (this.#listener) {
-                await this.#listener({job: this.job, outcome, duration: this.#duration, error});
-            }
-        } catch (thrown) {
-            log.failure('warn', `could not process the result of ${this.#held}`, thrown);
+    /**
+     * Passes the report to the ledger, and announces the outcome once the cluster has answered. It never rejects.
+     * @param {Ending} undecided
+     */
+    async end(undecided) {
+        const held = this.#held;
+        const {ledger} = this.#receiver;
+        const ending = this.decide(undecided);
+        const listener = held.isOverdue ? undefined : this.#listener;
+        const announcement = this.#announcement(ending, listener, held.cancellation !== undefined);
+        if (!ending.report) {
+            announcement.make(ending.isUnconfirmed ? 'unknown' : 'confirmed');
+            ledger.endRun(held);
+        } else if (announcement.isNeeded) {
+            ledger.endRun(held, ending.report, announcement.confirmation);
+            await announcement.makeWhenAnswered();
+        } else {
+            ledger.endRun(held, ending.report);
         }
+    }
+
+    /** @param {Ending} ending @param {api.WorkerOptions['onResult']} listener @param {boolean} logsFate */
+    #announcement({outcome, error}, listener, logsFate) {
+        const result = {job: this.job, outcome, duration: this.#duration, error};
+        return new Announcement(this.#held, this.#receiver, result, listener, logsFate);
     }
 }
 

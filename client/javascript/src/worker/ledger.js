@@ -2,7 +2,8 @@
 
 'use strict';
 
-/** @import {Cancellation, HeldJob, PendingReport, Renewal, Run, State} from './held-job.js' */
+/** @import {Confirmation} from './confirmation.js' */
+/** @import {Cancellation, HeldJob, Moment, PendingReport, Renewal, Run, State} from './held-job.js' */
 /** @import {Report} from './report.js' */
 const {randomBytes} = require('node:crypto');
 const {hostname} = require('node:os');
@@ -21,6 +22,8 @@ const MAX_DEFERRED_BYTES = 64 << 20;
 
 /** A process runs one isolated job at a time, so that a job that crashes it takes no other isolated job along. */
 const PROCESS_PERMIT = {isFree: true};
+
+const SYSTEM_CLOCK = {monotonic: () => performance.now(), wall: () => Date.now()};
 
 function newName() {
     const [host] = hostname().split('.');
@@ -43,23 +46,37 @@ class Ledger {
     #deferredBytes = new Map();
     /** @type {Map<string, HeldJob>} */
     #held = new Map();
+    /** The active jobs, and the confirmations to which ended runs have passed their slots. @type {Set<object>} */
+    #slotHolders = new Set();
+    /** The jobs that have become ready, in order. Some may have left that state. @type {Set<HeldJob>} */
+    #ready = new Set();
+    /** Those whose runs have yet to announce their outcomes. @type {Set<Confirmation>} */
+    #confirmations = new Set();
     #removedDuringRead = new Set();
     #consumer = newName();
     /** The name of the outstanding read. */
     #readsAs = '';
+    #readAt;
     #hasUnconfirmedReports = false;
+    #isAbandoned = false;
 
     /**
      * @param {number} slots
      * @param {(job: HeldJob) => Run} starter which must not call the handler before it returns
      * @param {{warn: (message: string) => void}} log
      */
-    constructor(slots, starter, log, clock = () => performance.now(), permit = PROCESS_PERMIT) {
+    constructor(slots, starter, log, clock = SYSTEM_CLOCK, permit = PROCESS_PERMIT) {
         this.#slots = slots;
         this.#starter = starter;
         this.#log = log;
         this.#clock = clock;
         this.#permit = permit;
+        this.#readAt = this.#moment();
+    }
+
+    /** @returns {Moment} */
+    #moment() {
+        return {monotonic: this.#clock.monotonic(), wall: this.#clock.wall()};
     }
 
     /** @param {(job: HeldJob) => boolean} condition */
@@ -105,6 +122,7 @@ class Ledger {
     beginRead() {
         this.#removedDuringRead.clear();
         this.#readsAs = this.#consumer;
+        this.#readAt = this.#moment();
         return this.#consumer;
     }
 
@@ -115,7 +133,7 @@ class Ledger {
 
     /** @param {HeldJob[]} jobs */
     onDelivered(jobs) {
-        const now = this.#clock();
+        const now = this.#clock.monotonic();
         for (const job of jobs) {
             const known = this.#held.get(job.key);
             if (known) {
@@ -124,8 +142,9 @@ class Ledger {
             }
             this.#held.set(job.key, job);
             job.renewedAt = now;
+            job.provenAt = this.#readAt;
             if (this.#mayStart(job) && !this.#removedDuringRead.has(job.key)) {
-                this.#start(job);
+                this.#makeReady(job);
             } else {
                 // A report that crossed the read may have ended this delivery already.
                 this.#waitOrRelease(job);
@@ -137,9 +156,10 @@ class Ledger {
     #onRedelivered(job, name) {
         job.consumer = name;
         job.deliveries++;
-        job.renewedAt = this.#clock();
+        job.renewedAt = this.#clock.monotonic();
+        job.hungAt = job.renewedAt;
         job.attempt = 0;
-        if (job.state === 'waiting') {
+        if (job.isUnstarted) {
             this.#waitOrRelease(job);
         } else if (job.state === 'running' || job.state === 'deferred') {
             job.ownership = 'owned';
@@ -204,9 +224,41 @@ class Ledger {
     // Runs.
 
     /** @param {HeldJob} job */
+    #makeReady(job) {
+        job.state = 'ready';
+        this.#ready.add(job);
+        this.#startReadyJobs();
+    }
+
+    #startReadyJobs() {
+        for (const job of this.#ready) {
+            if (this.#slotHolders.size >= this.#slots) {
+                return;
+            }
+            this.#ready.delete(job);
+            if (job.state !== 'ready') {
+                continue;
+            }
+            if (this.#mayHaveTimedOut(job)) {
+                this.#waitOrRelease(job);
+            } else {
+                this.#start(job);
+            }
+        }
+    }
+
+    /** @param {HeldJob} job */
+    #mayHaveTimedOut({provenAt, timeout}) {
+        const now = this.#moment();
+        return Math.max(now.monotonic - provenAt.monotonic, now.wall - provenAt.wall) >= timeout;
+    }
+
+    /** @param {HeldJob} job */
     #start(job) {
+        this.#slotHolders.add(job);
         job.cancellation = undefined;
-        job.startedAt = this.#clock();
+        job.isOverdue = false;
+        job.startedAt = this.#clock.monotonic();
         job.run = this.#starter(job);
         job.state = 'running';
     }
@@ -214,6 +266,7 @@ class Ledger {
     /** @param {HeldJob} job */
     leaveHandler(job) {
         job.state = 'finishing';
+        this.changed.notify();
     }
 
     /**
@@ -228,23 +281,50 @@ class Ledger {
         }
         this.#deferredBytes.set(job, bytes);
         this.#releasePermit(job);
-        this.changed.notify();
+        this.#freeSlot(job);
     }
 
     /**
-     * Frees the job's slot.
+     * Frees the job's slot, or passes it to the confirmation, for which {@link onAnnounced} must follow.
      * @param {HeldJob} job
      * @param {Report} [report] unless the cluster needs none
+     * @param {Confirmation} [confirmation] of that report
      */
-    endRun(job, report) {
+    endRun(job, report, confirmation) {
         this.#deferredBytes.delete(job);
+        if (confirmation && this.#slotHolders.has(job)) {
+            this.#slotHolders.add(confirmation);
+        }
         if (report) {
             // An expired job has timed out, so a read that overtook its report would use an attempt.
             this.#hasUnconfirmedReports ||= job.cancellation === 'expired';
-            this.#beginReport(job, report);
+            this.#beginReport(job, report, confirmation);
+        } else if (job.reports.length > 0) {
+            job.state = 'reporting';
         } else {
             this.#complete(job);
         }
+        this.#freeSlot(job);
+    }
+
+    /**
+     * The run has logged its end, and called onResult.
+     * @param {Confirmation} confirmation
+     */
+    onAnnounced(confirmation) {
+        this.#confirmations.delete(confirmation);
+        this.#freeSlot(confirmation);
+    }
+
+    get areAllAnnounced() {
+        return this.#confirmations.size === 0;
+    }
+
+    /** @param {HeldJob | Confirmation} holder */
+    #freeSlot(holder) {
+        this.#slotHolders.delete(holder);
+        this.#startReadyJobs();
+        this.changed.notify();
     }
 
     /**
@@ -255,18 +335,18 @@ class Ledger {
     #cancel(job, cause) {
         if (job.state === 'running') {
             job.state = 'canceled';
-        } else if (!job.isInHandler || cause !== 'lost') {
+        } else if (!job.isInHandler || job.isOverdue || cause !== 'lost') {
             return;
         }
         job.cancellation = cause;
-        job.run?.controller.abort();
+        job.run?.context.controller.abort();
         this.#log.warn(`the handler of ${job} is canceled, because ${EXPLANATIONS[cause]}`);
     }
 
     enforceTimeLimits() {
-        const now = this.#clock();
+        const now = this.#clock.monotonic();
         for (const job of this.#held.values()) {
-            const excess = now - job.startedAt - (job.run?.timeLimit ?? Infinity);
+            const excess = now - job.startedAt - (job.run?.context.timeLimit ?? Infinity);
             if (!job.isInHandler || excess < 0) {
                 continue;
             }
@@ -274,9 +354,40 @@ class Ledger {
             this.#releasePermit(job);
             if (job.state === 'canceled' && excess > STOP_MS) {
                 job.state = 'hung';
-                this.#log.warn(`the handler of ${job} ignores its time limit, so the job is no longer renewed`);
+                job.hungAt = now;
+                this.#log.warn(`the handler of ${job} ignores its time limit, so the job fails unless it ends soon`);
             }
         }
+    }
+
+    /**
+     * Returns the hung jobs whose deliveries the worker should fail now.
+     * @param {(job: HeldJob) => number} longestHang
+     */
+    hungTooLong(longestHang) {
+        const now = this.#clock.monotonic();
+        return this.select(job => this.#mayFailAsHung(job) && now - job.hungAt >= longestHang(job));
+    }
+
+    /** @param {HeldJob} job */
+    #mayFailAsHung(job) {
+        return job.state === 'hung' && job.ownership !== 'lost' && job.reports.length === 0;
+    }
+
+    /**
+     * Ends the delivery of a job whose handler keeps its slot. It returns false if that is no longer due.
+     * @param {HeldJob} job
+     * @param {Report} report
+     * @param {Confirmation} [confirmation]
+     */
+    failAsHung(job, report, confirmation) {
+        if (!this.#mayFailAsHung(job)) {
+            return false;
+        }
+        job.isOverdue = true;
+        job.ownership = 'owned';
+        this.#addReport(job, report, confirmation);
+        return true;
     }
 
     /**
@@ -285,7 +396,7 @@ class Ledger {
      */
     expire(expiry) {
         for (const job of this.inState('running')) {
-            if (this.#clock() - job.renewedAt >= expiry(job)) {
+            if (this.#clock.monotonic() - job.renewedAt >= expiry(job)) {
                 this.#cancel(job, 'expired');
             }
         }
@@ -293,12 +404,26 @@ class Ledger {
 
     // Reports.
 
-    /** @param {HeldJob} job @param {Report} report */
-    #beginReport(job, report) {
-        job.report = report;
-        job.reportsAs = job.consumer;
+    /** @param {HeldJob} job @param {Report} report @param {Confirmation} [confirmation] */
+    #beginReport(job, report, confirmation) {
         job.state = 'reporting';
+        this.#addReport(job, report, confirmation);
+    }
+
+    /** @param {HeldJob} job @param {Report} report @param {Confirmation} [confirmation] */
+    #addReport(job, report, confirmation) {
+        job.reports.push({job, consumer: job.consumer, report, confirmation});
+        if (confirmation) {
+            this.#confirmations.add(confirmation);
+        }
+        if (this.#isAbandoned) {
+            confirmation?.settle('lost');
+        }
         this.changed.notify();
+    }
+
+    get hasReports() {
+        return this.select(job => job.reports.length > 0).length > 0;
     }
 
     /**
@@ -307,30 +432,58 @@ class Ledger {
      */
     reports() {
         const reports = [];
-        for (const job of this.inState('reporting')) {
-            let report = job.report;
+        for (const job of this.select(each => each.reports.length > 0)) {
+            const [pending] = job.reports;
             // If the last read under a retired name brings the job again, a repeat would fail that attempt too.
-            if (report.kind === 'fail' && job.reportsAs !== this.#consumer) {
-                if (job.reportsAs === this.#readsAs) {
-                    continue;
-                }
-                if (job.ownership === 'redelivered') {
-                    report = RELEASE;
-                }
+            const mayFailTwice = pending.report.kind === 'fail' && pending.consumer !== this.#consumer;
+            if (mayFailTwice && pending.consumer === this.#readsAs) {
+                continue;
             }
-            reports.push({job, consumer: job.reportsAs, report});
+            reports.push(mayFailTwice && job.ownership === 'redelivered' ? {...pending, report: RELEASE} : pending);
         }
         return reports;
     }
 
     /** @param {HeldJob} job @param {Report} report */
     replaceReport(job, report) {
-        job.report = report;
+        job.reports[0] = {...job.reports[0], report};
     }
 
-    /** @param {HeldJob[]} jobs */
-    onConfirmed(jobs) {
-        jobs.forEach(job => this.#complete(job));
+    /**
+     * The cluster has given its final answer to the first report of each job.
+     * @param {HeldJob[]} jobs
+     * @param {boolean} hasEffect
+     */
+    onConfirmed(jobs, hasEffect) {
+        for (const job of jobs) {
+            job.reports.shift()?.confirmation?.onReply(hasEffect);
+            if (job.state === 'reporting' && job.reports.length === 0) {
+                this.#complete(job);
+            } else if (job.ownership === 'owned') {
+                job.ownership = 'lost';
+            }
+        }
+        this.changed.notify();
+    }
+
+    /**
+     * A report got no reply, and will be repeated.
+     * @param {PendingReport} pending
+     */
+    onUncertain({consumer, confirmation}) {
+        if (confirmation) {
+            confirmation.isUncertain = true;
+        }
+        this.retire(consumer);
+    }
+
+    /** Frees the slots of the runs that wait for an answer, because only running further jobs can empty the cluster. */
+    onClusterFull() {
+        for (const confirmation of this.#confirmations) {
+            if (!confirmation.answer) {
+                this.#freeSlot(confirmation);
+            }
+        }
     }
 
     /**
@@ -343,6 +496,7 @@ class Ledger {
         } else {
             job.state = 'removed';
             this.#held.delete(job.key);
+            this.#ready.delete(job);
             this.#removedDuringRead.add(job.key);
             this.#releasePermit(job);
         }
@@ -359,8 +513,8 @@ class Ledger {
 
     /** @returns {Renewal[]} */
     renewals() {
-        const jobs = this.select(job => job.ownership !== 'lost' && job.state !== 'hung');
-        const sentAt = this.#clock();
+        const jobs = this.select(job => job.ownership !== 'lost');
+        const sentAt = this.#moment();
         return jobs.map(job => ({job, consumer: job.consumer, deliveries: job.deliveries, state: job.state, sentAt}));
     }
 
@@ -374,16 +528,17 @@ class Ledger {
             this.#onLost(job);
             return;
         }
-        job.renewedAt = renewal.sentAt;
+        job.renewedAt = renewal.sentAt.monotonic;
+        job.provenAt = renewal.sentAt;
         if (renewal.state === 'waiting' && job.state === 'waiting') {
-            this.#start(job);
+            this.#makeReady(job);
         }
     }
 
     /** @param {HeldJob} job */
     #onLost(job) {
         job.ownership = 'lost';
-        if (job.state === 'waiting') {
+        if (job.isUnstarted) {
             this.#complete(job);
         } else {
             this.#cancel(job, 'lost');
@@ -398,7 +553,7 @@ class Ledger {
      * @param {string} name
      */
     retire(name) {
-        this.retired.set(name, this.#clock());
+        this.retired.set(name, this.#clock.monotonic());
         if (name === this.#consumer) {
             this.#consumer = newName();
         }
@@ -407,7 +562,7 @@ class Ledger {
     close() {
         this.isClosing = true;
         this.retire(this.#consumer);
-        for (const job of this.inState('waiting')) {
+        for (const job of this.select(each => each.isUnstarted)) {
             this.#beginReport(job, RELEASE);
         }
         this.changed.notify();
@@ -417,14 +572,29 @@ class Ledger {
         this.#held.forEach(job => this.#cancel(job, 'closing'));
     }
 
-    /** Gives up the jobs that are left at the end of closing. */
-    abandon() {
+    /** No run waits any longer for the answer to a report that has begun. Handlers that still run keep their jobs. */
+    endClosing() {
+        this.#stopWaiting();
         for (const job of this.#held.values()) {
             this.#releasePermit(job);
-            if (job.isInHandler) {
-                this.#log.warn(`the handler of ${job} has not stopped, so the job times out`);
+            if (job.isInHandler && job.ownership !== 'lost' && !job.isOverdue) {
+                this.#log.warn(`the handler of ${job} has not stopped, so the job is renewed while this process lives`);
             }
         }
+    }
+
+    get needsCluster() {
+        return this.select(job => job.needsCluster).length > 0;
+    }
+
+    /** The worker sends nothing from now on. */
+    abandon() {
+        this.#isAbandoned = true;
+        this.#stopWaiting();
+    }
+
+    #stopWaiting() {
+        this.#confirmations.forEach(confirmation => confirmation.settle('unknown'));
     }
 }
 

@@ -13,7 +13,10 @@ const {RELEASE} = require('./report.js');
  * @property {import('../../api.js').JobResult['outcome']} outcome
  * @property {import('./report.js').Report} [report]
  * @property {unknown} [error]
+ * @property {boolean} [isUnconfirmed] if it has no report, and its transaction got no reply
  */
+
+const TIME_LIMIT_PREFIX = 'the time limit is over: ';
 
 /** @param {Postpone | Retry} error */
 const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
@@ -35,8 +38,18 @@ function failure(error, cancellation) {
     if (cancellation === 'closing' || cancellation === 'expired') {
         return {error, outcome: 'postponed', report: RELEASE};
     }
-    const prefix = cancellation ? 'the time limit is over: ' : '';
+    const prefix = cancellation ? TIME_LIMIT_PREFIX : '';
     return {error, outcome: 'failed', report: {kind: 'fail', reason: prefix + reasonOf(error)}};
+}
+
+/**
+ * Returns the failure of a run whose handler ignores its time limit.
+ * @returns {Ending}
+ */
+function hang() {
+    const error = new Error(`${TIME_LIMIT_PREFIX}the handler has not stopped`);
+    error.name = 'TimeoutError';
+    return {error, outcome: 'failed', report: {kind: 'fail', reason: error.message}};
 }
 
 /**
@@ -76,4 +89,5 @@ function underPolicy(ending, {job, context}, log) {
 }
 
 exports.failure = failure;
+exports.hang = hang;
 exports.underPolicy = underPolicy;

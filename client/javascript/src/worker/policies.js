@@ -62,6 +62,14 @@ class Policies {
         return policy.isLimited ? timeoutOf(policy, job.attempt) : Infinity;
     }
 
+    /**
+     * Returns for how long a handler may hang. Its job fails just before it would time out without renewals.
+     * @param {import('./held-job.js').HeldJob} job
+     */
+    longestHang(job) {
+        return timeoutOf(this.of(job.queue), job.attempt) - this.renewalInterval;
+    }
+
     /** Makes the next refresh ask the cluster. */
     invalidate() {
         this.#readAt = -Infinity;

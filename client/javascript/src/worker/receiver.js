@@ -3,6 +3,7 @@
 'use strict';
 
 const {DeferredRuns} = require('./deferred-runs.js');
+const {LONGEST_TIMER_MS} = require('../values/condition.js');
 const {isRetriable} = require('../values/errors.js');
 const {Fetcher} = require('./fetcher.js');
 const {backOff, Link} = require('../connection/link.js');
@@ -13,10 +14,17 @@ const {Watchdog} = require('./watchdog.js');
 
 /** Closing keeps this much time for deleting the consumers. */
 const DELETION_MS = 500;
+/** After closing, the worker waits this long for the answers to its last reports. */
+const LAST_REPORTS_MS = 60_000;
+/** Only the receiver's own timer keeps the process alive, and only until closing ends. */
+const UNREF = {ref: false};
 
 class Receiver {
     hasEnded = false;
     #isReading = false;
+    #isClosed = false;
+    /** @type {NodeJS.Timeout | undefined} */
+    #keepAlive;
     #reads;
     #fetcher;
     #onFailure;
@@ -35,10 +43,10 @@ class Receiver {
         this.log = settings.log;
         this.outages = new Outages(this.name, this.log);
         // No blocked read, large batch, progress or transaction that waits for room may hold up a report or a renewal.
-        this.link = new Link(settings);
-        this.transactions = new Link(settings);
-        this.progressLink = new Link(settings);
-        this.#reads = new Link(settings);
+        this.link = new Link(settings, UNREF);
+        this.transactions = new Link(settings, UNREF);
+        this.progressLink = new Link(settings, UNREF);
+        this.#reads = new Link(settings, UNREF);
         this.#fetcher = new Fetcher(this.#reads, ledger, policies, options.rotate);
         this.watchdog = new Watchdog(ledger, policies, options);
         this.deferredRuns = new DeferredRuns(ledger, this.log);
@@ -58,6 +66,9 @@ class Receiver {
     }
 
     startLoops() {
+        if (!this.#isClosed) {
+            this.#keepAlive = setInterval(() => {}, LONGEST_TIMER_MS);
+        }
         void this.#readUntilClosing();
         void this.#repeat(new Reporter(this.link, this.ledger, this.policies));
         void this.#repeat(new Renewer(this.link, this.ledger, this.policies));
@@ -85,7 +96,7 @@ class Receiver {
                 }
                 failures = 0;
             } catch (error) {
-                if (this.hasEnded) {
+                if (this.#isClosed && isOver()) {
                     return;
                 }
                 if (this.policies.areOfDeadLetters) {
@@ -98,15 +109,15 @@ class Receiver {
                 } else {
                     this.#onFailure(error);
                 }
-                await backOff(failures);
+                await backOff(failures, UNREF);
                 failures++;
             }
         }
     }
 
-    /** Whether the last read has ended, and all reports are confirmed. */
+    /** Whether the last read has ended, and all reports are confirmed and announced. */
     get isIdle() {
-        return !this.#isReading && !this.ledger.has('reporting');
+        return !this.#isReading && !this.ledger.hasReports && this.ledger.areAllAnnounced;
     }
 
     #answers() {
@@ -114,30 +125,68 @@ class Receiver {
     }
 
     /**
-     * Waits for the last read and reports, and deletes the consumers, until a monotonic time.
+     * Waits for the last read and reports, and deletes the consumers, until a monotonic time. If a handler still runs,
+     * the other loops continue afterwards.
      * @param {number} deadline
      */
     async finish(deadline) {
-        const {changed} = this.ledger;
-        const areConfirmed = await changed.wait(() => this.isIdle, deadline - DELETION_MS - performance.now());
-        if (!areConfirmed) {
+        const {ledger} = this;
+        const hasLateHandlers = ledger.select(job => job.isInHandler).length > 0;
+        if (await ledger.changed.wait(() => this.isIdle, deadline - DELETION_MS - performance.now())) {
+            await this.#deleteConsumersUntil(deadline);
+        } else {
             this.log.warn(`${this.name} closes without an answer from the cluster, so its last jobs may run again`);
-        } else if (this.policies.areKnown) {
-            const timeout = changed.wait(() => this.hasEnded, deadline - performance.now());
-            await Promise.race([this.#deleteConsumers(), timeout]);
         }
+        ledger.endClosing();
+        this.#isClosed = true;
+        this.#reads.close();
+        if (hasLateHandlers && ledger.needsCluster) {
+            void this.#serveLateHandlers();
+        } else {
+            this.#end();
+        }
+        await ledger.changed.wait(() => ledger.areAllAnnounced, DELETION_MS);
+        clearInterval(this.#keepAlive);
+    }
+
+    async #serveLateHandlers() {
+        const {ledger} = this;
+        const haveEnded = () => ledger.select(job => job.isInHandler && job.needsCluster).length === 0;
+        while (!haveEnded()) {
+            await ledger.changed.wait(haveEnded, LAST_REPORTS_MS, UNREF);
+        }
+        if (await ledger.changed.wait(() => !ledger.needsCluster, LAST_REPORTS_MS, UNREF)) {
+            await this.#deleteConsumersUntil(performance.now() + DELETION_MS);
+        } else {
+            this.log.warn(`${this.name} ends without an answer from the cluster, so its last jobs may run again`);
+        }
+        this.#end();
+    }
+
+    #end() {
         this.hasEnded = true;
         this.ledger.abandon();
         this.link.close();
         this.transactions.close();
         this.progressLink.close();
-        this.#reads.close();
-        changed.notify();
+        this.ledger.changed.notify();
+    }
+
+    /** @param {number} deadline */
+    async #deleteConsumersUntil(deadline) {
+        if (this.policies.areKnown) {
+            let isDone = false;
+            void this.#deleteConsumers().then(() => {
+                isDone = true;
+                this.ledger.changed.notify();
+            });
+            await this.ledger.changed.wait(() => isDone, deadline - performance.now());
+        }
     }
 
     async #deleteConsumers() {
         try {
-            await this.link.retry(() => this.#fetcher.recover());
+            await this.link.retry(() => this.#fetcher.recover(this.link));
         } catch (error) {
             this.log.warn(`${this.name} could not delete its consumer: ${error.message}`);
         }

@@ -26,7 +26,7 @@ class Renewer {
     }
 
     async step() {
-        await sleep(TICK_MS);
+        await sleep(TICK_MS, null, {ref: false});
         const now = performance.now();
         const isDue = now + TICK_MS >= this.#renewedAt + this.#policies.renewalInterval;
         if (isDue || this.#ledger.has('waiting')) {
@@ -34,18 +34,19 @@ class Renewer {
             await Promise.all([...batches.values()].map(batch => this.#renew(batch)));
             this.#renewedAt = now;
         }
-        if (this.#policies.haveLimits) {
-            const jobs = this.#ledger.select(job => this.#lacksAttempt(job));
-            await Promise.all(jobs.map(job => this.#learnAttempt(job)));
-        }
+        const jobs = this.#ledger.select(job => this.#lacksAttempt(job));
+        await Promise.all(jobs.map(job => this.#learnAttempt(job)));
     }
 
     /** @param {HeldJob} job */
     #lacksAttempt(job) {
-        if (job.state !== 'running' || job.attempt > 0) {
+        if (job.attempt > 0) {
             return false;
         }
-        return this.#policies.of(job.queue).isLimited && performance.now() - job.startedAt >= SHORT_RUN_MS;
+        if (job.state === 'running') {
+            return this.#policies.of(job.queue).isLimited && performance.now() - job.startedAt >= SHORT_RUN_MS;
+        }
+        return job.state === 'hung' && job.ownership !== 'lost';
     }
 
     /**

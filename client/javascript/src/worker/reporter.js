@@ -9,6 +9,7 @@
 const {checked} = require('../connection/connection.js');
 const {hasCode, isRetriable} = require('../values/errors.js');
 const {encodedSize} = require('../values/fields.js');
+const {parseAttempt} = require('./held-job.js');
 const {reportCommand} = require('./report.js');
 
 const MAX_REPORTS = 1000;
@@ -16,10 +17,20 @@ const MAX_REPORTS = 1000;
 const PIPELINE_BYTES = 256 * 1024;
 
 /**
- * Reports with the same key share a command.
+ * Reports with the same key share a command. Its reply is only a count, so a report with a confirmation has its own.
  * @param {PendingReport} pending
  */
-const batchKey = ({job, consumer, report}) => report.completion ?? JSON.stringify([job.queue, consumer, report]);
+function batchKey({job, consumer, report, confirmation}) {
+    return confirmation ?? report.completion ?? JSON.stringify([job.queue, consumer, report]);
+}
+
+/**
+ * After a lost reply, the job may already have its next attempt.
+ * @param {PendingReport} pending
+ */
+function logsAttempt({confirmation}) {
+    return confirmation?.wantsAttempt && confirmation.attempt === 0 && !confirmation.isUncertain;
+}
 
 /** @param {PendingReport} pending */
 const needsAttempt = ({report}) => report.forAttempt !== undefined;
@@ -36,10 +47,10 @@ class Reporter {
         this.#policies = policies;
     }
 
-    /** @param {() => boolean} isOver ends the wait for a report, whose timer would keep the process alive */
+    /** @param {() => boolean} isOver */
     async step(isOver) {
         const ledger = this.#ledger;
-        await ledger.changed.wait(() => isOver() || ledger.reports().length > 0, 1000);
+        await ledger.changed.wait(() => isOver() || ledger.reports().length > 0, 1000, {ref: false});
         const reports = ledger.reports().slice(0, MAX_REPORTS);
         if (isOver() || reports.length === 0) {
             return;
@@ -52,6 +63,9 @@ class Reporter {
         } catch (error) {
             // If the table is full, only reading on can empty it. A refused report is not repeated.
             ledger.setUnconfirmedReports(error.kind === 'unavailable');
+            if (error.kind === 'full') {
+                ledger.onClusterFull();
+            }
             throw error;
         }
         ledger.setUnconfirmedReports(false);
@@ -65,11 +79,14 @@ class Reporter {
     async #applyRetryPolicies(reports) {
         const failures = reports.filter(needsAttempt);
         const attempts = await Promise.all(failures.map(({job}) => this.#readAttempt(job)));
-        for (const [i, {job, report}] of failures.entries()) {
+        for (const [i, {job, report, confirmation}] of failures.entries()) {
             const {forAttempt, ...plain} = report;
             const attempt = attempts[i];
+            if (confirmation) {
+                confirmation.attempt = attempt ?? 0;
+            }
             if (attempt === 0) {
-                this.#ledger.onConfirmed([job]);
+                this.#ledger.onConfirmed([job], false);
             } else {
                 this.#ledger.replaceReport(job, attempt && forAttempt ? forAttempt(attempt, Math.random()) : plain);
             }
@@ -95,9 +112,17 @@ class Reporter {
 
     /** @param {PendingReport[][]} batches */
     async #send(batches) {
-        const replies = await this.#link.pipeline(this.#firstCommands(batches));
+        const commands = this.#firstCommands(batches);
+        const failures = batches.slice(0, commands.length).flat().filter(logsAttempt);
+        const lookups = failures.map(({job}) => job.attemptCommand(this.#policies.group));
+        const replies = await this.#link.pipeline([...lookups, ...commands]);
+        for (const [i, {confirmation}] of failures.entries()) {
+            if (confirmation && Array.isArray(replies[i])) {
+                confirmation.attempt = parseAttempt(replies[i]);
+            }
+        }
         const finalReplies = [];
-        for (const [i, reply] of replies.entries()) {
+        for (const [i, reply] of replies.slice(lookups.length).entries()) {
             // After a fallback, the next step sends the report again.
             if (!batches[i][0].report.completion?.fallBack(reply)) {
                 this.#onReply(batches[i], reply);
@@ -110,10 +135,11 @@ class Reporter {
     /** @param {PendingReport[]} batch @param {unknown} reply */
     #onReply(batch, reply) {
         if (!isRetriable(reply)) {
-            this.#ledger.onConfirmed(batch.map(pending => pending.job));
+            const jobs = batch.map(pending => pending.job);
+            this.#ledger.onConfirmed(jobs, typeof reply === 'number' && reply > 0);
             batch[0].report.completion?.warnIfDropped(this.#link.settings.log);
         } else if (hasCode(reply, 'UNCERTAIN')) {
-            this.#ledger.retire(batch[0].consumer);
+            this.#ledger.onUncertain(batch[0]);
         }
     }
 

@@ -1,4 +1,5 @@
-// Cancels the handlers whose time is over. It does no I/O, so a silent node does not delay it.
+// Cancels the handlers whose time is over, and fails the jobs of those that hang. It does no I/O, so a silent node does
+// not delay it.
 
 'use strict';
 
@@ -29,8 +30,11 @@ class Watchdog {
     }
 
     async step() {
-        await sleep(TICK_MS);
+        await sleep(TICK_MS, null, {ref: false});
         this.#ledger.enforceTimeLimits();
+        for (const job of this.#ledger.hungTooLong(each => this.#policies.longestHang(each))) {
+            job.run?.failAsHung();
+        }
         if (this.#policies.haveLimits) {
             this.#expire();
         }

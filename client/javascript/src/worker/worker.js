@@ -4,6 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {ClientParts} from './job-run.js' */
+const {AsyncLocalStorage} = require('node:async_hooks');
 const {JobsError, kindOf} = require('../values/errors.js');
 const {DEAD_SUFFIX, refuseExtra} = require('../values/fields.js');
 const {unless} = require('../setup/setup.js');
@@ -36,6 +37,10 @@ class Worker {
     #failure;
     #graceEnd = Infinity;
     #isClosedByHandler = false;
+    /** Whether `run` has started it, after which a process usually exits. */
+    #isRun = false;
+    /** The context of `start`. A job must not inherit that of the run that has freed its slot. */
+    #inContext = AsyncLocalStorage.snapshot();
     #options;
     #client;
     /** @type {Ledger} */
@@ -108,6 +113,7 @@ class Worker {
             dispatcher.requireTimeLimit();
         }
         this.#dispatcher = dispatcher;
+        this.#inContext = AsyncLocalStorage.snapshot();
     }
 
     /** @param {import('../setup/setup.js').Policy[]} policies */
@@ -127,6 +133,7 @@ class Worker {
         await Promise.all(streams.map(({name}) => unless('full', groups.policy(name))));
         if (!this.#ledger.isClosing) {
             this.#deadJobWorker = new Worker(streams, forDeadJobs(this.#options), this.#client, groups);
+            this.#deadJobWorker.#isRun = this.#isRun;
             this.#deadJobWorker.#setHandler(onDead, this);
             this.#deadJobWorker.#receiver.startLoops();
         }
@@ -135,6 +142,7 @@ class Worker {
     /** @param {api.Handler | api.JobRouter} handler @param {unknown[]} extra */
     async run(handler, ...extra) {
         const stop = () => this.stop();
+        this.#isRun = true;
         process.on('SIGTERM', stop);
         process.on('SIGINT', stop);
         try {
@@ -181,8 +189,8 @@ class Worker {
         const run = this.#deadLetterGroups
             ? new DeadJobRun(held, this.#receiver, this.#client, this.#deadLetterGroups.jobGroup)
             : new JobRun(held, this.#receiver, this.#options.onResult, this.#client);
-        queueMicrotask(() => run.run(dispatcher));
-        return run.context;
+        this.#inContext(() => queueMicrotask(() => run.run(dispatcher)));
+        return run;
     }
 
     /** @param {Error} error */
@@ -211,6 +219,10 @@ class Worker {
         ledger.cancelAll();
         await ledger.changed.wait(isIdle, this.#graceEnd + HANDLERS_END_MS - performance.now());
         await this.#awaitClosingHandlers();
+        if (this.#isRun || this.#receiver.watchdog.hasGivenUp) {
+            // The process is about to exit, and these jobs would then count as crashed.
+            ledger.hungTooLong(() => 0).forEach(job => job.run?.failAsHung());
+        }
         await this.#receiver.finish(Math.max(this.#graceEnd + CLOSING_END_MS, performance.now() + LAST_STEP_MS));
         await this.#deadJobWorker?.ended;
         this.#end.resolve();
