@@ -35,9 +35,10 @@ const trackedMessage = (serial, fields) => [`${serial}-0`, ['job-serial', String
 
 /** @param {() => boolean | Promise<boolean>} condition */
 async function until(condition) {
-    const deadline = performance.now() + 20_000;
+    // Some tests replace the other clocks.
+    const deadline = process.uptime() + 20;
     while (!(await condition())) {
-        assert.ok(performance.now() < deadline, 'the condition has not come true');
+        assert.ok(process.uptime() < deadline, 'the condition has not come true');
         await sleep(5);
     }
 }
