@@ -5,7 +5,9 @@ const {test} = require('node:test');
 const {setImmediate: nextTurn, setTimeout: sleep} = require('node:timers/promises');
 const {JobsError} = require('quorumlog');
 const {RecordingBackend} = require('../src/testing/recording-backend.js');
+const {DueWaits} = require('../src/tracked/due-waits.js');
 const {Waiter} = require('../src/tracked/waiter.js');
+const {Heap} = require('../src/values/heap.js');
 const {LOST_REPLY, record, scripted, until} = require('../test-support/scripted-link.js');
 
 const DONE = record('done', 7, ['job-result', '42']);
@@ -146,4 +148,74 @@ test('waits that share a request each get their own job', async t => {
         statuses.map(status => status.result()),
         serials,
     );
+});
+
+test('a poll looks at few of the waits that stay behind', async t => {
+    const {link, jobs, mail} = scripted(t);
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    link.always('XJOBGET', Array(100).fill(record('ready')));
+    const seen = new Set();
+    const {run} = Waiter.prototype;
+    /** @this {Waiter} */
+    function runObserved() {
+        let {dueAt} = this;
+        Object.defineProperty(this, 'dueAt', {
+            get() {
+                seen.add(this);
+                return dueAt;
+            },
+            set(value) {
+                dueAt = value;
+            },
+        });
+        return run.call(this);
+    }
+    t.mock.method(Waiter.prototype, 'run', runObserved);
+    const waits = Promise.allSettled(Array.from({length: 5000}, (_, n) => mail.job(`k${n}`).wait()));
+    await link.waitFor('XJOBGET');
+    seen.clear();
+    now = 50;
+    await until(() => link.requests('XJOBGET').length === 2);
+    assert.ok(seen.size >= 100 && seen.size < 110, `${seen.size} waits`);
+    await jobs.close();
+    await waits;
+});
+
+test('a poll takes last polls, then first ones, then the most urgent, and none that is not due', t => {
+    t.mock.method(performance, 'now', () => 0);
+    const store = new RecordingBackend().store('mail');
+    const waits = new DueWaits();
+    const schedules = {
+        early: {dueAt: 1001},
+        old: {dueAt: 100, pause: 1000},
+        young: {dueAt: 950},
+        first: {},
+        deleted: {},
+        last: {dueAt: 1000, deadline: 1000, pause: 1000},
+    };
+    for (const [name, schedule] of Object.entries(schedules)) {
+        const waiter = Object.assign(new Waiter(store, name, Infinity), schedule);
+        waits.add(waiter);
+        if (name === 'deleted') {
+            waits.delete(waiter);
+        }
+    }
+    const taken = waits.take(100, 1000).map(waiter => waiter.reference);
+    assert.deepEqual(taken, ['last', 'first', 'young', 'old']);
+    assert.equal(waits.nextDueAt, 1001);
+});
+
+test('a heap keeps its order through deletions', () => {
+    /** @type {Heap<number>} */
+    const heap = new Heap();
+    const items = Array.from({length: 500}, (_, n) => n);
+    const keyOf = (/** @type {number} */ item) => (item * 37) % 101;
+    items.forEach(item => heap.add(item, keyOf(item)));
+    items.filter(item => item % 3 === 0).forEach(item => heap.delete(item));
+    for (const item of items.filter(each => each % 3 > 0).sort((one, other) => keyOf(one) - keyOf(other))) {
+        assert.equal(heap.first, item);
+        heap.delete(item);
+    }
+    assert.equal(heap.first, undefined);
 });

@@ -6,6 +6,7 @@
 const {Condition} = require('../values/condition.js');
 const {clientClosed, isRetriable} = require('../values/errors.js');
 const {lookUp} = require('./cluster-store.js');
+const {DueWaits} = require('./due-waits.js');
 const {MAX_RECORDS} = require('./job-store.js');
 
 const POLLS_PER_MS = 2;
@@ -20,6 +21,9 @@ class JobPoller {
     #lazyQueues;
     /** @type {Set<Waiter>} */
     #waiters = new Set();
+    // These have the waits that no request is asking for, by the kind of record that they need.
+    #brief = new DueWaits();
+    #full = new DueWaits();
     #changed = new Condition();
     #throttledUntil = 0;
     #pausedUntil = 0;
@@ -43,9 +47,12 @@ class JobPoller {
         waiter.giveUpIn(waiter.timeout, LAST_ANSWER_MS);
         waiter.onEnd = () => {
             this.#waiters.delete(waiter);
+            this.#brief.delete(waiter);
+            this.#full.delete(waiter);
             this.#changed.notify();
         };
         this.#waiters.add(waiter);
+        this.#brief.add(waiter);
         this.#changed.notify();
         if (!this.#isRunning) {
             void this.#run();
@@ -72,31 +79,24 @@ class JobPoller {
         this.#isRunning = false;
     }
 
+    /** Full records are not throttled, or the polls would find ended jobs faster than their results are read. */
     #nextPoll() {
-        let earliest = Infinity;
-        for (const waiter of this.#waiters) {
-            earliest = Math.min(earliest, this.#dueAt(waiter));
-        }
+        const earliest = Math.min(this.#full.nextDueAt, Math.max(this.#brief.nextDueAt, this.#throttledUntil));
         return Math.max(earliest, this.#pausedUntil);
-    }
-
-    /**
-     * Full records are not throttled, or the polls would find ended jobs faster than their results are read.
-     * @param {Waiter} waiter
-     */
-    #dueAt(waiter) {
-        return waiter.needsContent ? waiter.dueAt : Math.max(waiter.dueAt, this.#throttledUntil);
     }
 
     /** @param {number} now */
     async #poll(now) {
-        const due = [...this.#waiters].filter(waiter => this.#dueAt(waiter) <= now);
-        due.sort((one, other) => other.urgency(now) - one.urgency(now));
-        const brief = due.filter(waiter => !waiter.needsContent).slice(0, MAX_RECORDS);
-        const full = due.filter(waiter => waiter.needsContent).slice(0, MAX_FULL_RECORDS);
+        const brief = now >= this.#throttledUntil ? this.#brief.take(MAX_RECORDS, now) : [];
+        const full = this.#full.take(MAX_FULL_RECORDS, now);
         this.#throttledUntil = Math.max(this.#throttledUntil, now + brief.length / POLLS_PER_MS);
         const batches = Map.groupBy([...full, ...brief], waiter => `${waiter.needsContent} ${waiter.store.queue}`);
         await Promise.all([...batches.values()].map(batch => this.#ask(batch, now)));
+        for (const waiter of [...full, ...brief]) {
+            if (this.#waiters.has(waiter)) {
+                (waiter.needsContent ? this.#full : this.#brief).add(waiter);
+            }
+        }
     }
 
     /** @param {Waiter[]} batch @param {number} now */

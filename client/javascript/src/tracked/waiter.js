@@ -16,6 +16,7 @@ const PAUSE_SHARE = 0.1;
 
 class Waiter {
     dueAt = 0;
+    pause = SHORTEST_PAUSE_MS;
     /** @type {JobRecord | undefined} */
     last;
     /** What a timeout tells besides the state. @type {string | undefined} */
@@ -24,7 +25,6 @@ class Waiter {
     needsContent = false;
     onEnd = () => {};
     #startedAt = performance.now();
-    #pause = SHORTEST_PAUSE_MS;
     /** @type {PromiseWithResolvers<JobRecord | undefined>} */
     #end = Promise.withResolvers();
     /** @type {NodeJS.Timeout | undefined} */
@@ -108,16 +108,16 @@ class Waiter {
     /** @param {number} askedAt */
     #schedule(askedAt) {
         const pause = Math.max(SHORTEST_PAUSE_MS, PAUSE_SHARE * (askedAt - this.#startedAt));
-        this.#pause = Math.min(pause, LONGEST_PAUSE_MS);
-        this.dueAt = Math.min(askedAt + this.#pause, this.deadline);
+        this.pause = Math.min(pause, LONGEST_PAUSE_MS);
+        this.dueAt = Math.min(askedAt + this.pause, this.deadline);
     }
 
     /**
-     * A backlog stretches all pauses by one factor, so that a new wait stays fast. A first or last poll goes first.
+     * A backlog stretches all pauses by one factor, so that a new wait stays fast. A first poll goes first.
      * @param {number} now
      */
     urgency(now) {
-        return this.dueAt === 0 || this.deadline <= now ? Number.MAX_VALUE : (now - this.dueAt) / this.#pause;
+        return this.dueAt === 0 ? Number.MAX_VALUE : (now - this.dueAt) / this.pause;
     }
 }
 
