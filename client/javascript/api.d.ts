@@ -296,7 +296,8 @@ export interface Queue {
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one. It also cancels the
-     * key's latest tracked job, unless that runs or has ended.
+     * key's latest tracked job, unless that runs or has ended. If no job has this key, and it is a tracked job's ID, it
+     * cancels only that job.
      */
     cancel(key: string): Promise<boolean | null>;
     /**
@@ -312,7 +313,10 @@ export interface Queue {
     submit<F extends object>(fields: FieldsOf<F>, options?: SubmitOptions): Promise<JobHandle>;
     /** Submits jobs in their order, and returns a handle for each. */
     submitAll<F extends object>(jobs: Iterable<Submission<FieldsOf<F>>>): Promise<JobHandle[]>;
-    /** Makes a handle without a request. Each of its calls keeps to the job that is then the key's latest. */
+    /**
+     * Makes a handle without a request. Each of its calls keeps to the job that is then the key's latest. If no job has
+     * this key, and it is a tracked job's ID, the calls act on that job.
+     */
     job(key: string): JobHandle;
     /** Makes a handle for a {@link JobHandle.id}, without a request. */
     jobById(id: string): JobHandle;

@@ -139,7 +139,8 @@ class TrackedCase {
         const [call, expected] = step.split(' -> ');
         const [name, ...words] = call.split(' ');
         assert.ok(name in this.#calls, `unknown call: ${step}`);
-        const ask = async () => [await this.#calls[name](...words)].flat().join(' ') || 'none';
+        const ask = async () =>
+            [await this.#calls[name](...words.map(word => this.#expand(word)))].flat().join(' ') || 'none';
         if (expected === undefined) {
             await ask();
         } else if (name === 'progress' && this.#running) {
@@ -148,6 +149,11 @@ class TrackedCase {
             const answer = await ask().catch(error => answerOf(error, expected));
             assert.equal(`${call} -> ${answer}`, step);
         }
+    }
+
+    /** @param {string} word */
+    #expand(word) {
+        return word.replace(/longest$/, 'k'.repeat(1024)).replace(/\$(\w+)$/, (_, name) => this.#handle(name).id);
     }
 
     /** @param {boolean} isOrdered which needs a new queue */

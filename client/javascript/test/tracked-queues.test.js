@@ -8,6 +8,8 @@ const {collect} = require('../test-support/tracked-cases.js');
 
 const TRACKED = ['idmp-duration', 100, 'idmp-maxsize', 2, 'jobs-group', 'workers', 'jobs-maxage', 5];
 
+const ID = '1798931365842000:k';
+
 test('declare adds tracking once, and only if it is asked to', async t => {
     const {link, jobs, logged} = scripted(t);
     await jobs.declare('mail');
@@ -160,19 +162,68 @@ test('the remedy names the right for the whole call, and not for its first comma
     await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
 });
 
-test('an ID in place of a key gets one warning, unless a job has that key', async t => {
+test("only a plain job's ID in place of a key gets a warning, once", async t => {
     const {link, mail, logged} = scripted(t);
-    const id = '1798952000218000:k';
     link.always('XJOBGET', [['state', 'unknown']]);
-    link.once('XJOBGET', [record('ready', 7, [])]);
-    for (const handle of [mail.job(id), mail.job('17:k'), mail.jobById(id), mail.jobById(`7:${id}`)]) {
-        await handle.status();
-    }
+    await mail.job(ID).status();
+    await mail.job('k').status();
     assert.equal(logged.length, 0);
-    assert.equal(await mail.job(id).cancel(), false);
-    assert.match(logged.join(), /use jobById/);
-    await mail.job(id).status();
+    assert.equal(await mail.job('1798931365842-0').cancel(), false);
+    await mail.job('1798931365842-0').status();
+    assert.match(logged.join(), /only a job from submit can be found by its ID/);
     assert.equal(logged.length, 1);
+});
+
+/**
+ * Scripts a scheduled job with the ID, and no job with that key.
+ * @param {import('node:test').TestContext} t
+ */
+function withId(t) {
+    const parts = scripted(t);
+    parts.link.always('XINFO CONFIG mail$', ['jobs-group', 'workers']);
+    parts.link.always('MULTI', [[0, 'unknown'], 0]);
+    parts.link.always('XJOBGET', [['state', 'unknown']]);
+    parts.link.always(`XJOBGET mail ${ID}`, [record('scheduled', Number.parseInt(ID))]);
+    return parts;
+}
+
+test('a usual key costs no lookup by ID', async t => {
+    const {link, mail} = withId(t);
+    await mail.cancel('17:k');
+    await mail.job('k').status();
+    link.once('XJOBGET', [record('ready', 7, [])]);
+    await mail.job(ID).status();
+    assert.deepEqual(link.requests('XJOBGET'), ['XJOBGET mail FULL key:k', `XJOBGET mail FULL key:${ID}`]);
+});
+
+test('a wait finds its job by the ID', async t => {
+    const {mail} = withId(t);
+    await assert.rejects(mail.job(ID).wait(0), (/** @type {any} */ error) => error.status.id === ID);
+});
+
+test('after a lost reply, cancel is repeated by the ID, without a warning', async t => {
+    const {link, mail, logged} = withId(t);
+    link.always(`XJOBCANCEL mail ${ID}`, [0, 'canceled']);
+    link.once('XJOBCANCEL', LOST_REPLY);
+    assert.equal(await mail.cancel(ID), null);
+    assert.deepEqual([...link.requests('MULTI|XCANCEL'), ...logged], []);
+});
+
+test('a lost reply for a key does not lead to the ID', async t => {
+    const {link, mail} = withId(t);
+    link.once('XJOBGET mail key:', [['state', 'untracked']]);
+    link.once('MULTI', LOST_REPLY);
+    assert.equal(await mail.cancel(ID), null);
+    assert.deepEqual(link.requests('XJOBCANCEL'), []);
+});
+
+test('after a refused lookup, cancel takes the text as a key', async t => {
+    const {link, mail} = withId(t);
+    link.always('MULTI', [[0, 'unknown'], 1]);
+    for (const code of ['NOPERM', 'NOGROUP', 'ERR unknown command']) {
+        link.once('XJOBGET', new JobsError(code));
+        assert.equal(await mail.cancel(ID), true);
+    }
 });
 
 test('the remedy for a running job also cancels one that waits', async t => {

@@ -11,11 +11,15 @@ const {Link} = require('../connection/link.js');
 const {LEVEL_0_8} = require('../setup/setup.js');
 const {ClusterStore} = require('../tracked/cluster-store.js');
 const {explained, isUnsupported} = require('../setup/remedies.js');
+const {JobHandle} = require('../tracked/job-handle.js');
 const {JobPoller} = require('../tracked/job-poller.js');
 const {keyReference} = require('../tracked/job-store.js');
 const {parseMessage} = require('../tracked/records.js');
 const {checkedKey, isValidKey} = require('../tracked/submission.js');
 const {callingRun} = require('../worker/job-run.js');
+
+/** A cluster's serials have at least 16 digits, so a key such as 17:mail costs no lookup. */
+const SERIAL = /^\d{16,18}:/;
 
 /** @param {Buffer | undefined} time */
 function ruleOf(time) {
@@ -83,13 +87,19 @@ class ClusterBackend {
 
     /** @param {string} queue @param {string} key */
     async cancel(queue, key) {
+        const byId = SERIAL.test(required(key)) ? await JobHandle.cancelIfId(this.store(queue), key) : undefined;
+        return byId === undefined ? this.#cancelKey(queue, key) : byId;
+    }
+
+    /** @param {string} queue @param {string} key */
+    async #cancelKey(queue, key) {
         let isUncertain = false;
         await this.#link.retry(() => this.#setup.checked(queue, true));
         /** @param {Error} error */
         const onFailure = error => {
             isUncertain ||= hasCode(error, 'UNCERTAIN');
         };
-        const attempt = () => this.#cancelOnce(queue, required(key));
+        const attempt = () => this.#cancelOnce(queue, key);
         const count = await this.#link.retry(attempt, {onFailure});
         if (count > 0) {
             return true;

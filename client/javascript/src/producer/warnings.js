@@ -8,6 +8,8 @@ const {unless} = require('../setup/setup.js');
 
 const MAX_QUEUES = 10_000;
 const MAX_GROUPS = 10;
+const PLAIN_ID = /^\d{13}-\d+$/;
+const TRACKED_ID = /^\d{16}:/;
 
 class Warnings {
     #link;
@@ -17,7 +19,6 @@ class Warnings {
     /** @type {Map<string, Promise<void>>} */
     #lookups = new Map();
     #hasWarnedOfId = false;
-    #hasWarnedOfTrackedId = false;
     #hasWarnedOfOwnKey = false;
 
     /** @param {import('../connection/link.js').Link} link @param {import('../setup/setup.js').Setup} setup */
@@ -90,20 +91,20 @@ class Warnings {
 
     /** @param {string} queue @param {string} key */
     onUnknownKey(queue, key) {
-        if (/^\d{16}:/.test(key) && !this.#hasWarnedOfTrackedId) {
-            this.#hasWarnedOfTrackedId = true;
-            const problem = `found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
-            this.#link.settings.log.warn(`${problem}; for an ID, use jobById`);
+        if (PLAIN_ID.test(key) && !this.#hasWarnedOfId) {
+            this.#hasWarnedOfId = true;
+            const problem = `no job of '${queue}' has the key '${key}', which looks like a job's ID`;
+            this.#link.settings.log.warn(`${problem}; only a job from submit can be found by its ID`);
         }
     }
 
     /** @param {string} queue @param {string} key */
     onNothingCanceled(queue, key) {
-        this.onUnknownKey(queue, key);
-        if (/^\d{13}-\d+$/.test(key) && !this.#hasWarnedOfId) {
+        if ((PLAIN_ID.test(key) || TRACKED_ID.test(key)) && !this.#hasWarnedOfId) {
             this.#hasWarnedOfId = true;
             const problem = `cancel found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
-            this.#link.settings.log.warn(`${problem}; only the keys of schedule and repeat can be canceled`);
+            const remedy = 'a key of schedule, repeat or submit, or the ID of a tracked job that this user may read';
+            this.#link.settings.log.warn(`${problem}; it takes ${remedy}`);
         }
     }
 }

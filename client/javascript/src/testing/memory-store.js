@@ -9,7 +9,7 @@
 /** @import {Waiter} from '../tracked/waiter.js' */
 const {clientClosed, JobsError} = require('../values/errors.js');
 const {notTracked} = require('../setup/remedies.js');
-const {isKey, isPosition, keyReference, NO_CURSOR, suffixOf} = require('../tracked/job-store.js');
+const {isKey, isPosition, keyReference, mayBeId, NO_CURSOR, suffixOf} = require('../tracked/job-store.js');
 const {recordOf, SERIALS_PER_MS} = require('./memory-records.js');
 const {fitsAsProgress} = require('../worker/progress-reporter.js');
 const {UNFINISHED, WAITING} = require('../tracked/states.js');
@@ -180,12 +180,19 @@ class MemoryStore {
 
     /** @param {Waiter} waiter */
     #show(waiter) {
-        const record = this.#lookUp(waiter.reference);
+        const record = this.#lookUpKeyOrId(waiter.reference);
         waiter.onRecord(
             UNFINISHED.includes(record.state) ? {...record, content: undefined} : record,
             performance.now(),
         );
         waiter.problem = 'the test client runs jobs only in drain, so call that before or during the wait';
+    }
+
+    /** @param {string} reference */
+    #lookUpKeyOrId(reference) {
+        const record = this.#lookUp(reference);
+        const byId = record.state === 'unknown' && mayBeId(reference) ? this.#lookUp(suffixOf(reference)) : record;
+        return byId.state === 'unknown' ? record : byId;
     }
 
     #notify() {

@@ -10,6 +10,8 @@
 const {clientClosed, JobsError, SendError} = require('../values/errors.js');
 const {encode, KEY, required, TIME} = require('../values/fields.js');
 const {Job} = require('../values/job.js');
+const {JobHandle} = require('../tracked/job-handle.js');
+const {isJobId} = require('../tracked/job-store.js');
 const {MemoryStore} = require('./memory-store.js');
 const {declaredPolicy} = require('../setup/queue-options.js');
 
@@ -200,7 +202,12 @@ class RecordingBackend {
 
     /** @param {string} queue @param {string} key */
     async cancel(queue, key) {
-        const hadTrackedJob = this.store(queue).cancelKey(required(key));
+        // A key is canceled before this call returns, as a test may expect.
+        const byId = isJobId(required(key)) ? await JobHandle.cancelIfId(this.store(queue), key) : undefined;
+        if (byId !== undefined) {
+            return byId;
+        }
+        const hadTrackedJob = this.store(queue).cancelKey(key);
         return this.#remove(queue, key) || hadTrackedJob;
     }
 

@@ -6,16 +6,27 @@
 /** @import {JobRecord} from './job-record.js' */
 /** @import {JobStore} from './job-store.js' */
 const {inspect} = require('node:util');
-const {JobsError} = require('../values/errors.js');
+const {isRetriable, JobsError} = require('../values/errors.js');
 const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../values/fields.js');
 const {isRefusal, JobNotDone, JobRefused, REFUSALS, WaitTimeout} = require('./errors.js');
 const {JobStatus} = require('./job-status.js');
-const {isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');
+const {find, isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');
 const {checkedStates, RETRIABLE, STORED, WAITING} = require('./states.js');
-const {checkedKey} = require('./submission.js');
+const {checkedKey, isValidKey} = require('./submission.js');
 const {Waiter} = require('./waiter.js');
 
 const STATES_AS_ARRAY = 'pass several states as an array';
+
+/** @param {string} text */
+const isValidId = text => isJobId(text) && isValidKey(suffixOf(text));
+
+/** @param {import('./job-store.js').Verdict} verdict */
+function answerOf(verdict) {
+    if (typeof verdict !== 'string') {
+        throw verdict;
+    }
+    return verdict === 'uncertain' ? null : verdict === 'changed';
+}
 
 /** @implements {api.JobHandle} */
 class JobHandle {
@@ -31,9 +42,48 @@ class JobHandle {
         this.#added = added;
     }
 
-    /** @param {JobStore} store @param {string} key */
+    /**
+     * The ID of a job with a long key is too long to be a key itself.
+     * @param {JobStore} store
+     * @param {string} key
+     */
     static byKey(store, key) {
-        return new JobHandle(store, keyReference(checkedKey(key)));
+        const isLongId = isValidId(required(key)) && !isValidKey(key);
+        return new JobHandle(store, isLongId ? key : keyReference(checkedKey(key)));
+    }
+
+    /**
+     * Cancels a job if this text names it only as its ID, and returns nothing otherwise. That is decided before any
+     * change, because after a lost reply, a canceled key would seem unused.
+     * @param {JobStore} store
+     * @param {string} text
+     */
+    static async cancelIfId(store, text) {
+        if (!isValidId(text) || !(await JobHandle.byKey(store, text).#findsId(text))) {
+            return undefined;
+        }
+        const [verdict] = await store.cancel([text], WAITING);
+        return answerOf(verdict);
+    }
+
+    /** @param {string} id */
+    async #findsId(id) {
+        try {
+            const {reference, state} = await this.#find(false);
+            return reference === id && state !== 'unknown';
+        } catch (error) {
+            if (isRetriable(error)) {
+                throw error;
+            }
+            // The queue may be plain, or the user may have only the right to cancel by key.
+            return false;
+        }
+    }
+
+    /** @param {boolean} isFull */
+    async #find(isFull) {
+        const [record] = await find([this.#reference], references => this.#store.get(references, isFull));
+        return record;
     }
 
     /** @param {JobStore} store @param {string} id */
@@ -62,8 +112,7 @@ class JobHandle {
     }
 
     async status() {
-        const [record] = await this.#store.get([this.#reference], true);
-        return statusOf(this.#store, record);
+        return statusOf(this.#store, await this.#find(true));
     }
 
     /** @param {{signal?: AbortSignal}} options */
@@ -102,13 +151,10 @@ class JobHandle {
     /** @param {'cancel' | 'retry'} action @param {string[]} states */
     async #change(action, states) {
         const [verdict] = await this.#send(action, states);
-        if (typeof verdict !== 'string') {
-            throw verdict;
-        }
-        if (isRefusal(verdict)) {
+        if (typeof verdict === 'string' && isRefusal(verdict)) {
             throw new JobRefused(`${action} ${this}`, verdict);
         }
-        return verdict === 'uncertain' ? null : verdict === 'changed';
+        return answerOf(verdict);
     }
 
     /** @param {'cancel' | 'retry'} action @param {string[]} states */
@@ -117,7 +163,7 @@ class JobHandle {
             return this.#store[action]([this.#reference], states);
         }
         // By its key, a repeated or late request could reach the job's successor.
-        const [{reference, state}] = await this.#store.get([this.#reference], false);
+        const {reference, state} = await this.#find(false);
         return isJobId(reference) ? this.#store[action]([reference], states) : [state];
     }
 

@@ -7,7 +7,7 @@ const {Condition} = require('../values/condition.js');
 const {clientClosed, isRetriable} = require('../values/errors.js');
 const {lookUp} = require('./cluster-store.js');
 const {DueWaits} = require('./due-waits.js');
-const {MAX_RECORDS} = require('./job-store.js');
+const {find, MAX_RECORDS} = require('./job-store.js');
 
 const POLLS_PER_MS = 2;
 /** A dead job's record can have 1 MiB. */
@@ -105,7 +105,7 @@ class JobPoller {
         const references = batch.map(waiter => waiter.reference);
         try {
             await this.#lazyQueues.declare(store.queue);
-            const records = await lookUp(this.#link, store.queue, references, needsContent);
+            const records = await find(references, each => lookUp(this.#link, store.queue, each, needsContent));
             batch.forEach((waiter, i) => waiter.onRecord(records[i], now));
         } catch (error) {
             batch.forEach(waiter => waiter.onError(error, now));

@@ -44,12 +44,35 @@ const isPosition = reference => !isKey(reference) && !isJobId(reference);
  */
 const suffixOf = reference => reference.slice(reference.indexOf(':') + 1);
 
+/**
+ * Returns whether it is a key that has the form of a job's ID.
+ * @param {string} reference
+ */
+const mayBeId = reference => isKey(reference) && isJobId(suffixOf(reference));
+
 /** @param {string} reference @returns {{id?: string, key?: string}} */
 function namesOf(reference) {
     if (isPosition(reference)) {
         return {id: suffixOf(reference)};
     }
     return {id: isKey(reference) ? undefined : reference, key: suffixOf(reference)};
+}
+
+/**
+ * Like `get`, but a key that names nothing is tried as a job's ID.
+ * @param {string[]} references
+ * @param {(references: string[]) => Promise<JobRecord[]>} get
+ */
+async function find(references, get) {
+    const records = await get(references);
+    const unknown = [...records.keys()].filter(i => records[i].state === 'unknown' && mayBeId(references[i]));
+    if (unknown.length > 0) {
+        const byId = await get(unknown.map(i => suffixOf(references[i])));
+        for (const [n, i] of unknown.entries()) {
+            records[i] = byId[n].state === 'unknown' ? records[i] : byId[n];
+        }
+    }
+    return records;
 }
 
 /** @param {JobStore} store @param {Query} query */
@@ -64,11 +87,13 @@ async function* pages(store, query) {
     } while (cursor !== NO_CURSOR);
 }
 
+exports.find = find;
 exports.isJobId = isJobId;
 exports.isKey = isKey;
 exports.isPosition = isPosition;
 exports.keyReference = keyReference;
 exports.MAX_RECORDS = MAX_RECORDS;
+exports.mayBeId = mayBeId;
 exports.namesOf = namesOf;
 exports.NO_CURSOR = NO_CURSOR;
 exports.pages = pages;
