@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {Reject, Retry} = require('../src/index.js');
 const {failure} = require('../src/worker/outcome.js');
+const {sharedLines} = require('../test-support/shared-cases.js');
 
 /** @param {unknown} error */
 const reasonOf = error => String(failure(error).report?.reason);
@@ -35,4 +36,23 @@ test('a message that is missing or not text does not change the outcome', () => 
     assert.deepEqual(failure(Object.assign(new Reject(), {message: {code: 42}})).report, {kind: 'reject', reason: '{ code: 42 }'});
     assert.equal(reasonOf(unprintable(new TypeError())), 'TypeError');
     assert.equal(reasonOf(new Reject('', {cause: new Error('gone')})), 'Reject; caused by Error: gone');
+});
+
+/** @param {string} runs such as 3*0061 */
+function textOf(runs) {
+    const parts = runs.split(' ').map(run => run.split('*'));
+    return parts.map(([count, code]) => String.fromCodePoint(Number.parseInt(code, 16)).repeat(Number(count))).join('');
+}
+
+for (const line of sharedLines('texts.txt').filter(each => each.startsWith('cut '))) {
+    test(line, () => {
+        const [given, expected] = line.slice('cut '.length).split(' -> ').map(textOf);
+        assert.equal(reasonOf(new Reject(given)), expected);
+    });
+}
+
+test('a reason is cut after it has got its prefix', () => {
+    const reason = String(failure(new Error('x'.repeat(1010)), 'time-limit').report?.reason);
+    assert.match(reason, /^the time limit is over: Error: x+\.\.\.$/);
+    assert.equal(reason.length, 1024);
 });

@@ -3,6 +3,7 @@
 'use strict';
 
 const {Buffer} = require('node:buffer');
+const {StringDecoder} = require('node:string_decoder');
 const {inspect} = require('node:util');
 const {Reject, Retry} = require('./errors.js');
 
@@ -12,6 +13,7 @@ const WRAPPER_CHARS = 200;
 /** The causes can form a cycle. */
 const MAX_CAUSES = 20;
 const CAUSED_BY = '; caused by ';
+const CUT_MARK = '...';
 
 /**
  * Also recognizes an error from outside Jest's sandbox.
@@ -20,11 +22,24 @@ const CAUSED_BY = '; caused by ';
  */
 const isError = value => value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
+/**
+ * It counts bytes, including those of the mark, so that the server never cuts that off.
+ * @param {string} text
+ */
+function cut(text) {
+    const bytes = Buffer.from(text.slice(0, MAX_BYTES + 1));
+    if (bytes.length <= MAX_BYTES) {
+        return text;
+    }
+    // The decoder keeps an incomplete character back.
+    return new StringDecoder().write(bytes.subarray(0, MAX_BYTES - CUT_MARK.length)) + CUT_MARK;
+}
+
 /** @param {unknown} error */
 function reasonOf(error) {
     try {
         const chosen = (error instanceof Reject || error instanceof Retry) && messageOf(error);
-        return (chosen || (isError(error) ? withRootCause(error) : describeValue(error))).slice(0, MAX_BYTES);
+        return cut(chosen || (isError(error) ? withRootCause(error) : describeValue(error)));
     } catch {
         return 'an unreadable value';
     }
@@ -83,7 +98,7 @@ function causesOf(error) {
  */
 function stackOf(error) {
     const stack = String(error.stack ?? summary(error));
-    return stack.includes(messageOf(error)) ? stack : `${summary(error)}\n${stack}`;
+    return stack.includes(wholeMessageOf(error)) ? stack : `${summary(error)}\n${stack}`;
 }
 
 /** @param {Error} error */
@@ -91,7 +106,7 @@ function withRootCause(error) {
     const text = summary(error);
     const cause = summary(rootCause(error));
     const isTooLong = text.length > WRAPPER_CHARS && Buffer.byteLength(text + CAUSED_BY + cause) > MAX_BYTES;
-    const wrapper = isTooLong ? `${text.slice(0, WRAPPER_CHARS)}...` : text;
+    const wrapper = isTooLong ? text.slice(0, WRAPPER_CHARS) + CUT_MARK : text;
     return text === cause || wrapper.includes(cause) ? text : wrapper + CAUSED_BY + cause;
 }
 
@@ -109,15 +124,19 @@ function rootCause(error, depth = 0) {
 const summary = error => [error.name, messageOf(error)].filter(Boolean).join(': ');
 
 /** @param {Error} error */
-function messageOf(error) {
+const messageOf = error => cut(wholeMessageOf(error));
+
+/** @param {Error} error */
+function wholeMessageOf(error) {
     try {
         const message = isError(error.message) ? String(error.message) : (error.message ?? '');
-        return (typeof message === 'string' ? message : inspect(message, {depth: 0})).slice(0, MAX_BYTES);
+        return typeof message === 'string' ? message : inspect(message, {depth: 0});
     } catch {
         return '';
     }
 }
 
+exports.cut = cut;
 exports.reasonOf = reasonOf;
 exports.stacksOf = stacksOf;
 exports.withCauses = withCauses;

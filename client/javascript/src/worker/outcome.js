@@ -4,7 +4,7 @@
 
 const {Postpone, Reject, Retry} = require('../values/errors.js');
 const {isUnreadable} = require('../values/unreadable.js');
-const {reasonOf} = require('../values/reasons.js');
+const {cut, reasonOf} = require('../values/reasons.js');
 const {LONGEST_DELAY_MS} = require('../values/retry-policy.js');
 const {RELEASE} = require('./report.js');
 
@@ -39,7 +39,7 @@ function failure(error, cancellation) {
         return {error, outcome: 'postponed', report: RELEASE};
     }
     const prefix = cancellation ? TIME_LIMIT_PREFIX : '';
-    return {error, outcome: 'failed', report: {kind: 'fail', reason: prefix + reasonOf(error)}};
+    return {error, outcome: 'failed', report: {kind: 'fail', reason: cut(prefix + reasonOf(error))}};
 }
 
 /**
