@@ -5,7 +5,9 @@ const {test} = require('node:test');
 const {format} = require('node:util');
 const {runInNewContext} = require('node:vm');
 const {Jobs, JobsError} = require('../src/index.js');
-const {REPORTS, scripted} = require('../test-support/scripted-link.js');
+const {escaped} = require('../src/values/escapes.js');
+const {REPORTS, scripted, until, wait} = require('../test-support/scripted-link.js');
+const {sharedLines} = require('../test-support/shared-cases.js');
 
 const REQUEST = {authorization: 'Bearer secret'};
 
@@ -22,6 +24,7 @@ async function fail(t, error, {hasLogger = false} = {}) {
     link.deliver('1-0');
     await jobs.worker(jobs.queue('mail')).start(() => Promise.reject(error));
     const report = await link.waitFor(REPORTS);
+    await until(() => warn.mock.callCount() > 0);
     return {report, warning: warn.mock.calls[0].arguments};
 }
 
@@ -69,4 +72,50 @@ test('the failures of a listener and of a worker have their reasons', async t =>
     await assert.rejects(newWorker({onResult: () => Promise.reject(refused)}).run(() => {}));
     assert.match(logged.join('\n'), /could not process .*: Error: refused/);
     assert.match(logged.join('\n'), /the worker .* has failed: .*NOPERM no right/);
+});
+
+for (const line of sharedLines('texts.txt').filter(each => each.startsWith('escape '))) {
+    test(line, () => {
+        const [codes, answer] = line.slice('escape '.length).split(' -> ');
+        for (const code of codes.split(' ')) {
+            const character = String.fromCodePoint(Number.parseInt(code, 16));
+            const expected = {code: `\\u${code}`, same: character}[answer] ?? answer;
+            assert.equal(escaped(`a${character}b${character}`), `a${expected}b${expected}`);
+        }
+    });
+}
+
+const FORGED = 'k\n    at forged $&\nforged \u001b[2J';
+const ESCAPED = String.raw`k\n    at forged $&\nforged \u001b[2J`;
+
+test('every line names a tracked job by its escaped ID', async t => {
+    const {link, logged, outcomes, newWorker} = scripted(t);
+    link.always('XCLAIM', []);
+    link.once('XREADGROUP', [['mail', [['1-0', ['job-serial', '7', 'job-key', FORGED]]]]]);
+    await newWorker().start(wait);
+    await until(() => outcomes.length > 0);
+    const namesJob = logged.map(line => line.includes(`job 7:${ESCAPED} of 'mail'`));
+    assert.deepEqual(namesJob, [true, true]);
+});
+
+for (const [name, error] of Object.entries({
+    'a message': new Error(FORGED),
+    'a long message': new Error('x'.repeat(2000) + FORGED),
+    'a cause': new Error('outer', {cause: new Error(FORGED)}),
+    "an object's message": new Error('outer', {cause: {message: FORGED}}),
+    'a later message': Object.assign(new Error('first'), {message: FORGED}),
+    'an earlier message': Object.assign(new Error('k\nforged \u001b'), {message: 'later'}),
+})) {
+    test(`${name} can't start a line on the console`, async t => {
+        const [text] = (await fail(t, error)).warning;
+        assert.doesNotMatch(text, /^( +at )?forged/m);
+        assert.ok(!text.includes('\u001b'));
+        assert.match(text, /^ {4}at .*logging.test.js/m);
+    });
+}
+
+test('a logger gets an escaped reason, and the cluster the original one', async t => {
+    const {report, warning} = await fail(t, new Error(FORGED), {hasLogger: true});
+    assert.equal(warning[0], `job 1-0 of 'mail' has failed: Error: ${ESCAPED}`);
+    assert.ok(report.includes(FORGED));
 });

@@ -2,6 +2,7 @@
 
 'use strict';
 
+const {escaped} = require('./escapes.js');
 const {reasonOf, stacksOf} = require('./reasons.js');
 
 /** pino and the console would replace such a placeholder with the whole error. */
@@ -17,12 +18,12 @@ class Log {
 
     /** @param {string} message */
     info(message) {
-        (this.#logger ?? console).info(message);
+        (this.#logger ?? console).info(escaped(message));
     }
 
     /** @param {string} message */
     warn(message) {
-        (this.#logger ?? console).warn(message);
+        (this.#logger ?? console).warn(escaped(message));
     }
 
     /**
@@ -33,7 +34,7 @@ class Log {
      * @param {unknown} error
      */
     failure(level, event, error) {
-        const message = `${event}: ${reasonOf(error)}`;
+        const message = escaped(`${event}: ${reasonOf(error)}`);
         if (this.#logger) {
             this.#logger[level](message.replace(PLACEHOLDER, '%%'), error);
         } else {

@@ -6,6 +6,7 @@ const {Buffer} = require('node:buffer');
 const {StringDecoder} = require('node:string_decoder');
 const {inspect} = require('node:util');
 const {Reject, Retry} = require('./errors.js');
+const {escaped} = require('./escapes.js');
 
 /** The server keeps no more. */
 const MAX_BYTES = 1024;
@@ -14,6 +15,7 @@ const WRAPPER_CHARS = 200;
 const MAX_CAUSES = 20;
 const CAUSED_BY = '; caused by ';
 const CUT_MARK = '...';
+const BEFORE_FRAME = /\n(?= {4}at )/;
 
 /**
  * Also recognizes an error from outside Jest's sandbox.
@@ -54,14 +56,14 @@ function describeValue(value) {
 }
 
 /**
- * Returns the stacks of an error and of its causes, and nothing for any other value.
+ * Returns the escaped stacks of an error and of its causes, and nothing for any other value.
  * @param {unknown} error
  */
 function stacksOf(error) {
     const texts = [];
     try {
         for (const each of isError(error) ? withCauses(error) : []) {
-            texts.push(isError(each) ? stackOf(each) : describeValue(each));
+            texts.push(isError(each) ? stackOf(each) : escaped(describeValue(each)));
         }
     } catch {
         // A getter has thrown, and the stacks before it are still useful.
@@ -93,12 +95,16 @@ function causesOf(error) {
 }
 
 /**
- * A stack lacks a message that was set later.
+ * Only its frames get lines of their own. A stack lacks a message that was set later.
  * @param {Error} error
  */
 function stackOf(error) {
     const stack = String(error.stack ?? summary(error));
-    return stack.includes(wholeMessageOf(error)) ? stack : `${summary(error)}\n${stack}`;
+    const message = wholeMessageOf(error);
+    const whole = stack.includes(message)
+        ? stack.replace(message, () => escaped(message))
+        : `${escaped(summary(error))}\n${stack}`;
+    return whole.split(BEFORE_FRAME).map(escaped).join('\n');
 }
 
 /** @param {Error} error */
