@@ -258,3 +258,13 @@ test('reading what a node has dropped throws', async t => {
     assert.throws(() => status.result(), /result did not fit/);
     assert.throws(() => status.fields, /fields .* were dropped/);
 });
+
+test('a send with jobId recommends submit', async t => {
+    const mail = /** @type {any} */ (scripted(t).mail);
+    const fields = {to: 'ada'};
+    const calls = {send: [fields], sendAll: [[fields]], sendIn: [5, fields], sendAt: [new Date(), fields]};
+    for (const [name, usual] of Object.entries(calls)) {
+        await assert.rejects(mail[name](...usual, {jobId: 'k'}), /unknown option 'jobId'; use submit/);
+    }
+    assert.equal(await mail.send(fields, {jobId: undefined}), '1-0');
+});

@@ -29,8 +29,15 @@ const {Submission} = require('../tracked/submission.js');
  * @property {(row: Row) => void} [recordRow] gets each row that an outbox has inserted
  */
 
-const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, sendOnce for an ID, and declare for attempts';
 const OVERLAPS = ['allow', 'skip-if-waiting', 'skip-if-unfinished'];
+
+/** @param {unknown[]} extra the arguments after the fields of a plain job */
+function refuseOptions(extra) {
+    if (extra.length === 1 && Object(extra[0]).jobId !== undefined) {
+        throw new TypeError("unknown option 'jobId'; use submit(fields, {key}), and find the job with queue.job(key)");
+    }
+    refuseExtra(extra, 'a job has no options, so use sendIn for a delay, submit for a key, and declare for attempts');
+}
 
 /** @implements {api.Queue} */
 class Queue {
@@ -60,13 +67,13 @@ class Queue {
 
     /** @param {api.Fields} fields @param {unknown[]} extra */
     async send(fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         return this.#add(fields);
     }
 
     /** @param {Iterable<api.Fields>} jobs @param {unknown[]} extra */
     async sendAll(jobs, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         return this.#backend.track(this.#addAll([...jobs]));
     }
 
@@ -82,19 +89,19 @@ class Queue {
 
     /** @param {string} deduplicationId @param {api.Fields} fields @param {unknown[]} extra */
     async sendOnce(deduplicationId, fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         return this.#add(fields, {deduplicationId: required(deduplicationId)});
     }
 
     /** @param {number} delay @param {api.Fields} fields @param {unknown[]} extra */
     async sendIn(delay, fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         return this.#add(fields, {time: timeText(delay)});
     }
 
     /** @param {Date} time @param {api.Fields} fields @param {unknown[]} extra */
     async sendAt(time, fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         if (!(time instanceof Date)) {
             throw new TypeError('sendAt needs a Date; for a delay, use sendIn');
         }
@@ -103,13 +110,13 @@ class Queue {
 
     /** @param {string} key @param {Date | number} when @param {api.Fields} fields @param {unknown[]} extra */
     async schedule(key, when, fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         await this.#add(fields, {time: timeText(when), key: required(key)});
     }
 
     /** @param {string} key @param {api.Rule} rule @param {api.Fields} fields @param {unknown[]} extra */
     async repeat(key, rule, fields, ...extra) {
-        refuseExtra(extra, NO_OPTIONS);
+        refuseOptions(extra);
         checkOptions(rule, 'every' in rule ? 'every overlap' : 'cron zone overlap');
         if (rule.overlap !== undefined && !OVERLAPS.includes(rule.overlap)) {
             throw new TypeError(`the overlap must be one of ${OVERLAPS.join(', ')}, not ${rule.overlap}`);
