@@ -18,16 +18,22 @@ export interface JobTypeOptions<T> {
     parse?: (json: unknown) => T;
 }
 
-/** A kind of job. Its name is stored in the field job-type, and its payload as JSON in the field data. */
-export class JobType<T> {
+/** What a handler gets for a payload without `parse`: each Date has become its ISO text. */
+export type JsonOf<T> = T extends Date ? string : T extends object ? {[K in keyof T]: JsonOf<T[K]>} : T;
+
+/**
+ * A kind of job. Its name is stored in the field job-type, and its payload as JSON in the field data. A Date reaches
+ * the handler as text, unless `parse` restores it. For the types to say so, write `new JobType<Row, JsonOf<Row>>(name)`.
+ */
+export class JobType<T, Received = T> {
     constructor(name: string, options?: JobTypeOptions<T>);
     readonly name: string;
     /**
      * Returns the fields for any call that sends. It refuses a value that JSON would lose, such as a Map or NaN, and
-     * one that it would change, such as a Date, unless the type has `parse`.
+     * one that it would change, such as a Buffer, unless the type has `parse`. A Date is stored as its ISO text.
      */
     job(payload: T): Fields;
-    payload(job: Job): T;
+    payload(job: Job): Received;
 }
 
 /** How a handler's failures are retried. It changes neither the queue's timeout, nor what happens after a crash. */
@@ -61,7 +67,7 @@ export interface HandlerOptions {
  */
 export class JobRouter {
     /** A type can have only one handler. */
-    on<T>(type: JobType<T>, handler: (payload: T, job: Job) => unknown, options?: HandlerOptions): this;
+    on<T>(type: JobType<any, T>, handler: (payload: T, job: Job) => unknown, options?: HandlerOptions): this;
     /** Sets the handler of all other jobs, with or without a type. */
     otherwise(handler: Handler, options?: HandlerOptions): this;
     /** The router as a function, for a test or another handler. */

@@ -1,6 +1,6 @@
 // What an application's compiler must accept and refuse. This file is checked, and never run.
 
-import {type Fields, Job, JobRouter, Jobs, JobType, type Queue, TestJobs} from 'quorumlog';
+import {type Fields, Job, JobRouter, Jobs, JobType, type JsonOf, type Queue, TestJobs} from 'quorumlog';
 
 interface Mail {
     to: string;
@@ -35,6 +35,27 @@ export function acceptedSinceRelease07(jobs: Jobs, sent: Fields[]): Pick<Queue, 
     const declared: ReturnType<Jobs['declare']> = jobs.declare('mail', JSON.parse('{}'));
     declared.then(queue => queue.name);
     return {send: async fields => `${sent.push(fields)} ${fields.to}`};
+}
+
+interface Row {
+    at: Date;
+    edits: {undoneAt?: Date | null}[];
+}
+
+export function acceptedWithDates(row: Row) {
+    const type = new JobType<Row, JsonOf<Row>>('row');
+    const received: {at: string; edits: {undoneAt?: string | null}[]} = type.payload(Job.of(type.job(row)));
+    new JobRouter().on(type, payload => payload.at.startsWith(received.at));
+    // @ts-expect-error The date has become text.
+    new JobRouter().on(type, payload => payload.at.getTime());
+}
+
+export function acceptedSinceRelease09<T>(parse: (json: unknown) => Row, handler: (payload: T) => void) {
+    const inferred = new JobType('row', {parse});
+    const types: JobType<Row>[] = [inferred, new JobType('row', {parse}), new JobType<Row>('row')];
+    const any: JobType<any>[] = [...types, MAIL];
+    new JobRouter().on(inferred, row => row.at.getTime()).on<Row>(types[0], row => row.at.getTime());
+    new JobRouter().on(new JobType<T>('generic'), handler).on(any[0], handler);
 }
 
 export function refused(queue: Queue, nested: Nested) {

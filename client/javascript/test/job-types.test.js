@@ -3,6 +3,7 @@
 /** @import * as api from '../api.js' */
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
+const {runInNewContext} = require('node:vm');
 const {Job, JobRouter, JobType, TestJobs} = require('quorumlog');
 const {scripted} = require('../test-support/scripted-link.js');
 
@@ -21,11 +22,30 @@ test('a typed job is its name, its JSON and its further fields', async t => {
 
 test('a payload that would arrive as something else is refused', () => {
     const type = new JobType('any');
-    for (const value of [new Date(), new Map(), new Set(), NaN, 1n, Buffer.from('a'), Promise.resolve(), () => {}]) {
+    for (const value of [
+        new Date(NaN),
+        new URL('a:b'),
+        new Map(),
+        new Set(),
+        NaN,
+        1n,
+        Buffer.from('a'),
+        Promise.resolve(),
+        () => {},
+    ]) {
         assert.throws(() => type.job({list: [{value}]}), /job type 'any': 'value' /, String(value));
     }
     assert.equal(type.job({a: [null, true], absent: undefined}).data, '{"a":[null,true]}');
     assert.equal(type.job(undefined).data, 'null');
+});
+
+test('a date is stored as JSON.stringify does, and reaches the handler as text', () => {
+    const type = new JobType('row');
+    const at = new Date(5);
+    for (const payload of [at, {at}, {page: {edits: [{at}]}}, {at: runInNewContext('new Date(5)')}]) {
+        assert.equal(type.job(payload).data, JSON.stringify(payload));
+    }
+    assert.deepEqual(type.payload(Job.of(type.job({at}))), {at: '1970-01-01T00:00:00.005Z'});
 });
 
 test('parse restores a payload, and checks it on both sides', () => {
