@@ -57,7 +57,7 @@ export type OfJob<T> = (job: Job) => T | undefined | null;
 export interface HandlerOptions {
     /** Without it, the queue's timeout, backoff and attempts apply. */
     retry?: RetryPolicy | OfJob<RetryPolicy>;
-    /** Aborts a handler that runs for longer. Its job fails, unless it still returns normally. */
+    /** Aborts a handler that runs for longer. Its job fails, unless it still returns within about the timeout. */
     timeLimit?: number | OfJob<number>;
 }
 
@@ -193,6 +193,7 @@ export interface WorkerOptions extends HandlerOptions {
     failWhenHung?: boolean;
     /** How long closing waits for running jobs, by default 20 seconds. */
     gracePeriod?: number;
+    /** Is called once per run, after the cluster has answered its report. The worker does not wait for a promise. */
     onResult?: (result: JobResult) => unknown;
     /**
      * Is called at least once, on one of the queue's workers, for each job that dies, also by a crash. The dead letter
@@ -487,6 +488,7 @@ export interface Worker {
      * Takes no further jobs, and waits for the running ones. After the grace period, it aborts them, and gives back
      * those that stop. It resolves at most five seconds later, even in an outage. In a handler, or in a hook of the
      * process that a handler has triggered, it waits only for the jobs whose handlers are not closing too.
+     * A handler that does not stop keeps its job while the process lives, and its result is still reported.
      */
     close(): Promise<void>;
 }
@@ -561,7 +563,7 @@ export const Job: {
 
 export interface JobResult {
     job: Job;
-    /** For a lost job, nothing was reported. */
+    /** A run is lost if its report has certainly had no effect, as for a job that was canceled or taken over. */
     outcome: 'done' | 'failed' | 'postponed' | 'rejected' | 'lost';
     duration: number;
     error?: unknown;
