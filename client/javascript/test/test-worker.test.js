@@ -108,3 +108,12 @@ test('declare warns of a short backoff and of a dead-letter stream', async () =>
     await jobs.declare('files:dead');
     assert.match(logged.join(), /'mail'.*retry policy.*'files:dead'.*onDead/);
 });
+
+test('a handler that returns after its job was canceled is lost, as in a cluster', async () => {
+    const jobs = new TestJobs();
+    const mail = await jobs.declare('mail', {tracked: true});
+    const handle = await mail.submit({to: 'ada'});
+    await jobs.worker(mail).start(() => handle.cancel('running'));
+    const [{outcome}] = await jobs.runWorker(mail);
+    assert.equal(outcome, 'lost');
+});

@@ -35,7 +35,7 @@ class RecordedRun {
     }
 
     /**
-     * Stores the follow-ups and ends the job, unless the handler fails.
+     * Stores the follow-ups and ends the job, unless the handler fails. Returns false if the job was canceled meanwhile.
      * @param {api.Handler} handler
      */
     async call(handler) {
@@ -50,9 +50,11 @@ class RecordedRun {
         if (this.isRunning || context.death) {
             context.followUps.jobs.forEach(followUp => this.#backend.record(followUp));
         }
-        if (this.isRunning) {
-            this.#store.end(this.#entry, 'done');
+        if (!this.isRunning) {
+            return false;
         }
+        this.#store.end(this.#entry, 'done');
+        return true;
     }
 
     /** @param {string} [reason] */

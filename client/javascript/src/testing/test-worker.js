@@ -118,8 +118,9 @@ class TestWorker {
     /** @param {RecordedRun} run @returns {Promise<Ending>} */
     async #endingOf(run) {
         try {
-            await run.call(job => this.#dispatcher?.call(job, run.context, this.#backend.policy(job.queue)));
-            return {outcome: 'done'};
+            const policy = this.#backend.policy(run.job.queue);
+            const isDone = await run.call(job => this.#dispatcher?.call(job, run.context, policy));
+            return {outcome: isDone ? 'done' : 'lost'};
         } catch (error) {
             const timeout = run.job.signal.aborted ? 'time-limit' : undefined;
             return underPolicy(failure(error, run.isRunning ? timeout : 'lost'), run, this.#log);
