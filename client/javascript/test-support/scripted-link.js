@@ -8,6 +8,7 @@ const assert = require('node:assert/strict');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {Jobs, JobsError} = require('../src/index.js');
 const {Link, requireBefore} = require('../src/connection/link.js');
+const {Policies} = require('../src/worker/policies.js');
 
 const FIELDS = {to: 'ada'};
 const REPORTS = 'XACK|XNACK|XJOBDONE|MULTI';
@@ -167,6 +168,9 @@ function scripted(t, ...middleware) {
         return replies;
     }
     t.mock.method(Link.prototype, 'pipeline', pipeline);
+    // The script's timeout is so short that a busy machine would make deliveries expire.
+    const timeout = t.mock.method(Policies.prototype, 'timeout', () => Infinity);
+    const letDeliveriesExpire = () => timeout.mock.restore();
     /** @type {string[]} */
     const logged = [];
     /** @param {string} message */
@@ -194,7 +198,7 @@ function scripted(t, ...middleware) {
         return link.requests(REPORTS);
     }
 
-    return {link, jobs, mail, logged, outcomes, newWorker, reportsOf};
+    return {link, jobs, mail, logged, outcomes, newWorker, reportsOf, letDeliveriesExpire};
 }
 
 exports.delivery = delivery;

@@ -15,7 +15,8 @@ const TWO_JOBS = [['mail', ['1-0', '2-0'].map(id => [id, ['to', 'ada']])]];
 
 for (const [name, clock] of Object.entries({suspension: performance, "machine's sleep": Date})) {
     test(`a delivery that has expired during a ${name} starts only if a renewal succeeds`, async t => {
-        const {link, newWorker} = scripted(t);
+        const {link, newWorker, letDeliveriesExpire} = scripted(t);
+        letDeliveriesExpire();
         const skip = skipping(t, clock);
         link.policy('redeliver', 60_000);
         link.always('XCLAIM', ['2-0']);
@@ -32,7 +33,8 @@ for (const [name, clock] of Object.entries({suspension: performance, "machine's 
 }
 
 test('a prompt delivery starts without a renewal', async t => {
-    const {link, reportsOf} = scripted(t);
+    const {link, reportsOf, letDeliveriesExpire} = scripted(t);
+    letDeliveriesExpire();
     link.policy('redeliver', 60_000);
     link.always('XCLAIM', OUTAGE);
     assert.deepEqual(await reportsOf(() => {}), ['XACK mail workers 1-0']);
@@ -76,7 +78,6 @@ test('a failure under a policy is lost if its job is no longer pending', async t
 test('jobs that end together each get their own outcome, in one pipeline', async t => {
     const {link, outcomes, newWorker} = scripted(t);
     link.once('XREADGROUP', TWO_JOBS);
-    link.policy('redeliver', 60_000);
     link.always('XACK.* 1-0', 0);
     await newWorker({concurrency: 2}).start(() => {});
     await until(() => outcomes.length === 2);
@@ -99,7 +100,6 @@ for (const [replies, fate] of /** @type {[unknown[], string][]} */ ([
     test(`a canceled handler has ended, ${fate}`, async t => {
         const {link, logged, reportsOf} = scripted(t);
         link.always('XCLAIM', []);
-        link.policy('redeliver', 600);
         link.always('XACK', () => replies.shift());
         await reportsOf(job => until(() => job.signal.aborted));
         const lines = logged.filter(line => line.startsWith('the canceled handler'));
@@ -145,7 +145,6 @@ test('if closing ends without an answer, onResult gets the outcome of the handle
 
 test('follow-ups that may be stored are not logged as confirmed', async t => {
     const {link, logged, reportsOf} = scripted(t);
-    link.policy('redeliver', 600);
     link.always('XCLAIM', []);
     link.always('MULTI', new JobsError('CONFLICT not the owner'));
     link.once('MULTI', LOST_REPLY);

@@ -4,7 +4,9 @@
 
 /** @import * as api from '../api.js' */
 const assert = require('node:assert/strict');
+const {execFile} = require('node:child_process');
 const {test} = require('node:test');
+const {promisify} = require('node:util');
 const {JobRouter, JobsError} = require('../src/index.js');
 const {Link} = require('../src/connection/link.js');
 const {skipping} = require('../test-support/clock.js');
@@ -111,14 +113,17 @@ test('another delivery of a hung job fails too, without a run or another onResul
     end.resolve();
 });
 
-test('a hung call of onDead fails in the same way, and is given up after the last one', async t => {
+test('a hung call of onDead fails in the same way, and its letter is given up at the tenth delivery', async t => {
     const {link, newWorker, setAttempt, deliverLetter, skip, end, handler, untilLogged} = deaf(t);
-    setAttempt(10);
+    setAttempt(9);
     deliverLetter();
     await newWorker({onDead: new JobRouter().otherwise(handler, {timeLimit: 1})}).start(() => {});
     await until(() => handler.mock.callCount() > 0);
     skip(10_000);
-    assert.equal(await link.waitFor(REPORTS), 'XACK mail:dead on-dead:workers 1-0');
+    assert.match(await link.waitFor(REPORTS), /^XNACK mail:dead on-dead:workers FAIL REASON the time limit is over/);
+    setAttempt(10);
+    deliverLetter();
+    await link.waitFor('XACK mail:dead on-dead:workers 1-0');
     await untilLogged('onDead has given up');
     end.resolve();
 });
@@ -174,6 +179,23 @@ test('after close, a job is renewed until its handler returns, with its attempt 
     assert.equal(link.requests('XREADGROUP').length, reads);
 });
 
+test('the follow-ups of a canceled handler outlast an outage at the end of closing', async t => {
+    const {link, outcomes, newWorker, deliver} = deaf(t);
+    link.always('MULTI', new JobsError('NOLEADER none'));
+    deliver();
+    const started = t.mock.fn();
+    const worker = await newWorker().start(async job => {
+        started();
+        await until(() => job.signal.aborted);
+        job.followUp('mail', FIELDS);
+    });
+    await until(() => started.mock.callCount() > 0);
+    await worker.close();
+    link.always('MULTI', [1, '2-0']);
+    await link.waitFor('XGROUP DELCONSUMER');
+    assert.deepEqual(outcomes, ['done']);
+});
+
 test('after close, a handler that throws gives its job back', async t => {
     const {link, outcomes, end, closeDuringRun} = deaf(t);
     await closeDuringRun();
@@ -207,4 +229,13 @@ test('after close, a lost job ends the renewals, and its result is lost', async 
     await until(() => outcomes.length > 0);
     assert.deepEqual(outcomes, ['lost']);
     assert.deepEqual(link.requests(REPORTS), []);
+});
+
+test('after close, a process waits only briefly, and only for the report of a handler that has ended', async () => {
+    const program = require.resolve('../test-support/outlast-closing.js');
+    const runs = ['answered', 'silent'].map(mode =>
+        promisify(execFile)(process.execPath, [program, mode], {timeout: 50_000}),
+    );
+    const outputs = (await Promise.all(runs)).map(({stdout}) => stdout);
+    assert.deepEqual(outputs, ['canceled\ndone\n', 'canceled\n']);
 });

@@ -52,8 +52,10 @@ class DeadJobRun extends JobRun {
      * @param {import('./outcome.js').Ending} ending
      */
     decide(ending) {
-        const report = ending.report?.forAttempt?.(this.#call, Math.random()) ?? ending.report;
-        const isGivenUp = report?.kind === 'reject' || (report?.kind === 'fail' && this.#call >= MAX_CALLS);
+        // While a call hangs, its letter can be delivered again.
+        const call = Math.max(this.#call, this.#held.attempt);
+        const report = ending.report?.forAttempt?.(call, Math.random()) ?? ending.report;
+        const isGivenUp = report?.kind === 'reject' || (report?.kind === 'fail' && call >= MAX_CALLS);
         if (isGivenUp) {
             const letter = `the letter ${this.#held.id} stays in '${this.#held.queue}'`;
             this.#receiver.log.failure('error', `onDead has given up ${this.job}, and ${letter}`, ending.error);

@@ -144,7 +144,7 @@ class Fetcher {
             for (const [id, words] of messages) {
                 const {jobId, stored} = parseMessage(words);
                 const job = new HeldJob(queue, id.toString(), stored, consumer, jobId);
-                job.timeout = this.#policies.of(queue).timeout;
+                job.timeout = this.#policies.timeout(queue);
                 jobs.push(job);
             }
             if (this.#rotates) {

@@ -49,6 +49,14 @@ class Policies {
         return /** @type {Policy} */ (this.#byQueue.get(queue));
     }
 
+    /**
+     * Returns the shortest time after which a delivery of this queue can expire.
+     * @param {string} queue
+     */
+    timeout(queue) {
+        return this.of(queue).timeout;
+    }
+
     get isolatesJobs() {
         return this.#setup.knownLevel >= LEVEL_0_8;
     }

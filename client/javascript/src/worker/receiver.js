@@ -131,7 +131,8 @@ class Receiver {
      */
     async finish(deadline) {
         const {ledger} = this;
-        const hasLateHandlers = ledger.select(job => job.isInHandler).length > 0;
+        // A canceled handler that has just returned may still be storing its follow-ups.
+        const hasLateHandlers = ledger.select(job => job.isActive && job.cancellation !== undefined).length > 0;
         if (await ledger.changed.wait(() => this.isIdle, deadline - DELETION_MS - performance.now())) {
             await this.#deleteConsumersUntil(deadline);
         } else {
