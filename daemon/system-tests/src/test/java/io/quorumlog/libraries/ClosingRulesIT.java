@@ -44,6 +44,23 @@ final class ClosingRulesIT extends WiredScenarios {
         assertEquals(1, app.logged("has not stopped"));
     }
 
+    @Test
+    void aHandlerThatOutlastsItsClientKeepsItsJobAndReportsIt() {
+        app.call("declare", other, "lazy=yes");
+        work("timeout=2000", "grace=0");
+        running("a", "deaf");
+        app.call("disconnect");
+        app.fails("kind=CLOSED", "send", queue, "n=b");
+        assertNull(redis("XREADGROUP GROUP workers thief BLOCK 3000 STREAMS", queue, ">"));
+        redis("XGROUP DELCONSUMER", queue, "workers thief");
+        app.tell("a", "attempt,follow:" + other);
+        app.await("result a DONE");
+        assertEquals(List.of("1"), app.lines("attempt a"));
+        assertEquals(List.of("a"), values(other, "n"));
+        assertEquals(List.of(), pending());
+        awaitEquals(0, this::consumers);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void givesBackWhatItsLastReadDelivers(final boolean isLost) {

@@ -75,8 +75,9 @@ final class IsolationRulesIT extends WiredScenarios {
         app.await("attempt first");
         wire.awaitMore("XCLAIM", 2);
         wire.always("", node -> null);
-        app.await("result first POSTPONED");
+        app.await("end first");
         wire.heal();
+        app.await("result first POSTPONED");
         assertEquals(List.of("1", "1"), app.await("attempt first", 2));
         assertEquals(List.of(), app.lines("canceled late"));
     }
@@ -91,6 +92,8 @@ final class IsolationRulesIT extends WiredScenarios {
         running("b", "deaf");
         assertFinds("hold every slot", app.reply("error"));
         assertEquals(0, app.exit());
+        // They have failed with a reason, and so belong to no consumer.
+        assertEquals(List.of("/1", "/1"), pending());
     }
 
     @Test

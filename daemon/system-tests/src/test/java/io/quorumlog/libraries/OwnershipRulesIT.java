@@ -46,6 +46,36 @@ final class OwnershipRulesIT extends WiredScenarios {
         assertEquals(0L, redis("XLEN", dead));
     }
 
+    @Test
+    void aFrozenWorkerStartsOnlyTheDeliveriesThatItStillOwns() {
+        declare("timeout=1000");
+        track();
+        submit("canceled", "return");
+        final String deleted = add("deleted", "return");
+        final String rejected = add("rejected", "return");
+        final String stolen = add("stolen", "return");
+        add("owned", "return");
+        final Wire.Gate delivery = new Wire.Gate();
+        wire.onDelivery(node -> delivery.pass(node.call()));
+        app.call("start", queue, "concurrency=5");
+        delivery.awaitReached();
+        app.signal("STOP");
+        delivery.open();
+
+        awaitAllTimedOut();
+        redis("XJOBCANCEL", queue, "key:canceled");
+        redis("XDEL", queue, deleted);
+        redis("XNACK", queue, "workers FATAL IDS 1", rejected);
+        // Otherwise the stolen job could time out again, and come back.
+        redis("XGROUP POLICY", queue, "workers REDELIVER", HOUR, "MAXDELIVER 5 DEADLETTER", dead);
+        steal(stolen);
+        app.signal("CONT");
+
+        app.await("result owned DONE");
+        app.call("close");
+        assertEquals(List.of("owned"), app.lines("start"));
+    }
+
     @ParameterizedTest
     @CsvSource({"attempts=5, 1", "orderBy=n, 2", "maxInFlight=5, 2"})
     void aLateSuccessCountsOnlyWithoutLimitsAndALateFailureNever(final String option, final int left) {
@@ -62,6 +92,12 @@ final class OwnershipRulesIT extends WiredScenarios {
         app.call("close");
         assertEquals(Collections.nCopies(left, "thief/2"), pending());
         assertEquals(List.of("succeeds"), app.lines("canceled"));
+        assertEquals(1, app.lines("result fails LOST").size());
+        assertEquals(
+                1,
+                app.lines(left == 1 ? "result succeeds DONE" : "result succeeds LOST")
+                        .size());
+        assertEquals(left == 1 ? 1 : 0, app.logged("counts as done"));
     }
 
     @Test

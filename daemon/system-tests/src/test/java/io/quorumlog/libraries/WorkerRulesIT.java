@@ -1,7 +1,6 @@
 package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -38,17 +37,17 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
-    void batchesAcknowledgmentsAndOnlyReadsWhenIdle() {
+    void pipelinesAcknowledgmentsAndOnlyReadsWhenIdle() {
         declare("");
         app.call("sendAll", queue, 16, 0);
         wire.once("XACK", node -> {
-            app.await("result", 16);
+            app.await("end", 16);
             return node.call();
         });
         app.call("start", queue, "concurrency=16");
         app.await("result", 16);
         awaitPending();
-        assertTrue(wire.requests("XACK").size() < 8);
+        assertTrue(wire.roundTrips("XACK") < 8);
         wire.awaitMore("XREADGROUP", 1);
         final int before = wire.requests("X").size();
         wire.awaitMore("XREADGROUP", 2);
@@ -143,31 +142,28 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
-    void aHandlerThatIgnoresItsTimeLimitKeepsItsSlotButNotItsJob() {
-        work("timeout=1000", "limit=100");
+    void aHandlerThatIgnoresItsTimeLimitKeepsItsSlotAndFailsItsJob() {
+        work("timeout=1000", "limit=100 retry=1:0 onDead=return");
         running("a", "deaf");
-        app.awaitState("UNHEALTHY");
-        assertNotNull(redis("XREADGROUP GROUP workers thief BLOCK 15000 STREAMS", queue, ">"));
-        assertEquals(1, app.lines("start").size());
-        final int reads = wire.requests("XREADGROUP").size();
+        assertFinds(" 1 the time limit is over: the handler has not stopped$", app.await("dead a"));
+        app.await("result a FAILED");
+        assertEquals(1, app.logged("attempt 1 of job"));
+        final int reads = wire.requests("XREADGROUP GROUP workers").size();
         add("b", "return");
         assertEquals("UNHEALTHY", app.call("state"));
-        assertEquals(reads, wire.requests("XREADGROUP").size());
+        assertEquals(reads, wire.requests("XREADGROUP GROUP workers").size());
         app.tell("a", "return");
         app.await("result b DONE");
         app.awaitState("RUNNING");
+        assertEquals(1, app.lines("result a").size());
     }
 
     @Test
-    void anOutageDoesNotEndWhenThereIsNothingLeftToSend() {
-        work("timeout=1000", "limit=3000");
-        running("a", "deaf");
+    void anOutageDoesNotEndWhileALoopHasNothingToSend() {
+        work("timeout=1000", "");
+        running("a", "wait");
         wire.always("", node -> null);
-        awaitEquals(1L, () -> app.logged("waits for the cluster"));
-        // The renewals were its only requests, and they end here.
-        app.awaitState("UNHEALTHY");
-        final long idleMs = (Long) ((List<?>) ((List<?>) redis("XPENDING", queue, "workers - + 1")).get(0)).get(2);
-        awaitEquals(1, () -> ((List<?>) redis("XPENDING", queue, "workers IDLE " + (idleMs + 1500) + " - + 1")).size());
+        awaitEquals(1, () -> ((List<?>) redis("XPENDING", queue, "workers IDLE 2500 - + 1")).size());
 
         app.tell("a", "return");
         app.awaitState("WAITING");
