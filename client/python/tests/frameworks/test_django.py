@@ -13,6 +13,7 @@ from unittest.mock import patch
 import django
 from asgiref.sync import sync_to_async
 from django.conf import settings
+from django.core import checks
 from django.core.cache import caches
 from django.core.management import CommandError, call_command
 from django.db import connections, transaction
@@ -139,6 +140,18 @@ class BackendTest(unittest.TestCase):
             with override_settings(TASKS={"default": {**BACKEND, "OPTIONS": options}}):
                 self.assertRaisesRegex(CommandError, "typo", call_command, "check")
 
+    def test_system_check_warns_of_a_queue_whose_results_get_too_long_an_id(self) -> None:
+        for length, is_tracked, expected in [(30, True, []), (31, True, ["quorumlog.W002"]), (31, False, [])]:
+            name = "q" * length
+            for listed, options in [([name], {}), ([], {"queues": {name: {}}})]:
+                backend = {**BACKEND, "QUEUES": listed, "OPTIONS": {**options, "tracked": is_tracked}}
+                with (
+                    override_settings(TASKS={"default": backend}),
+                    patch.dict("quorumlog.django.backend._clients", default=FakeJobs()),
+                ):
+                    self.assertEqual(expected, [each.id for each in checks.run_checks()])
+                    self.assertEqual(bool(expected), len(echoing.using(queue_name=name).enqueue("").id) >= 64)
+
     def test_command_names_a_wrong_argument(self) -> None:
         self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", "typo")
         self.assertRaisesRegex(CommandError, "typo", call_command, "quorumlog_worker", backend="typo")
@@ -188,7 +201,7 @@ class ResultsTest(unittest.TestCase):
     def test_failure_has_its_class_and_the_end_of_its_traceback(self) -> None:
         result = self.finish(echoing.enqueue("fail" + "ä" * 2000 + "!"))
         self.assertEqual(("FAILED", CommandError), (result.status, result.errors[0].exception_class))
-        self.assertRegex(result.errors[0].traceback, "ä!$")
+        self.assertRegex(result.errors[0].traceback, r"^\.\.\.ä+!$")
         self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
 
     def test_error_message_can_not_pose_as_the_run(self) -> None:

@@ -34,6 +34,8 @@ from ._results import TrackedResult
 from ._tasks import discover_tasks, job_fields, new_result, stored_result
 
 _OWN_OPTIONS = ("imports", "middleware", "queues", "tracked")
+_MAX_ID_LENGTH = 63  # Django promises applications that a result's ID is no longer.
+_MAX_QUEUE_LENGTH = _MAX_ID_LENGTH - 33  # A tracked task's ID also has a colon and a key of 32 characters.
 
 # Django makes a backend for each thread and async request. Those of one alias share their client and queues.
 _clients: dict[str, Jobs] = {}
@@ -141,7 +143,20 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
             return [checks.Error(f"TASKS[{self.alias!r}] has wrong OPTIONS: {error}", id="quorumlog.E001")]
         except OSError as error:  # A build that runs management commands may lack the TLS files.
             return [checks.Warning(f"TASKS[{self.alias!r}] can't connect: {error}", id="quorumlog.W001")]
-        return []
+        return self._name_warnings()
+
+    def _name_warnings(self) -> list[checks.Warning]:
+        names = dict.fromkeys(map(as_text, [*self.queue_names, *self.options.get("queues", ())]))
+        return [
+            checks.Warning(
+                f"the queue {name!r} of TASKS[{self.alias!r}] makes a result's ID longer than the {_MAX_ID_LENGTH} "
+                "characters that Django allows",
+                hint=f"Give the queue a name of at most {_MAX_QUEUE_LENGTH} characters.",
+                id="quorumlog.W002",
+            )
+            for name in names
+            if self._is_tracked and len(name) > _MAX_QUEUE_LENGTH
+        ]
 
     def _check_options(self) -> None:
         known = sorted({*inspect.signature(Jobs).parameters, *_OWN_OPTIONS})
