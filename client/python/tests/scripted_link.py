@@ -13,6 +13,7 @@ from quorumlog import Job, Jobs, JobsError, Middleware, Worker
 from quorumlog._connection.link import Link, checked, require_before
 from quorumlog._connection.settings import Settings
 from quorumlog._values.fields import Command
+from quorumlog._worker.ledger import Ledger
 
 FIELDS = {"to": "ada"}
 REPORTS = "XACK|XNACK|MULTI"
@@ -29,6 +30,16 @@ def until(condition: Callable[[], object]) -> None:
 
 def delivery(queue: str, job_id: str, value: str = "ada") -> object:
     return [[queue, [[job_id, ["to", value]]]]]
+
+
+def after(event: Callable[[], object], reply: object) -> Callable[[], object]:
+    """Returns a scripted reply that comes once a call has returned."""
+
+    def answer() -> object:
+        event()
+        return reply
+
+    return answer
 
 
 def wait(job: Job) -> None:
@@ -97,6 +108,7 @@ class ScriptedLink(Link):
         until(lambda: len(self.requests(start)) >= goal)
 
     def pipeline(self, commands: Sequence[Command], not_after: float = math.inf) -> list[Any]:
+        self._require_open()
         require_before(not_after)
         return [_encode(self._answer(self._text(command))) for command in commands]
 
@@ -126,7 +138,14 @@ class ScriptedLink(Link):
 class ScriptedTest(unittest.TestCase):
     """Gives each test a client on a ScriptedLink."""
 
+    # The script's timeout is so short that a read can exceed it on a busy machine.
+    deliveries_expire = False
+
     def setUp(self) -> None:
+        if not self.deliveries_expire:
+            proofs_last = patch.object(Ledger, "may_have_timed_out", lambda ledger, job: False)
+            proofs_last.start()
+            self.addCleanup(proofs_last.stop)
         self.link = ScriptedLink()
         self.connect()
 

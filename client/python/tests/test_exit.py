@@ -4,7 +4,7 @@ import sys
 import unittest
 
 PRELUDE = """
-import asyncio, threading
+import asyncio, threading, time
 from scripted_link import FIELDS, LOST_REPLY, ScriptedTest, until
 from quorumlog._producer import shared_sends
 
@@ -38,6 +38,18 @@ task = loop.create_task(mail.asend(FIELDS))
 loop.run_until_complete(asyncio.sleep(0))
 """
 
+LATE_HANDLER = """
+from quorumlog._worker import receiver, worker
+
+worker._STOP_AT_CLOSING = 0
+may_end = threading.Event()
+link.always("XACK", lambda: time.sleep(0.1) or print("acknowledged") or 1)
+link.deliver("1-0")
+test.worker().start(lambda job: may_end.wait())
+link.wait_for("XCLAIM")
+test.jobs.close()
+"""
+
 
 def output_of(program: str) -> str:
     command = [sys.executable, "-B", "-c", PRELUDE + program]
@@ -54,3 +66,10 @@ class ExitTest(unittest.TestCase):
 
     def test_exit_waits_for_an_awaited_send_that_has_begun(self) -> None:
         self.assertEqual("added\n", output_of(ABANDONED_LOOP))
+
+    def test_handler_that_outlasts_closing_does_not_keep_the_process_alive(self) -> None:
+        self.assertEqual("", output_of(LATE_HANDLER))
+
+    def test_exit_waits_for_the_report_of_a_late_handler_that_has_just_ended(self) -> None:
+        ending = "receiver._RETURN_AT_EXIT = receiver._REPORT_AT_EXIT = 10; may_end.set()"
+        self.assertEqual("acknowledged\n", output_of(LATE_HANDLER + ending))

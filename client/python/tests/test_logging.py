@@ -19,6 +19,7 @@ class LoggingTest(ScriptedTest):
         with self.assertLogs("quorumlog") as logs:
             self.jobs.worker(self.mail, on_result=lambda result: 1 / 0).start(raising(error))
             self.link.wait_for(REPORTS)
+            self.jobs.close()
         of_handler, of_listener = logs.records
         self.assertEqual("job 1-0 of 'mail' has failed: ValueError: 100%s wrong", of_handler.getMessage())
         self.assertIn(error, of_handler.exc_info or ())

@@ -30,6 +30,7 @@ class StoppingTest(ScriptedTest):
     def test_closing_waits_for_the_calls_in_flight(self) -> None:
         for command, call in [("XADD", lambda: self.mail.send(FIELDS)), ("XCANCEL", lambda: self.mail.cancel("k"))]:
             with self.subTest(command), ThreadPoolExecutor() as threads:
+                self.setUp()
                 self.link.always(command, OUTAGE)
                 result = threads.submit(call)
                 self.link.wait_for(command)

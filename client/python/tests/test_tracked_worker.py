@@ -78,7 +78,7 @@ class TrackedWorkerTest(TrackedTest):
 
     def test_each_job_has_a_command_and_a_request_is_bounded(self) -> None:
         report = Report("complete", is_tracked=True, result=bytes(60_000))
-        reports = [PendingReport(HeldJob("mail", f"{n}-0", {}, "c"), "c", report) for n in range(9)]
+        reports = [PendingReport(HeldJob("mail", f"{n}-0", {}, "c"), "c", report, None) for n in range(9)]
         self.assertEqual([[each] for each in reports[:4]], _next_batches(reports))
 
     def test_unanswered_progress_delays_no_renewal_or_report(self) -> None:

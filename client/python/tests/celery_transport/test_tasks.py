@@ -1,6 +1,7 @@
 """No healthy task is stuck or dropped."""
 
 import sys
+import time
 from typing import Any
 from unittest.mock import patch
 
@@ -9,7 +10,7 @@ from celery import signals
 from celery.concurrency import thread
 from celery.exceptions import Reject
 from kombu.exceptions import OperationalError
-from scripted_link import LOST_REPLY, until
+from scripted_link import LOST_REPLY, after, until
 
 from quorumlog import JobsError
 
@@ -88,6 +89,28 @@ class TasksTest(CeleryTest):
         self.note.delay("a")
         self.link.wait_for_more("XACK", 4)
         self.assertEqual([], self.runs)
+        self.link.recover()
+        until(lambda: self.runs)
+
+    def test_a_task_from_a_slow_read_starts_only_if_it_is_still_owned(self) -> None:
+        self.note.delay("expired")
+        self.note.delay("next")
+        self.link.always("XCLAIM .* 1-0 ", [])
+        message = self.link.undelivered["celery"].popleft()
+        self.link.once("XREADGROUP", after(lambda: time.sleep(0.16), [["celery", [message]]]))
+        self.start_worker()
+        until(lambda: self.runs)
+        self.assertEqual((["next"], []), (self.runs, self.link.requests("XN?ACK .* 1-0")))
+
+    def test_a_task_that_expires_before_celery_takes_it_waits_for_a_renewal(self) -> None:
+        self.start_worker()
+        deliveries = self.worker.consumer.task_consumer.channel.deliveries
+        with patch.object(deliveries, "receive", lambda: deliveries.has_task() and False):
+            self.note.delay("a")
+            until(lambda: deliveries._arrived)
+            self.link.always("XCLAIM", NO_LEADER)
+            until(lambda: not deliveries.has_task())
+            self.assertEqual((1, []), (len(deliveries._arrived), self.runs))
         self.link.recover()
         until(lambda: self.runs)
 

@@ -19,7 +19,8 @@ from .._values.job import DeadJob, Handler, JobResult, check_handler
 from .._values.middleware import Chain, Middleware
 from .._values.own_thread import in_own_thread
 from .._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
-from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker, is_in_handler
+from .._worker.threads import runs_handlers
+from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker
 from .._worker.worker_options import WorkerOptions
 from .queue import Queue
 
@@ -138,13 +139,16 @@ class Jobs:
         time_limit: TimeLimitOption = None,
         fail_when_hung: bool = False,
         grace_period: Duration = DEFAULT_GRACE_PERIOD,
-        on_result: Callable[[JobResult], object] = lambda result: None,
+        on_result: Callable[[JobResult], object] | None = None,
         on_dead: Callable[[DeadJob], object] | None = None,
     ) -> Worker:
         """Prepares a worker. Earlier queues have priority, unless `rotate` makes them take turns.
 
-        A handler is canceled after the time limit, and when closing has waited for the grace period. `on_result` hears
-        of each run's end, in the handler's thread, unless the job's follow-ups had to wait.
+        A handler is canceled after the time limit, and when closing has waited for the grace period. If it ignores
+        its time limit, the job fails with a TimeoutError, just before it would time out.
+
+        `on_result` hears of each run's end, once the cluster has answered the report. It is called in the handler's
+        thread, unless the handler hangs, or the report or the follow-ups had to wait for room in the cluster.
 
         `retry` and `time_limit` may be functions of the job, which are called once per attempt, and must not be async.
         They apply unless the job's route has its own.
@@ -181,14 +185,14 @@ class Jobs:
         """Closes its workers, ends all waits for jobs, waits for the sends in flight, and closes its connections.
 
         It returns at most five seconds after the workers' longest grace period, or after the default one if it has no
-        worker. In a handler, it does not wait.
+        worker. In a handler, it does not wait. A handler that still runs keeps its job; see `Worker.close`.
         """
         workers = list(self._workers)
         grace_period = max((worker._grace_period for worker in workers), default=DEFAULT_GRACE_PERIOD)
         deadline = time.monotonic() + grace_period + CLOSING_END
         for worker in workers:
             worker.stop()
-        if is_in_handler():
+        if runs_handlers.get():
             threading.Thread(target=contextvars.Context().run, args=[self.close], daemon=False).start()
             return
         for worker in workers:

@@ -28,6 +28,17 @@ _LONGEST_SEARCH = 10
 # The end of the current call's retries, which also ends its search for the leader.
 _deadline = ContextVar("deadline", default=float("inf"))
 
+# A handler can outlast its client's closing, and its worker must still renew and report the job.
+_ignores_closing = ContextVar("ignores_closing", default=False)
+
+
+def despite_closing(call: Callable[[], T]) -> T:
+    outer = _ignores_closing.set(True)
+    try:
+        return call()
+    finally:
+        _ignores_closing.reset(outer)
+
 
 def back_off(earlier_failures: int) -> None:
     """The first repeat follows at once."""
@@ -57,6 +68,7 @@ class Link:
         self._pool = Pool(settings, self._cluster)
         self._pid = os.getpid()
         self._is_closed = False
+        self._late_users: set[object] = set()
 
     @property
     def timeout(self) -> float:
@@ -69,8 +81,7 @@ class Link:
 
     def pipeline(self, commands: Sequence[Command], not_after: float = float("inf")) -> list[Any]:
         """Returns a reply for each command, which may be a JobsError. It sends nothing after a monotonic time."""
-        if self._is_closed:
-            raise JobsError("the client is closed", kind="closed")
+        self._require_open()
         if self._pid != os.getpid():
             # The parent's other threads do not exist here, and may have held locks and connections.
             self._drop_idle()
@@ -78,6 +89,10 @@ class Link:
             self._pool = Pool(self._settings, self._cluster)
             self._pid = os.getpid()
         return self._pool.send(commands, not_after, connection_deadline())
+
+    def _require_open(self) -> None:
+        if self._is_closed and not _ignores_closing.get():
+            raise JobsError("the client is closed", kind="closed")
 
     def busy_error(self) -> JobsError:
         return self._pool.busy_error()
@@ -121,7 +136,17 @@ class Link:
 
     def close(self) -> None:
         self._is_closed = True
-        self._pool.close()
+        if not self._late_users:
+            self._pool.close()
+
+    def keep_connections(self, user: object) -> None:
+        """Until `release_connections`, closing leaves them open for the calls that go on despite it."""
+        self._late_users.add(user)
+
+    def release_connections(self, user: object) -> None:
+        self._late_users.discard(user)
+        if self._is_closed:
+            self.close()
 
     def _drop_idle(self) -> None:
         self._pool.drop_idle()

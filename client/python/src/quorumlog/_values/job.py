@@ -230,7 +230,7 @@ class DeadJob(Job):
 
 @dataclass(frozen=True)
 class JobResult:
-    """How a run has ended, and how many seconds its handler took. For a lost job, nothing was reported."""
+    """How a run has ended, and how many seconds its handler took. For a lost job, no report had any effect."""
 
     job: Job
     outcome: Outcome

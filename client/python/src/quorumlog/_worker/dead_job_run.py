@@ -13,7 +13,7 @@ from .dead_letter_groups import MAX_CALLS
 from .dispatcher import Dispatcher
 from .held_job import HeldJob
 from .receiver import Receiver
-from .report import COMPLETE
+from .report import COMPLETE, Report
 from .run import JobRun, attempt_reader
 
 _PAUSE = 1
@@ -23,7 +23,7 @@ class DeadJobRun(JobRun):
     def __init__(self, held: HeldJob, receiver: Receiver, job_group: str) -> None:
         death, group, stored = split_dead_letter(held.fields)
         job = DeadJob(death, stored, attempt_reader(receiver, held), held.serial)
-        super().__init__(held, receiver, lambda result: None, job)
+        super().__init__(held, receiver, None, job)
         self._is_own = death.queue + DEAD_SUFFIX == held.queue and group == job_group
         self._call = 0
 
@@ -38,12 +38,13 @@ class DeadJobRun(JobRun):
             raise Postpone(_PAUSE)
         super()._dispatch(dispatcher)
 
-    def end(self) -> None:
+    def _decide(self, report: Report) -> Report:
         """It acknowledges a letter that it gives up, because in this group, a rejected one would stay pending."""
-        if self._report is not None and self._error is not None:
-            self._report = self._report.at(self._call, random.random())
-            if self._report.is_final(self._call, MAX_CALLS):
-                self._report = COMPLETE
-                message = "on_dead has given up %s, and the letter %s stays in %r: %s"
-                log.error(message, self.job, self._held.id, self._held.queue, describe(self._error))
-        super().end()
+        call = max(self._call, self._held.attempt)  # The letter may have come again while on_dead hangs.
+        report = report.at(call, random.random())
+        return COMPLETE if report.is_final(call, MAX_CALLS) else report
+
+    def _on_decided(self, report: Report, error: BaseException) -> None:
+        if report == COMPLETE:
+            message = "on_dead has given up %s, and the letter %s stays in %r: %s"
+            log.error(message, self.job, self._held.id, self._held.queue, describe(error))

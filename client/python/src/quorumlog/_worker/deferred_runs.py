@@ -48,4 +48,4 @@ class DeferredRuns:
             if not self._runs:
                 self.problem = None
                 log.info("no follow-ups are waiting any longer")
-        run.end()
+        run.end_deferred()

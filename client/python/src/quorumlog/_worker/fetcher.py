@@ -107,9 +107,10 @@ class Fetcher:
         jobs = []
         for name, messages in reply or ():
             queue = name.decode()
+            timeout = self._policies.by_queue[queue].timeout
             for job_id, words in messages:
                 serial, fields = split_serial(words)
-                jobs.append(HeldJob(queue, job_id.decode(), fields, consumer, serial))
+                jobs.append(HeldJob(queue, job_id.decode(), fields, consumer, serial, timeout))
             if self._rotates:
                 served = self._order.index(queue) + 1
                 self._order = self._order[served:] + self._order[:served]
@@ -121,7 +122,7 @@ class Fetcher:
             self._recover_name(name, since)
 
     def _recover_name(self, name: str, retired_at: float) -> None:
-        held = self._ledger.select(lambda job: job.consumer == name)
+        held = self._ledger.select(lambda job: job.consumer == name and job.needs_cluster)
         has_no_read = self._ledger.is_closing or time.monotonic() - retired_at > _LATE_READ
         is_done = has_no_read and not held
         self._release_unknown(name, {(job.queue, job.id) for job in held if job.ownership != "lost"})

@@ -1,19 +1,22 @@
 """A job that a worker has received and not finished with. docs/internals/job-libraries.md explains its states."""
 
+import math
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
 from .._values.fields import KEY, Command
 from .._values.job import Job
+from .confirmation import Confirmation
 from .report import Report
 
-State = Literal["waiting", "running", "canceled", "hung", "finishing", "deferred", "reporting", "removed"]
+State = Literal["waiting", "ready", "running", "canceled", "hung", "finishing", "deferred", "reporting", "removed"]
 Ownership = Literal["owned", "redelivered", "lost"]
 Cancellation = Literal["lost", "expired", "time-limit", "closing"]
 
 IN_HANDLER: frozenset[State] = frozenset(["running", "canceled", "hung"])
 ACTIVE: frozenset[State] = frozenset([*IN_HANDLER, "finishing"])
-WITH_SLOT: frozenset[State] = frozenset([*ACTIVE, "waiting"])
+UNSTARTED: frozenset[State] = frozenset(["waiting", "ready"])
+WITH_SLOT: frozenset[State] = ACTIVE | UNSTARTED
 
 EXPLANATIONS: dict[Cancellation, str] = {
     "lost": "this worker has lost the job",
@@ -21,6 +24,16 @@ EXPLANATIONS: dict[Cancellation, str] = {
     "time-limit": "its time limit is over",
     "closing": "the worker is closing, and its grace period is over",
 }
+
+
+class Moment(NamedTuple):
+    """A time by both clocks, because the monotonic one stops while a machine sleeps."""
+
+    monotonic: float
+    wall: float
+
+    def since(self, earlier: "Moment") -> float:
+        return max(self.monotonic - earlier.monotonic, self.wall - earlier.wall)
 
 
 @dataclass(eq=False, repr=False)
@@ -32,18 +45,26 @@ class HeldJob:
     fields: dict[str, bytes]
     consumer: str
     serial: str | None = None  # Only a message that looks tracked has one.
+    timeout: float = math.inf  # That of its queue.
     state: State = "waiting"
     ownership: Ownership = "owned"
     deliveries: int = 1  # How often this worker has received it, which identifies an outdated renewal.
     renewed_at: float = 0  # When it was delivered, or when its last successful renewal was sent.
+    proven_at: Moment = Moment(0, 0)  # When the last read or renewal that has proved the ownership was sent.
+    reports: list["PendingReport"] = field(default_factory=list)  # Only a late success can follow another report.
 
     # These describe its latest run.
     run: Job = field(init=False)
     started: float = 0
-    attempt: int = 0  # The renewer sets this, if the queue has a limit.
+    attempt: int = 0  # The renewer sets this, if the queue has a limit or the handler hangs.
     cancellation: Cancellation | None = None
-    report: Report = field(init=False)
-    reports_as: str = ""  # The consumer name under which the run has ended.
+    hung_at: float = 0  # When the handler began to hang, or the job was delivered again after that.
+    is_overdue: bool = False  # Whether the worker has failed the run while its handler hung.
+
+    @property
+    def needs_cluster(self) -> bool:
+        """It is False if only a handler is left, whose job needs neither a renewal nor a report."""
+        return self.state not in IN_HANDLER or self.ownership != "lost" or bool(self.reports)
 
     def attempt_command(self, group: str) -> Command:
         """Asks for the number of its attempt, which a delivery does not tell."""
@@ -61,9 +82,12 @@ def parse_attempt(rows: Any) -> int:
 
 
 class PendingReport(NamedTuple):
+    """A report, with the consumer name under which it has begun."""
+
     job: HeldJob
     consumer: str
     report: Report
+    confirmation: Confirmation | None
 
 
 class Renewal(NamedTuple):
@@ -73,4 +97,4 @@ class Renewal(NamedTuple):
     consumer: str
     deliveries: int
     state: State
-    sent_at: float
+    sent_at: Moment

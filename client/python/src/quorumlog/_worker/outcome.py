@@ -1,4 +1,4 @@
-"""Decides what a worker reports for a handler that has raised."""
+"""Decides what a worker reports for a handler that has raised, or that hangs."""
 
 from functools import partial
 
@@ -11,6 +11,9 @@ from .._values.reasons import describe, with_details
 from .held_job import Cancellation
 from .report import RELEASE, Report
 
+_TIME_LIMIT_PREFIX = "the time limit is over: "
+HUNG_REASON = _TIME_LIMIT_PREFIX + "the handler has not stopped"
+
 
 def failure(job: Job, error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
     if cancellation == "lost":
@@ -18,6 +21,14 @@ def failure(job: Job, error: BaseException, cancellation: Cancellation | None) -
     outcome, report = _without_policy(error, cancellation)
     if report.reason:
         report = report._replace(reason=with_details(report.reason, job._failure_details))
+    return _with_policy(job, error, outcome, report)
+
+
+def hang(job: Job, error: BaseException) -> tuple[Outcome, Report]:
+    return _with_policy(job, error, "failed", Report("fail", reason=HUNG_REASON))
+
+
+def _with_policy(job: Job, error: BaseException, outcome: Outcome, report: Report) -> tuple[Outcome, Report]:
     # A job that this worker can't read keeps the queue's policy, so that a newer one can get it.
     if job._retry is None or report.kind != "fail" or job._is_unreadable(error):
         return outcome, report
@@ -35,7 +46,7 @@ def _without_policy(error: BaseException, cancellation: Cancellation | None) -> 
         return "rejected", Report("reject", reason=describe(error))
     if cancellation in ("closing", "expired"):
         return "postponed", RELEASE
-    prefix = "the time limit is over: " if cancellation else ""
+    prefix = _TIME_LIMIT_PREFIX if cancellation else ""
     return "failed", Report("fail", reason=prefix + describe(error))
 
 

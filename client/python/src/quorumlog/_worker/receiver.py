@@ -1,29 +1,40 @@
 """Repeats a consumer's reads, reports and renewals in threads. A worker and a Celery channel each have one."""
 
+import atexit
+import os
 import threading
 import time
 from collections.abc import Callable, Sequence
 
-from .._connection.link import back_off
+from .._connection.link import back_off, despite_closing
 from .._values.errors import JobsError, is_retriable
 from .._values.fields import DEAD_SUFFIX
 from .._values.log import log
 from .._values.reasons import describe
 from .dead_letter_groups import DeadLetterGroups
 from .fetcher import Fetcher
+from .held_job import ACTIVE, IN_HANDLER, HeldJob
 from .ledger import Ledger
 from .outages import Outages
 from .policies import Policies
 from .renewer import Renewer
 from .reporter import Reporter
 from .source_queue import SourceQueue
+from .threads import SerialTasks, spawn
 from .watchdog import Watchdog
 
+LAST_RESULTS = 0.4  # At its end, closing waits so many seconds for the calls of on_result.
+_LAST_REPORTS = 60  # After its last late handler, a closed worker waits so many seconds for the cluster.
+_DELETION = 5
 
-def spawn(name: str, task: Callable[[], object]) -> threading.Thread:
-    thread = threading.Thread(target=task, name=f"quorumlog-{name}", daemon=True)
-    thread.start()
-    return thread
+# An application may exit as soon as a late handler has given back a resource. The exit then waits for so many seconds
+# for that handler to return, and for its report.
+_RETURN_AT_EXIT = 0.1
+_REPORT_AT_EXIT = 2
+
+
+def _is_late_handler(job: HeldJob) -> bool:
+    return job.state in IN_HANDLER and job.needs_cluster
 
 
 class Receiver:
@@ -47,10 +58,12 @@ class Receiver:
         self.outages = Outages(repr(self))
         self.failure: BaseException | None = None
         self.ended = threading.Event()
+        self.late_announcements = SerialTasks("results")
         self.fetcher = Fetcher(self.link, ledger, self.policies, rotates)
         self._reporter = Reporter(self.link, ledger, self.policies)
         self._renewer = Renewer(self.link, ledger, self.policies)
         self.watchdog = Watchdog(ledger, self.policies, longest_hang)
+        self._has_closed = False
 
     def __repr__(self) -> str:
         return f"the worker of {self.policies.queues}"
@@ -63,9 +76,12 @@ class Receiver:
         except JobsError as error:
             if not is_retriable(error):
                 raise
-        spawn("reporter", lambda: self.repeat(self._reporter.step, self.ended.is_set))
-        spawn("watchdog", lambda: self.repeat(self.watchdog.step, self.ended.is_set))
-        spawn("renewer", lambda: self.repeat(self._renewer.step, self.ended.is_set))
+        self.start_loop("reporter", self._reporter.step)
+        self.start_loop("watchdog", self.watchdog.step)
+        self.start_loop("renewer", self._renewer.step)
+
+    def start_loop(self, name: str, step: Callable[[], object]) -> None:
+        spawn(name, lambda: despite_closing(lambda: self.repeat(step, self.ended.is_set)))
 
     def repeat(self, step: Callable[[], object], is_over: Callable[[], bool]) -> None:
         """Repeats a step through outages. Any other error closes the ledger."""
@@ -91,25 +107,72 @@ class Receiver:
         elif self.policies.are_of_dead_letters:
             self.policies.invalidate()  # The next refresh creates a deleted group again.
             self.outages.on_failure(error)
-        elif self.failure is None and not self.ended.is_set():
+        elif self._has_closed:
+            if not self.ended.is_set() and getattr(error, "kind", None) != "closed":  # The last read may come late.
+                self.outages.on_failure(error)
+        elif self.failure is None:
             self.failure = error
             log.error("%s has failed: %s", self, describe(error), exc_info=error)
             self.ledger.close()
 
     def finish(self, deadline: float) -> None:
-        """After the last read and run, waits for the reports and deletes the consumers, until a monotonic time."""
-        are_confirmed = self.ledger.wait(lambda: not self.ledger.in_state("reporting"), deadline - time.monotonic())
-        if not are_confirmed:
+        """After the last read, waits for the reports and deletes the consumers, until a monotonic time.
+
+        If a canceled run has not ended, the other loops continue, and `serve_late_runs` must follow.
+        """
+        ledger = self.ledger
+        has_late_runs = ledger.select(lambda job: job.state in ACTIVE and job.cancellation is not None)
+        if ledger.wait(lambda: not ledger.has_reports(), deadline - time.monotonic()):
+            self._delete_consumers_until(deadline)
+        else:
             log.warning("%s closes without an answer from the cluster, so its last jobs may run again", self)
-        elif self.policies.by_queue:
-            closer = spawn("closer", self._delete_consumers)
-            closer.join(max(0, deadline - time.monotonic()))
+        self._has_closed = True
+        ledger.end_closing()
+        if has_late_runs and ledger.needs_cluster():
+            self.link.keep_connections(self)
+            atexit.register(self._before_exit, os.getpid())
+        else:
+            self._end()
+        ledger.wait(ledger.are_all_announced, LAST_RESULTS)
+
+    def serve_late_runs(self) -> None:
+        """Returns once no job needs a renewal or a report any longer."""
+        ledger = self.ledger
+        if self.ended.is_set():
+            return
+        ledger.wait(lambda: not ledger.select(_is_late_handler), None)
+        if ledger.wait(lambda: not ledger.needs_cluster(), _LAST_REPORTS):
+            self._delete_consumers_until(time.monotonic() + _DELETION)
+        else:
+            log.warning("%s ends without an answer from the cluster, so its last jobs may run again", self)
+        self._end()
+        self.link.release_connections(self)
+        ledger.wait(ledger.are_all_announced, _LAST_REPORTS)
+        atexit.unregister(self._before_exit)
+
+    def _before_exit(self, pid: int) -> None:
+        ledger = self.ledger
+
+        def is_idle() -> bool:
+            unreported = ledger.select(lambda job: job.state not in IN_HANDLER or bool(job.reports))
+            return ledger.are_all_announced() and not unreported
+
+        if pid == os.getpid():  # A forked child lacks the threads.
+            ledger.wait(lambda: not ledger.select(_is_late_handler), _RETURN_AT_EXIT)
+            ledger.wait(is_idle, _REPORT_AT_EXIT)
+
+    def _end(self) -> None:
         self.ledger.abandon()
         self.ended.set()
 
-    def _delete_consumers(self) -> None:
+    def _delete_consumers_until(self, deadline: float) -> None:
+        if self.policies.by_queue:
+            closer = spawn("closer", lambda: despite_closing(lambda: self._delete_consumers(deadline)))
+            closer.join(max(0, deadline - time.monotonic()))
+
+    def _delete_consumers(self, deadline: float) -> None:
         failures = 0
-        while not self.ended.is_set():
+        while time.monotonic() < deadline:
             try:
                 self.fetcher.recover()
                 self.outages.on_success()

@@ -27,8 +27,7 @@ class Renewer:
         if is_due or self._ledger.in_state("waiting"):
             self._renew()
             self._renewed_at = now
-        if self._policies.have_limits:
-            self._learn_attempts()
+        self._learn_attempts()
 
     def _learn_attempts(self) -> None:
         """A job's timeout grows with its attempts, and the watchdog must know it before an outage begins."""
@@ -40,6 +39,8 @@ class Renewer:
             job.attempt = max(1, parse_attempt(checked(reply)))
 
     def _lacks_attempt(self, job: HeldJob) -> bool:
+        if job.state == "hung":
+            return job.attempt == 0 and job.ownership != "lost"
         if job.state != "running" or job.attempt > 0:
             return False
         return self._policies.by_queue[job.queue].is_limited and time.monotonic() - job.started >= _SHORT_RUN

@@ -16,17 +16,31 @@ _FRAMING_BYTES = 256  # This covers a usual XJOBDONE without its result.
 
 
 def _next_batches(reports: list[PendingReport]) -> list[list[PendingReport]]:
-    """Chooses the reports of one request, and groups those that can share a command."""
+    """Chooses the reports of one request, and groups those that can share a command.
+
+    A command's reply is only a count, so a report with a confirmation has its own.
+    """
     batches = defaultdict(list)
     size = 0
     for pending in reports[:_MAX_REPORTS]:
-        job, consumer, report = pending
+        job, consumer, report, confirmation = pending
         if report.is_tracked:
             size += _FRAMING_BYTES + (len(report.result) if isinstance(report.result, bytes) else 0)
         if size > _MAX_REQUEST_BYTES:
             break
-        batches[job.queue, consumer, job.id if report.is_tracked else report].append(pending)
+        batches[job.queue, consumer, job.id if report.is_tracked or confirmation else report].append(pending)
     return list(batches.values())
+
+
+def _logs_attempt(pending: PendingReport) -> bool:
+    """After a lost reply, the job may already have its next attempt."""
+    asked = pending.confirmation
+    return asked is not None and asked.wants_attempt and not asked.attempt and not asked.is_uncertain
+
+
+def _note_attempt(pending: PendingReport, reply: object) -> None:
+    if pending.confirmation is not None and not isinstance(reply, JobsError):
+        pending.confirmation.attempt = parse_attempt(reply)
 
 
 class Reporter:
@@ -45,6 +59,8 @@ class Reporter:
         except JobsError as error:
             # If the table is full, only reading on can empty it. A refused report is not repeated.
             self._ledger.set_unconfirmed_reports(error.kind == "unavailable")
+            if error.kind == "full":
+                self._ledger.on_cluster_full()
             raise
         self._ledger.set_unconfirmed_reports(False)
 
@@ -57,29 +73,35 @@ class Reporter:
         if not failures:
             return reports
         replies = self._link.call_all([pending.job.attempt_command(self._policies.group) for pending in failures])
-        for (job, _, report), reply in zip(failures, replies, strict=True):
+        for pending, reply in zip(failures, replies, strict=True):
+            job, report = pending.job, pending.report
+            _note_attempt(pending, reply)
             if isinstance(reply, JobsError):  # The report then meets this refusal too, without holding up the others.
                 self._ledger.replace_report(job, report._replace(for_attempt=None))
             elif attempt := parse_attempt(reply):
                 self._ledger.replace_report(job, report.at(attempt, random.random()))
             else:
-                self._ledger.on_confirmed([job])
+                self._ledger.on_confirmed([job], False)
         return [pending for pending in self._ledger.reports() if not pending.report.for_attempt]
 
     def _send(self, batches: list[list[PendingReport]]) -> None:
-        replies = self._link.pipeline([self._command(batch) for batch in batches])
+        failures = [batch[0] for batch in batches if _logs_attempt(batch[0])]
+        lookups = [pending.job.attempt_command(self._policies.group) for pending in failures]
+        replies = self._link.pipeline([*lookups, *map(self._command, batches)])
+        for pending, reply in zip(failures, replies, strict=False):
+            _note_attempt(pending, reply)
         errors = []
-        for batch, reply in zip(batches, replies, strict=True):
-            job, consumer, report = batch[0]
+        for batch, reply in zip(batches, replies[len(lookups) :], strict=True):
+            job, report = batch[0].job, batch[0].report
             if fallback := report.fallback(job, reply):
                 self._ledger.replace_report(job, fallback)
                 continue
             if isinstance(reply, JobsError):
                 errors.append(reply)
             if not is_retriable(reply):
-                self._ledger.on_confirmed([pending.job for pending in batch])
+                self._ledger.on_confirmed([pending.job for pending in batch], isinstance(reply, int) and reply > 0)
             elif has_code(reply, "UNCERTAIN"):
-                self._ledger.retire(consumer)
+                self._ledger.on_uncertain(batch[0])
         if errors:
             raise errors[0]
 

@@ -3,29 +3,23 @@
 import time
 from collections.abc import Callable
 
-from .._connection.link import back_off
+from .._connection.link import back_off, despite_closing
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.job import Job, JobResult, Outcome
 from .._values.log import log
 from .._values.reasons import describe
+from .announcement import Announcement, Listener, is_failure
+from .confirmation import Answer
 from .dispatcher import Dispatcher
 from .held_job import Cancellation, HeldJob, parse_attempt
-from .outcome import failure
+from .outcome import HUNG_REASON, failure, hang
 from .receiver import Receiver
 from .report import COMPLETE, FAIL, RELEASE, Report
-
-_FATES: dict[Outcome, str] = {
-    "done": "counts as done",
-    "failed": "has used an attempt",
-    "postponed": "is given back without using an attempt",
-    "rejected": "becomes a dead letter",
-    "lost": "is no longer this worker's",
-}
 
 
 class JobRun:
     def __init__(
-        self, held: HeldJob, receiver: Receiver, listener: Callable[[JobResult], object], dead_job: Job | None = None
+        self, held: HeldJob, receiver: Receiver, listener: Listener | None, dead_job: Job | None = None
     ) -> None:
         self.job = dead_job or Job(held.queue, held.id, held.fields, attempt_reader(receiver, held), held.serial)
         self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
@@ -37,8 +31,10 @@ class JobRun:
         self._report: Report | None = FAIL  # This stays if the process runs out of memory.
         self._completion = COMPLETE
         self._cancellation: Cancellation | None = None
+        self._is_overdue = False  # Whether the handler has ended after the worker had failed its job.
         self._duration = 0.0
         self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
+        self._answer: Answer = "confirmed"  # That of a run without a report.
 
     def run(self, dispatcher: Dispatcher) -> JobsError | None:
         """Returns the refusal if the run is deferred. Nothing that a handler raises gets past, not even SystemExit."""
@@ -55,8 +51,8 @@ class JobRun:
         except BaseException as error:
             log.warning("could not process the result of %s: %s", self.job, describe(error), exc_info=True)
         finally:
-            if refusal is None:
-                self.end()
+            if refusal is None and (announcement := self._end()):
+                announcement.make_in_slot()
         return refusal
 
     def _dispatch(self, dispatcher: Dispatcher) -> None:
@@ -70,6 +66,7 @@ class JobRun:
             self._error = error
         self._duration = time.monotonic() - started
         self._cancellation = self._receiver.ledger.leave_handler(self._held)
+        self._is_overdue = self._held.is_overdue
         if self.job._output is not None:
             self._completion = Report("complete", is_tracked=True, result=self.job._output.result)
 
@@ -77,22 +74,62 @@ class JobRun:
         self._outcome = "postponed"
         self._report = RELEASE
 
-    def end(self) -> None:
-        """Calls the listener, and passes the report to the ledger."""
+    def end_deferred(self) -> None:
+        """It does not wait for the cluster's answer, because other deferred runs need this thread."""
+        if announcement := self._end():
+            announcement.make_later()
+
+    def _end(self) -> Announcement | None:
+        """Passes the report to the ledger. It returns the announcement if that must wait for the cluster's answer."""
+        announcement = None
         try:
-            if self._cancellation:
-                log.warning("the canceled handler of %s has ended, and the job %s", self.job, _FATES[self._outcome])
-            self._listener(JobResult(self.job, self._outcome, self._duration, self._error))
+            if self._report is not None and self._error is not None:
+                self._report = self._decide(self._report)
+                self._on_decided(self._report, self._error)
+            announcement = self._announcement()
+            if announcement and self._report is None:
+                announcement.make(self._answer)
+                announcement = None
         except BaseException as error:
             log.warning("could not process the result of %s: %s", self.job, describe(error), exc_info=True)
         finally:
-            self._receiver.ledger.end_run(self._held, self._report)
+            self._receiver.ledger.end_run(self._held, self._report, announcement.confirmation if announcement else None)
+        return announcement
+
+    def _announcement(self) -> Announcement | None:
+        """Without one, nobody waits for the report, which can then share a command with others."""
+        listener = None if self._is_overdue else self._listener
+        if listener is None and self._cancellation is None and not is_failure(self._outcome):
+            return None
+        result = JobResult(self.job, self._outcome, self._duration, self._error)
+        return Announcement(self._receiver, result, listener, self._cancellation is not None)
+
+    def fail_as_hung(self) -> None:
+        """Fails the job's delivery, from another thread than the handler's. Only the first failure is announced."""
+        held, ledger = self._held, self._receiver.ledger
+        error = TimeoutError(HUNG_REASON)
+        outcome, undecided = hang(self.job, error)
+        report = self._decide(undecided)
+        result = JobResult(self.job, outcome, time.monotonic() - held.started, error)
+        announcement = None if held.is_overdue else Announcement(self._receiver, result, self._listener, False)
+        if not ledger.fail_as_hung(held, report, announcement.confirmation if announcement else None):
+            return
+        if announcement:
+            announcement.make_in_new_thread()
+        else:
+            log.warning("%s was delivered again, and fails because its earlier handler has not stopped", self.job)
+        self._on_decided(report, error)
+
+    def _decide(self, report: Report) -> Report:
+        """Returns the report that the worker sends for an error."""
+        return report
+
+    def _on_decided(self, report: Report, error: BaseException) -> None:
+        """Hears that the worker sends this report."""
 
     def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
         self._error = error
-        self._outcome, self._report = failure(self.job, error, cancellation)
-        if self._outcome in ("failed", "rejected"):
-            log.warning("%s has failed: %s", self.job, describe(error), exc_info=error)
+        self._outcome, self._report = failure(self.job, error, "lost" if self._is_overdue else cancellation)
 
     def _finish_with_follow_ups(self) -> JobsError | None:
         """Retries through an outage. If the cluster works, but the follow-ups must wait, it returns the refusal."""
@@ -112,7 +149,7 @@ class JobRun:
                 failures += 1
         finally:
             outages.on_success()
-        self._end_without_report("lost")
+        self._end_without_reply()
         return None
 
     def _defer(self) -> None:
@@ -126,6 +163,9 @@ class JobRun:
 
         With IFOWNER, it does everything or nothing, and a repeat after its commit gets CONFLICT.
         """
+        despite_closing(self._store_follow_ups)
+
+    def _store_follow_ups(self) -> None:
         held = self._held
         follow_ups = self.job._follow_ups.jobs
         policy = self._receiver.policies.by_queue[held.queue]
@@ -142,7 +182,7 @@ class JobRun:
                 self._may_be_stored |= is_sent and has_code(error, "UNCERTAIN")
                 raise
             if has_code(error, "CONFLICT"):
-                self._end_without_report("done" if self._may_be_stored else "lost")
+                self._end_without_reply()
             elif is_sent and (fallback := self._completion.fallback(self.job, error)):
                 self._completion = fallback
                 self.store_follow_ups()
@@ -152,6 +192,11 @@ class JobRun:
             self._end_without_report("done")
             self._receiver.warnings.on_added(follow_ups)
 
+    def _end_without_reply(self) -> None:
+        """The cluster has not confirmed the transaction, and no repeat can change that."""
+        self._end_without_report("done" if self._may_be_stored else "lost")
+        self._answer = "unknown" if self._may_be_stored else "lost"
+
     def _end_without_report(self, outcome: Outcome) -> None:
         self._outcome = outcome
         self._report = None
@@ -160,4 +205,4 @@ class JobRun:
 def attempt_reader(receiver: Receiver, held: HeldJob) -> Callable[[], int]:
     """The result does not refer to the held job, because a cycle would keep its fields in memory for longer."""
     command = held.attempt_command(receiver.policies.group)
-    return lambda: parse_attempt(receiver.link.ask(*command))
+    return lambda: parse_attempt(despite_closing(lambda: receiver.link.ask(*command)))

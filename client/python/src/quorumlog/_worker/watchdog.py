@@ -1,8 +1,13 @@
-"""Cancels the handlers whose time is over. It does no I/O, so a silent node does not delay it."""
+"""Cancels the handlers whose time is over, and fails the jobs of those that hang.
+
+It does no I/O, so a silent node does not delay it.
+"""
 
 import time
+from collections.abc import Callable
 
 from .._values.errors import JobsError
+from .held_job import HeldJob
 from .ledger import Ledger
 from .policies import Policies
 from .renewer import TICK
@@ -12,6 +17,7 @@ class Watchdog:
     def __init__(self, ledger: Ledger, policies: Policies, longest_hang: float | None) -> None:
         """The worker fails if hung handlers hold all its slots for `longest_hang`."""
         self.has_given_up = False
+        self.fail_as_hung: Callable[[HeldJob], None] = lambda job: None  # Celery's tasks have no time limit here.
         self._ledger = ledger
         self._policies = policies
         self._longest_hang = longest_hang
@@ -22,10 +28,16 @@ class Watchdog:
     def step(self) -> None:
         time.sleep(TICK)
         self._ledger.enforce_time_limits()
+        for job in self._ledger.hung_too_long(self._time_to_fail):
+            self.fail_as_hung(job)
         if self._policies.have_limits:
             self._expire()
         if self._longest_hang is not None:
             self._check_slots(self._longest_hang)
+
+    def _time_to_fail(self, job: HeldJob) -> float:
+        """That is just before the job would time out without renewals."""
+        return self._policies.by_queue[job.queue].timeout_of(job.attempt) - self._policies.renewal_interval
 
     def _expire(self) -> None:
         """After a pause of the whole process, the jobs may still be owned, so a renewal gets its chance first."""

@@ -5,8 +5,9 @@ import os
 import signal
 import threading
 import time
+import weakref
 from collections.abc import Callable, Sequence
-from contextvars import ContextVar, copy_context
+from contextvars import copy_context
 from functools import partial
 from queue import SimpleQueue
 from typing import Literal
@@ -23,19 +24,15 @@ from .event_loop import HandlerCaller, running_loop
 from .held_job import ACTIVE, HeldJob
 from .ledger import Ledger
 from .progress_reporter import ProgressReporter
-from .receiver import Receiver, spawn
+from .receiver import LAST_RESULTS, Receiver
 from .run import JobRun
 from .source_queue import SourceQueue
+from .threads import runs_handlers, spawn
 from .worker_options import WorkerOptions
 
 DEFAULT_GRACE_PERIOD = 20
 CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
-
-_runs_handlers = ContextVar("runs_handlers", default=False)
-
-
-def is_in_handler() -> bool:
-    return _runs_handlers.get()
+_STOP_AT_CLOSING = 2  # Before that, it waits so many seconds for the handlers that it has canceled.
 
 
 class Worker:
@@ -61,13 +58,16 @@ class Worker:
         longest_hang = options.grace_period if options.fails_when_hung else None
         self._receiver = Receiver(queues, self._ledger, options.rotates, longest_hang, dead_letter_groups)
         self._receiver.policies.before_first_read = self._before_first_read
+        self._receiver.watchdog.fail_as_hung = self._fail_as_hung
         self._deferred_runs = DeferredRuns(self._ledger)
         self._progress = ProgressReporter(self._receiver.link, self._ledger, self._receiver.policies)
         self._grace_period = options.grace_period
         self._ended = threading.Event()
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
+        self._runs_by_job: weakref.WeakValueDictionary[HeldJob, JobRun] = weakref.WeakValueDictionary()
         self._pid: int | None = None  # A forked child does not have its threads.
         self._is_stopping = False
+        self._precedes_exit = False  # Whether `run` has started it, after which a process usually exits.
         self._chain = queues[0]._chain
         self._loop: asyncio.AbstractEventLoop | None = None
 
@@ -109,6 +109,7 @@ class Worker:
     def _start_dead_job_worker(self, on_dead: Handler, group: str) -> None:
         groups = DeadLetterGroups(self._receiver.setup, self._receiver.link, group)
         worker = Worker(self._queues, self._options.for_dead_jobs(), groups)
+        worker._precedes_exit = self._precedes_exit
         worker._dispatcher = self._new_dispatcher(on_dead, worker._options)
         # If the cluster is too full for a new group, only running jobs can empty it.
         unless("full", worker._receiver.policies.refresh)
@@ -123,7 +124,7 @@ class Worker:
         for _ in range(self._ledger.slots):
             spawn("job", self._serve)
         spawn("follow-ups", self._serve_deferred_runs)
-        spawn("progress", lambda: self._receiver.repeat(self._progress.step, self._receiver.ended.is_set))
+        self._receiver.start_loop("progress", self._progress.step)
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
 
@@ -148,6 +149,7 @@ class Worker:
 
         previous = {number: signal.signal(number, on_signal) for number in numbers}
         try:
+            self._precedes_exit = True
             self.start(handler)
             while not self._ended.wait(0.2):
                 pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
@@ -197,9 +199,11 @@ class Worker:
 
         After the grace period, it cancels them, and gives back those that stop. It returns at most five seconds later,
         even in an outage. In a handler, it does not wait.
+
+        If a handler still runs then, daemon threads renew its job, and report its result when it ends.
         """
         self.stop()
-        if self._pid != os.getpid() or is_in_handler() or self._ended.is_set():
+        if self._pid != os.getpid() or runs_handlers.get() or self._ended.is_set():
             return
         if self._loop is not None and self._loop is running_loop():
             raise RuntimeError("close would block the event loop that the handlers need to finish; await aclose")
@@ -231,11 +235,16 @@ class Worker:
             run = DeadJobRun(held, self._receiver, self._dead_letter_groups.job_group)
         if run.job._output is not None:
             run.job._output.on_first_progress = self._progress.wake
+        self._runs_by_job[held] = run
         self._runs.put(run)
         return run.job
 
+    def _fail_as_hung(self, held: HeldJob) -> None:
+        if run := self._runs_by_job.get(held):
+            run.fail_as_hung()
+
     def _serve(self) -> None:
-        _runs_handlers.set(True)
+        runs_handlers.set(True)
         self._chain.prepare_thread()
         for run in iter(self._runs.get, None):
             refusal = copy_context().run(run.run, self._dispatcher)
@@ -244,13 +253,16 @@ class Worker:
         self._runs.put(None)
 
     def _serve_deferred_runs(self) -> None:
-        _runs_handlers.set(True)  # This thread calls the listener, which may close the worker.
+        runs_handlers.set(True)  # This thread calls the listener, which may close the worker.
         self._receiver.repeat(self._deferred_runs.step, self._receiver.ended.is_set)
 
     def _holds_up_closing(self, job: HeldJob) -> bool:
         if job.state == "hung" and self._receiver.watchdog.has_given_up:
             return False
         return job.state in ACTIVE or job.state == "deferred"
+
+    def _have_runs_ended(self) -> bool:
+        return self._ledger.are_all_announced() and not self._ledger.select(self._holds_up_closing)
 
     def _drain(self, reader: threading.Thread) -> None:
         ledger = self._ledger
@@ -259,12 +271,16 @@ class Worker:
         if self._dead_job_worker:
             self._dead_job_worker.stop()  # A failure closes only the ledger.
         grace_end = time.monotonic() + self._grace_period
-        ledger.wait(lambda: not ledger.select(self._holds_up_closing), self._grace_period)
+        ledger.wait(self._have_runs_ended, self._grace_period)
         ledger.cancel_all()
-        ledger.wait(lambda: not ledger.select(self._holds_up_closing), 2)
+        ledger.wait(self._have_runs_ended, _STOP_AT_CLOSING)
+        if self._precedes_exit or self._receiver.watchdog.has_given_up:
+            for held in ledger.hung_too_long(lambda job: 0):  # After the exit, these jobs would count as crashed.
+                self._fail_as_hung(held)
         reader.join(max(0, grace_end + 4 - time.monotonic()))
         self._runs.put(None)
         self._receiver.finish(grace_end + CLOSING_END)
         if self._dead_job_worker:
-            self._dead_job_worker._ended.wait(max(0, grace_end + CLOSING_END - time.monotonic()))
+            self._dead_job_worker._ended.wait(max(0, grace_end + CLOSING_END + LAST_RESULTS - time.monotonic()))
         self._ended.set()
+        self._receiver.serve_late_runs()

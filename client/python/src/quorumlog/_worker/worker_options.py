@@ -18,7 +18,7 @@ class WorkerOptions:
     rotates: bool
     concurrency: int = 1
     fails_when_hung: bool = False
-    listener: Callable[[JobResult], object] = lambda result: None
+    listener: Callable[[JobResult], object] | None = None
     on_dead: Handler | None = None
 
     def for_dead_jobs(self) -> "WorkerOptions":

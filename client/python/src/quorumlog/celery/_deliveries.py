@@ -19,8 +19,9 @@ from .._values.log import log
 from .._values.reasons import describe
 from .._worker.held_job import HeldJob
 from .._worker.ledger import Ledger
-from .._worker.receiver import Receiver, spawn
+from .._worker.receiver import Receiver
 from .._worker.report import COMPLETE, RELEASE, Report
+from .._worker.threads import spawn
 from ._calls import shutdown
 from ._pool import Pool
 
@@ -78,7 +79,9 @@ class Deliveries:
             receiver.ledger.resize(min(slots, prefetch))
         if not self._arrived or room == 0:
             return False
-        _, first = self._arrived[0]
+        owner, first = self._arrived[0]
+        if not first.cancellation and owner.ledger.may_have_timed_out(first):
+            return False  # The process was suspended, or the cluster is silent, so a renewal must decide.
         return first.attempt > 0 or not self.marks_redeliveries
 
     def _start_reading(self) -> Receiver:

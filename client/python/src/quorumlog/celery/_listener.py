@@ -9,7 +9,7 @@ from typing import Any
 from .._connection.link import Link, back_off
 from .._values.errors import JobsError
 from .._worker.outages import Outages
-from .._worker.receiver import spawn
+from .._worker.threads import spawn
 from ._broadcaster import REFUSAL_PAUSE
 from ._options import Options
 

@@ -82,7 +82,8 @@ class FakeWorker(Worker):
             self._recorder.finish(job)
         else:
             outcome, report = failure(job, error, self._cancellation(job))
-        self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
+        if self._options.listener is not None:
+            self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
         delay = None
         if report is not None:
             report = report.at(number, 0)
