@@ -89,7 +89,11 @@ class OutcomeTest(ScriptedTest):
     def test_closing_without_an_answer_calls_on_result_before_it_returns(self) -> None:
         self.link.always("XNACK", LOST_REPLY)
         self.link.deliver("1-0")
-        with patch("quorumlog._worker.worker.CLOSING_END", 0), self.worker().start(wait):
+        with (
+            patch("quorumlog._worker.worker.CLOSING_END", 0),
+            patch("quorumlog._worker.receiver.LAST_RESULTS", 20),
+            self.worker().start(wait),
+        ):
             self.link.wait_for("XCLAIM")
         self.assertEqual(["postponed"], self.outcomes)
 

@@ -70,6 +70,11 @@ class FakeWorkerTest(unittest.TestCase):
         self.jobs.worker(self.files, on_dead=fail).start(lambda job: fail(handle.cancel("running")))
         self.assert_attempts((1, "lost", None))
 
+    def test_a_handler_that_returns_after_its_job_was_canceled_has_lost_it(self) -> None:
+        handle = self.jobs.declare("files", tracked=True).submit({})
+        self.jobs.worker(self.files).start(lambda job: handle.cancel("running"))
+        self.assert_attempts((1, "lost", None))
+
     def test_a_worker_on_the_tests_loop_needs_the_awaited_call(self) -> None:
         async def main() -> list[str]:
             await self.jobs.worker(self.files).astart(Job.ais_last_attempt)

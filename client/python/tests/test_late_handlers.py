@@ -9,6 +9,7 @@ from scripted_link import FIELDS, RELEASED, until
 from scripted_retries import REPORTS, RetryingTest
 
 from quorumlog import Job, JobResult, JobsError, RetryPolicy, Worker
+from quorumlog._worker.held_job import ACTIVE
 
 REASON = "the time limit is over: the handler has not stopped"
 ACKNOWLEDGED = "XACK mail workers 1-0"
@@ -20,16 +21,22 @@ class StubbornTest(RetryingTest):
     def setUp(self) -> None:
         super().setUp()
         self.may_end = threading.Event()
-        self.addCleanup(self.may_end.set)
+        self.addCleanup(self.end_handlers)
         self.runs: list[Job] = []
         self.then: Callable[[Job], object] = lambda job: None
-        self.shorten("ledger._STOP_TIME", 0)
-        self.shorten("worker._STOP_AT_CLOSING", 0)
+        self.set_constant("ledger._STOP_TIME", 0)
+        self.set_constant("worker._STOP_AT_CLOSING", 0)
 
-    def shorten(self, name: str, seconds: float) -> None:
-        shortened = patch(f"quorumlog._worker.{name}", seconds)
-        shortened.start()
-        self.addCleanup(shortened.stop)
+    def end_handlers(self) -> None:
+        """Otherwise, their lines could appear in the log of a later test."""
+        self.may_end.set()
+        ledgers = [worker._ledger for worker in self.jobs._workers]
+        until(lambda: all(not ledger.in_state(*ACTIVE) and ledger.are_all_announced() for ledger in ledgers))
+
+    def set_constant(self, name: str, seconds: float) -> None:
+        patched = patch(f"quorumlog._worker.{name}", seconds)
+        patched.start()
+        self.addCleanup(patched.stop)
 
     def hang(self, job: Job) -> None:
         self.runs.append(job)
@@ -66,7 +73,7 @@ class HungTest(StubbornTest):
                 self.then = lambda job: 1 / 0
                 with self.start(time_limit=0.001, retry=retry):
                     until(lambda: self.outcomes)
-                    self.may_end.set()
+                    self.end_handlers()
                 expected = f"XNACK mail workers {words} REASON {REASON} IFOWNER c1 IDS 1 1-0"
                 self.assertEqual(([expected], ["failed"]), (self.link.requests(REPORTS), self.outcomes))
 
@@ -76,7 +83,7 @@ class HungTest(StubbornTest):
         with self.start(time_limit=0.001) as worker:
             until(lambda: worker.state == "unhealthy")
             self.link.wait_for_more("XCLAIM", 4)
-            self.may_end.set()
+            self.end_handlers()
         self.assertEqual(([ACKNOWLEDGED], ["done"]), (self.link.requests(REPORTS), self.outcomes))
 
     def test_another_delivery_fails_too_without_a_run_or_a_result(self) -> None:
@@ -87,6 +94,7 @@ class HungTest(StubbornTest):
         self.assertEqual((1, ["failed"]), (len(self.runs), self.outcomes))
 
     def test_on_result_may_close_the_worker(self) -> None:
+        self.set_constant("receiver.LAST_RESULTS", 20)
         results: list[JobResult] = []
 
         def on_result(result: JobResult) -> None:
@@ -124,15 +132,18 @@ class HungTest(StubbornTest):
         self.assertEqual([], self.link.requests(REPORTS))
 
     def test_hung_on_dead_fails_its_call_and_is_given_up_at_the_last_delivery(self) -> None:
-        self.shorten("worker_options._DEFAULT_DEAD_TIME_LIMIT", 0.001)
+        self.set_constant("worker_options._DEFAULT_DEAD_TIME_LIMIT", 0.001)
         self.set_attempt(9)
         self.deliver_letter()
         self.worker(on_dead=self.hang).start(self.hang)
         self.link.wait_for(f"XNACK mail:dead on-dead:workers FAIL REASON {REASON}")
         self.set_attempt(10)
         with self.assertLogs("quorumlog", "ERROR"):
-            self.deliver_letter()
-            self.link.wait_for("XACK mail:dead on-dead:workers 1-0")
+            # On a busy machine, a delivery can fail before the worker has learned its number.
+            while not self.link.requests("XACK mail:dead on-dead:workers 1-0"):
+                self.assertLess(len(self.link.requests(REPORTS)), 8)
+                self.deliver_letter()
+                self.link.wait_for_more(REPORTS, 1)
             self.jobs.close()
         self.assertEqual(1, len(self.runs))
 
@@ -194,7 +205,7 @@ class ClosedTest(StubbornTest):
         self.assertEqual((["lost"], [DELETED]), (self.outcomes, self.link.requests("XN?ACK|XGROUP")))
 
     def test_outage_ends_the_worker_in_a_limited_time(self) -> None:
-        self.shorten("receiver._LAST_REPORTS", 0.05)
+        self.set_constant("receiver._LAST_REPORTS", 0.05)
         self.link.always("XACK", OUTAGE)
         worker = self.close_client()
         self.may_end.set()

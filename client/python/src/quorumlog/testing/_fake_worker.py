@@ -79,6 +79,7 @@ class FakeWorker(Worker):
         outcome: Outcome = "done"
         report: Report | None = None
         if error is None:
+            outcome = "done" if self._is_running(job) else "lost"
             self._recorder.finish(job)
         else:
             outcome, report = failure(job, error, self._cancellation(job))
