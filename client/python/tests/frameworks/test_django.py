@@ -143,7 +143,8 @@ class BackendTest(unittest.TestCase):
     def test_system_check_warns_of_a_queue_whose_results_get_too_long_an_id(self) -> None:
         for length, is_tracked, expected in [(30, True, []), (31, True, ["quorumlog.W002"]), (31, False, [])]:
             name = "q" * length
-            for listed, options in [([name], {}), ([], {"queues": {name: {}}})]:
+            places: list[tuple[list[str], dict[str, Any]]] = [([name], {}), ([], {"queues": {name: {}}})]
+            for listed, options in places:
                 backend = {**BACKEND, "QUEUES": listed, "OPTIONS": {**options, "tracked": is_tracked}}
                 with (
                     override_settings(TASKS={"default": backend}),
