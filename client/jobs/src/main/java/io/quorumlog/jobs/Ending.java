@@ -10,7 +10,8 @@ record Ending(Outcome outcome, @Nullable Report report) {
         if (cancellation == HeldJob.Cancellation.LOST) {
             return new Ending(Outcome.LOST, null);
         }
-        if (error instanceof JobFailure chosen) {
+        final JobFailure chosen = JobFailure.find(error).orElse(null);
+        if (chosen != null) {
             final long delayMs = Report.delayMs(chosen.delay());
             return switch (chosen.outcome()) {
                 case POSTPONED -> new Ending(Outcome.POSTPONED, new Report(Report.Kind.RELEASE, delayMs, null));

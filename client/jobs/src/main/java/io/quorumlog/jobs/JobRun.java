@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import java.time.Duration;
@@ -137,6 +138,10 @@ sealed class JobRun permits DeadJobRun {
         report = usual == null ? null : reportOfFailure(usual, cause);
         if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
             Log.failure(WARNING, job + " has failed", cause);
+        } else if (outcome == Outcome.POSTPONED) {
+            JobFailure.find(cause)
+                    .map(Throwable::getCause)
+                    .ifPresent(reason -> Log.failure(INFO, job + " is postponed", reason));
         }
     }
 

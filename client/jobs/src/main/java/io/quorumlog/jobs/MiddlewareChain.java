@@ -87,9 +87,7 @@ final class MiddlewareChain {
                 if (Reasons.isCausedBy(thrown, job.decodeError)) {
                     job.isUnhandled = true;
                 }
-                if (thrown instanceof JobFailure failure) {
-                    chosen = failure;
-                }
+                chosen = JobFailure.find(thrown).orElse(chosen);
                 throw thrown;
             }
         }

@@ -2,6 +2,10 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what a handler has thrown into the reason that an operator sees. */
@@ -16,9 +20,19 @@ final class Reasons {
     private Reasons() {}
 
     static String of(final Throwable error) {
-        final String chosen = error instanceof JobFailure ? error.getMessage() : null;
-        final String text = chosen == null || chosen.isEmpty() ? withRootCause(error) : chosen;
+        final String chosen = JobFailure.find(error).map(Throwable::getMessage).orElse("");
+        final String text = chosen.isEmpty() ? withRootCause(error) : chosen;
         return text.substring(0, Math.min(text.length(), MAX_BYTES));
+    }
+
+    /** Returns the error, and then each cause that a future has only passed on. */
+    static Stream<Throwable> throughFutures(final Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, each -> isFromFuture(each) ? each.getCause() : null)
+                .limit(MAX_CAUSES);
+    }
+
+    private static boolean isFromFuture(final Throwable error) {
+        return error instanceof CompletionException || error instanceof ExecutionException;
     }
 
     /** Whether the error is the given cause, or wraps it. */

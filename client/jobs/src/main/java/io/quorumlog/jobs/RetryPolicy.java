@@ -41,6 +41,9 @@ public sealed interface RetryPolicy permits RetryRules {
     /** Makes each delay grow by a random share of up to this, from 0 to 1. The default is 0.25. */
     RetryPolicy jitter(double share);
 
-    /** Adds a class of errors that make the job a dead letter at once. An error's causes don't count. */
+    /**
+     * Adds a class of errors that make the job a dead letter at once. Of an error's causes, only that of a {@code CompletionException} or
+     * an {@code ExecutionException} counts.
+     */
     RetryPolicy rejectOn(Class<? extends Throwable> type);
 }

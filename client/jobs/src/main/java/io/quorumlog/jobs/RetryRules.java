@@ -77,7 +77,11 @@ record RetryRules(
     }
 
     boolean rejects(final Throwable error) {
-        return !(error instanceof JobFailure) && rejected.stream().anyMatch(type -> type.isInstance(error));
+        return JobFailure.find(error).isEmpty() && Reasons.throughFutures(error).anyMatch(this::hasRejectedClass);
+    }
+
+    private boolean hasRejectedClass(final Throwable error) {
+        return rejected.stream().anyMatch(type -> type.isInstance(error));
     }
 
     boolean isExhausted(final int attempt) {

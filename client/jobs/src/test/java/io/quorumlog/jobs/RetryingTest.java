@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -30,6 +31,9 @@ abstract class RetryingTest extends ScriptedTest {
 
     private static final Logger LOGGER = Logger.getLogger("io.quorumlog.jobs");
 
+    /** The errors whose stack traces were logged. */
+    final List<Throwable> traces = new CopyOnWriteArrayList<>();
+
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
     @BeforeEach
@@ -38,6 +42,7 @@ abstract class RetryingTest extends ScriptedTest {
         link.always(DEAD_GROUP, List.of("redeliver", 150));
         setAttempt(1);
         LOGGER.setFilter(entry -> {
+            Optional.ofNullable(entry.getThrown()).ifPresent(traces::add);
             messages.add(entry.getMessage());
             return false;
         });

@@ -64,7 +64,7 @@ final class JobObservations implements Middleware {
         try {
             next.run();
         } catch (Throwable thrown) {
-            if (!(thrown instanceof JobFailure chosen && chosen.outcome() == Outcome.POSTPONED)) {
+            if (!isPostponement(thrown)) {
                 observation.error(thrown);
             }
             // The worker logs the failure after the scope, and that line needs the trace ID most.
@@ -75,6 +75,12 @@ final class JobObservations implements Middleware {
             observation.stop();
             restoreLogContext.run();
         }
+    }
+
+    private static boolean isPostponement(final Throwable error) {
+        return JobFailure.find(error)
+                .filter(chosen -> chosen.outcome() == Outcome.POSTPONED)
+                .isPresent();
     }
 
     private Observation observation(

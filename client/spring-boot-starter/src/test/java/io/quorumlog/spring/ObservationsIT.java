@@ -16,6 +16,7 @@ import io.quorumlog.jobs.Jobs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
@@ -55,7 +56,9 @@ class ObservationsIT extends Applications {
         @JobListener(queues = "${q}")
         void run(final boolean fails) {
             events.add("runs in " + MDC.get("trace"));
-            throw fails ? new IllegalStateException() : JobFailure.postpone(Duration.ofDays(1));
+            throw fails
+                    ? new IllegalStateException()
+                    : new CompletionException(JobFailure.postpone(Duration.ofDays(1)));
         }
 
         @EventListener
