@@ -64,7 +64,7 @@ public final class JobQueue {
         final List<NewJob> batch = all.stream()
                 .map(fields -> jobs.middleware.send(name, fields, encoded -> new NewJob(name, encoded, null, null)))
                 .toList();
-        return Receipt.ids(jobs.backend.add(batch, null));
+        return Receipt.ids(storeAll(batch, null));
     }
 
     /**
@@ -114,7 +114,14 @@ public final class JobQueue {
     }
 
     private String store(final NewJob job, final @Nullable String deduplicationId) {
-        return jobs.backend.add(List.of(job), deduplicationId).get(0).id();
+        return storeAll(List.of(job), deduplicationId).get(0).id();
+    }
+
+    private List<Receipt> storeAll(final List<NewJob> batch, final @Nullable String deduplicationId) {
+        if (!batch.isEmpty()) {
+            jobs.directSendListener.run();
+        }
+        return jobs.backend.add(batch, deduplicationId);
     }
 
     /** Submits a tracked job with a random key. */
@@ -140,7 +147,7 @@ public final class JobQueue {
 
     private List<JobHandle> storeTracked(final List<NewJob> batch) {
         final List<JobHandle> handles = new ArrayList<>();
-        for (final Receipt receipt : jobs.backend.add(batch, null)) {
+        for (final Receipt receipt : storeAll(batch, null)) {
             jobs.warnings.onSubmitted(name, receipt.id());
             handles.add(new JobHandle(this, JobReference.ofId(receipt.id()), receipt.isAdded()));
         }

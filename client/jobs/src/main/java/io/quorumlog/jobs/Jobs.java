@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import io.quorumlog.client.QuorumLogClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,8 @@ public final class Jobs implements AutoCloseable {
     final JobPoller poller = new JobPoller(JobPoller.LOOKUPS_PER_SECOND);
     final Set<Worker> workers = ConcurrentHashMap.newKeySet();
     final Set<OutboxRelay> relays = ConcurrentHashMap.newKeySet();
+
+    volatile Runnable directSendListener = () -> {};
 
     Jobs(final Link link) {
         this(link, List.of(), null);
@@ -113,6 +116,14 @@ public final class Jobs implements AutoCloseable {
      */
     public void withoutRetries(final Runnable action) {
         link.withoutRetries(action);
+    }
+
+    /**
+     * Lets a framework notice sends that ignore its database transaction. The listener replaces an earlier one, and runs in the sender's
+     * thread before each call of a {@link JobQueue} that adds jobs. It does not run for an {@link Outbox} or for follow-ups.
+     */
+    public void onDirectSend(final Runnable listener) {
+        directSendListener = Objects.requireNonNull(listener, "listener");
     }
 
     /** Opens a queue without creating or sending anything. */

@@ -12,6 +12,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -23,6 +24,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.transaction.ConfigurableTransactionManager;
 
 /** Provides {@code Jobs} and {@link JobJson}, runs the listeners, and with Actuator adds a health indicator and a timer. */
 @AutoConfiguration
@@ -75,6 +77,16 @@ public final class QuorumLogAutoConfiguration {
             final JobListeners listeners,
             final QuorumLogProperties properties) {
         return new JobWorkers(context, jobs, listeners, properties);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConfigurableTransactionManager.class)
+    @ConditionalOnProperty(name = "quorumlog.transaction-warning-enabled", matchIfMissing = true)
+    static final class TransactionConfiguration {
+        @Bean
+        static TransactionWarning quorumlogTransactionWarning() {
+            return new TransactionWarning();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -35,6 +35,7 @@ import org.springframework.boot.convert.DurationUnit;
  * @param queues the queues to declare at startup, by their names
  * @param recurring the recurring jobs to register at startup, by their keys
  * @param outbox the relay for jobs that are sent in a database transaction
+ * @param transactionWarningEnabled whether the first direct send inside a transaction logs a warning
  */
 @ConfigurationProperties(prefix = "quorumlog", ignoreUnknownFields = false)
 public record QuorumLogProperties(
@@ -49,10 +50,41 @@ public record QuorumLogProperties(
         @DefaultValue("true") boolean workersEnabled,
         @DefaultValue Map<String, Queue> queues,
         @DefaultValue Map<String, Recurring> recurring,
-        @DefaultValue OutboxProperties outbox) {
+        @DefaultValue OutboxProperties outbox,
+        @DefaultValue("true") boolean transactionWarningEnabled) {
     /** Binds the properties. */
     @ConstructorBinding
     public QuorumLogProperties {}
+
+    /** Creates the properties of an application that is warned of direct sends inside transactions. */
+    public QuorumLogProperties(
+            final List<String> servers,
+            final @Nullable String user,
+            final @Nullable String password,
+            final @Nullable String tlsCa,
+            final @Nullable String tlsCert,
+            final @Nullable String tlsKey,
+            final Duration sendTimeout,
+            final Duration gracePeriod,
+            final boolean workersEnabled,
+            final Map<String, Queue> queues,
+            final Map<String, Recurring> recurring,
+            final OutboxProperties outbox) {
+        this(
+                servers,
+                user,
+                password,
+                tlsCa,
+                tlsCert,
+                tlsKey,
+                sendTimeout,
+                gracePeriod,
+                workersEnabled,
+                queues,
+                recurring,
+                outbox,
+                true);
+    }
 
     /** Creates the properties of an application without a relay. */
     public QuorumLogProperties(

@@ -154,6 +154,7 @@ class LifecycleIT extends Applications {
         final String classes = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(jar -> !jar.matches(
                         ".*/(spring-boot-(health|actuator|micrometer|jackson)|micrometer-(core|jakarta))[^/]*jar"))
+                .filter(jar -> !jar.matches(".*/spring-(tx|jdbc|orm)-[^/]*jar"))
                 .collect(Collectors.joining(File.pathSeparator));
         assertNotEquals(System.getProperty("java.class.path"), classes);
         command("XADD", queue, "*", "data", "2000");
