@@ -154,9 +154,12 @@ public final class JobQueue {
         return List.copyOf(handles);
     }
 
-    /** Returns a handle of the key's latest submitted or requeued job, without a request. */
+    /**
+     * Returns a handle of the key's latest submitted or requeued job, without a request. If no job has this key, and it is a tracked job's
+     * ID, the handle's calls act on that job.
+     */
     public JobHandle job(final String key) {
-        return new JobHandle(this, JobReference.ofKey(key), null);
+        return new JobHandle(this, JobReference.ofKeyOrLongId(key), null);
     }
 
     /** Returns a handle of the tracked job with this {@link JobHandle#id}, without a request. */
@@ -202,21 +205,49 @@ public final class JobQueue {
     }
 
     List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
-        final List<JobRecord> found = jobs.link.retry(() -> jobStore().get(references, isFull));
+        final List<JobRecord> found = jobs.link.retry(() -> jobStore().find(references, isFull));
         found.forEach(job -> jobs.warnings.onLookedUp(name, job));
         return found;
     }
 
     /**
      * Cancels the scheduled or recurring job with this key, and the key's latest tracked job if that is scheduled, ready or retrying.
+     * If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
      * After a {@link JobsException}, the job may or may not be canceled.
      */
     public Cancellation cancel(final String key) {
-        final Cancellation result = jobs.calls.track(() -> jobs.backend.cancel(name, key));
+        final Cancellation result =
+                jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : jobs.backend.cancel(name, key));
         if (result != Cancellation.CANCELED) {
             jobs.warnings.onNothingCanceled(name, key);
         }
         return result;
+    }
+
+    /** This is decided before any change, because after a lost reply, a canceled key would seem unused. */
+    private boolean isOnlyAnId(final String text) {
+        if (!JobReference.isIssuedId(text)) {
+            return false;
+        }
+        try {
+            final JobRecord job =
+                    find(List.of(JobReference.ofKeyOrLongId(text)), false).get(0);
+            return job.state != JobState.UNKNOWN && text.equals(job.reference.id());
+        } catch (JobsException e) {
+            if (e.isRetriable()) {
+                throw e;
+            }
+            // The queue may be plain, or the user may have only the right to cancel by key.
+            return false;
+        }
+    }
+
+    private Cancellation cancelById(final String id) {
+        try {
+            return jobById(id).cancel();
+        } catch (JobRefusedException e) {
+            return Cancellation.NOT_FOUND;
+        }
     }
 
     /** Lists at most this many scheduled jobs, in the order of their times. */

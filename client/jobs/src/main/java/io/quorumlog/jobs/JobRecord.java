@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,11 @@ final class JobRecord {
     JobRecord(final JobReference reference, final JobState state) {
         this.reference = reference;
         this.state = state;
+    }
+
+    /** Returns the key that was asked for as an ID, if it has that form and names nothing. */
+    Optional<JobReference> idToTry() {
+        return state == JobState.UNKNOWN && !isUntracked ? reference.keyAsId() : Optional.empty();
     }
 
     /** Compares two jobs in the same stream by their positions, such as {@code dead:1798931365842-0}. */

@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 record JobReference(
         String text, @Nullable String id, @Nullable String key) {
     private static final int MAX_KEY_BYTES = 1024;
+    private static final int MIN_SERIAL_DIGITS = 16;
 
     /** An ID that a node refuses would end all waits that share its request. */
     private static final Pattern ID = Pattern.compile("[1-9]\\d{0,17}:(.+)", Pattern.DOTALL);
@@ -21,6 +23,11 @@ record JobReference(
 
     static JobReference ofKey(final String key) {
         return new JobReference("key:" + checkedKey(key), null, key);
+    }
+
+    /** The ID of a job with a long key is too long to be a key itself. */
+    static JobReference ofKeyOrLongId(final String text) {
+        return !isKey(Objects.requireNonNull(text, "key")) && isId(text) ? ofId(text) : ofKey(text);
     }
 
     static JobReference ofId(final String id) {
@@ -38,6 +45,11 @@ record JobReference(
     static boolean isId(final String text) {
         final Matcher id = ID.matcher(text);
         return id.matches() && isKey(id.group(1));
+    }
+
+    /** A cluster's serials have at least 16 digits, so a key such as 17:mail is not mistaken for an ID. */
+    static boolean isIssuedId(final String text) {
+        return text.indexOf(':') >= MIN_SERIAL_DIGITS && isId(text);
     }
 
     static boolean isKey(final String text) {
@@ -59,6 +71,11 @@ record JobReference(
             throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);
         }
         return key;
+    }
+
+    /** Reads a key as a job's ID, if it has that form. */
+    Optional<JobReference> keyAsId() {
+        return id == null && key != null && isId(key) ? Optional.of(ofId(key)) : Optional.empty();
     }
 
     boolean isPlain() {

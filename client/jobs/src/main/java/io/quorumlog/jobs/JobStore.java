@@ -1,5 +1,7 @@
 package io.quorumlog.jobs;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -51,6 +53,23 @@ interface JobStore {
 
     /** Returns a record for each reference. It makes only one attempt, so that a wait can keep its own deadline. */
     List<JobRecord> get(List<JobReference> references, boolean isFull);
+
+    /** Like {@link #get}, but a key that names nothing is tried as a job's ID. */
+    default List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
+        final List<JobRecord> jobs = get(references, isFull);
+        final List<JobReference> ids =
+                jobs.stream().flatMap(job -> job.idToTry().stream()).toList();
+        if (ids.isEmpty()) {
+            return jobs;
+        }
+        final Iterator<JobRecord> byId = get(ids, isFull).iterator();
+        final List<JobRecord> found = new ArrayList<>();
+        for (final JobRecord job : jobs) {
+            final JobRecord other = job.idToTry().isPresent() ? byId.next() : job;
+            found.add(other.state == JobState.UNKNOWN ? job : other);
+        }
+        return found;
+    }
 
     /** Returns about this many full records. Even a page before the last can be empty. */
     Page list(String cursor, int count, boolean isNewestFirst, List<JobState> states);

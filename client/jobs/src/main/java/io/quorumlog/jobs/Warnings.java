@@ -3,7 +3,6 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Warnings {
     private static final int MAX_QUEUES = 10_000;
     private static final int MAX_GROUPS = 10;
-    private static final Pattern TRACKED_ID = Pattern.compile("\\d{16}:");
+    private static final Pattern PLAIN_ID = Pattern.compile("\\d{13}-\\d+");
     private static final ThreadLocal<@Nullable Job> RUNNING = new ThreadLocal<>();
 
     private final Link link;
@@ -23,8 +22,7 @@ final class Warnings {
     /** For each queue, the ORDERBY fields that no job has lacked yet. */
     private final Map<String, Set<String>> orderFields = new ConcurrentHashMap<>();
 
-    private final AtomicBoolean hasWarnedOfId = new AtomicBoolean();
-    final AtomicBoolean hasWarnedOfTrackedId = new AtomicBoolean();
+    final AtomicBoolean hasWarnedOfId = new AtomicBoolean();
     final AtomicBoolean hasWarnedOfOwnKey = new AtomicBoolean();
 
     Warnings(final Link link, final QueueSetup setup) {
@@ -73,23 +71,18 @@ final class Warnings {
     }
 
     void onNothingCanceled(final String queue, final String key) {
-        onUnknownKey(queue, key);
-        if (key.matches("\\d{13}-\\d+") && !hasWarnedOfId.getAndSet(true)) {
-            Log.warn("cancel found no job of '" + queue + "' with the key " + key
-                    + ", which looks like a job's ID; only the keys of submit, schedule and repeat can be canceled");
+        if ((PLAIN_ID.matcher(key).matches() || JobReference.isIssuedId(key)) && !hasWarnedOfId.getAndSet(true)) {
+            Log.warn(
+                    "cancel found no job of '" + queue + "' with the key " + key + ", which looks like a job's ID;"
+                            + " it takes a key of schedule, repeat or submit, or the ID of a tracked job that this user may read");
         }
     }
 
     void onLookedUp(final String queue, final JobRecord job) {
-        if (job.reference.id() == null) {
-            onUnknownKey(queue, Objects.requireNonNull(job.reference.key()));
-        }
-    }
-
-    private void onUnknownKey(final String queue, final String key) {
-        if (TRACKED_ID.matcher(key).lookingAt() && !hasWarnedOfTrackedId.getAndSet(true)) {
+        final String key = job.reference.id() == null ? job.reference.key() : null;
+        if (key != null && PLAIN_ID.matcher(key).matches() && !hasWarnedOfId.getAndSet(true)) {
             Log.warn("found no job of '" + queue + "' with the key " + key
-                    + ", which looks like a job's ID; for an ID, use jobById");
+                    + ", which looks like a job's ID; only a job from submit can be found by its ID");
         }
     }
 

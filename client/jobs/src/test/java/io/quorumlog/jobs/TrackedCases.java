@@ -65,7 +65,8 @@ final class TrackedCases {
 
     private void check(final String step) throws Exception {
         final String[] sides = step.split(" -> ", 2);
-        final List<String> words = List.of(sides[0].split(" "));
+        final List<String> words =
+                Stream.of(sides[0].split(" ")).map(this::expand).toList();
         if (sides.length == 1) {
             call(words);
             return;
@@ -76,6 +77,11 @@ final class TrackedCases {
                     handle(words.get(1)).status().progress().orElse("none").equals(expected));
         }
         assertEquals(expected, answer(words, expected), step);
+    }
+
+    private String expand(final String word) {
+        final String[] parts = word.split("\\$", 2);
+        return parts.length == 2 ? parts[0] + handle(parts[1]).id() : word.replaceFirst("longest$", "k".repeat(1024));
     }
 
     private String answer(final List<String> words, final String expected) throws Exception {

@@ -97,7 +97,7 @@ class TrackedTestJobsTest {
 
     @ParameterizedTest
     @CsvSource({"status", "await", "retry", "cancel"})
-    void anIdInPlaceOfAKeyIsWarnedOf(final String call) {
+    void onlyAPlainJobsIdInPlaceOfAKeyIsWarnedOf(final String call) {
         final Consumer<String> useKey = switch (call) {
             case "status" -> key -> queue.job(key).status();
             case "await" -> key -> assertThrows(JobNotDoneException.class, queue.job(key)::await);
@@ -106,10 +106,10 @@ class TrackedTestJobsTest {
         };
         final String id = queue.submit(Map.of()).id();
         useKey.accept("17:export");
-        queue.jobById(id + "-unknown").status();
-        assertFalse(test.jobs().warnings.hasWarnedOfTrackedId.get());
-        useKey.accept(id);
-        assertTrue(test.jobs().warnings.hasWarnedOfTrackedId.get());
+        assertEquals(JobQueue.Cancellation.CANCELED, queue.cancel(id));
+        assertFalse(test.jobs().warnings.hasWarnedOfId.get());
+        useKey.accept("1798931365842-0");
+        assertTrue(test.jobs().warnings.hasWarnedOfId.get());
     }
 
     @Test
