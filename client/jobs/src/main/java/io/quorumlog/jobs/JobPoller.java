@@ -1,10 +1,10 @@
 package io.quorumlog.jobs;
 
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -17,14 +17,15 @@ final class JobPoller {
 
     private final long lookupNs;
     private final Executor threads = Threads.onDemand("poller");
-    private final long originNs = System.nanoTime();
-    private final NavigableSet<JobWait> waits = new TreeSet<>(
-            Comparator.<JobWait>comparingLong(wait -> wait.dueNs - originNs).thenComparingLong(wait -> wait.number));
+    private final WaitOrder waits = new WaitOrder();
+
+    /** The same waits, because a command reads the jobs of one queue. */
+    private final Map<String, WaitOrder> waitsByQueue = new HashMap<>();
 
     /** The waits of the request in flight, which are not among the others meanwhile. */
     private List<JobWait> polled = List.of();
 
-    private long nextRequestNs = originNs;
+    private long nextRequestNs = System.nanoTime();
     private boolean isRunning;
     private boolean isClosed;
 
@@ -42,13 +43,27 @@ final class JobPoller {
             threads.execute(this::run);
             isRunning = true;
         }
-        waits.add(wait);
+        insert(wait);
         wait.ended.thenRun(() -> remove(wait));
         notifyAll();
     }
 
+    private WaitOrder orderOf(final JobWait wait) {
+        return waitsByQueue.computeIfAbsent(wait.queue.name(), unused -> new WaitOrder());
+    }
+
+    private void insert(final JobWait wait) {
+        waits.add(wait);
+        orderOf(wait).add(wait);
+    }
+
     private synchronized void remove(final JobWait wait) {
         waits.remove(wait);
+        final WaitOrder ofQueue = orderOf(wait);
+        ofQueue.remove(wait);
+        if (ofQueue.isEmpty()) {
+            waitsByQueue.remove(wait.queue.name());
+        }
         notifyAll();
     }
 
@@ -60,11 +75,11 @@ final class JobPoller {
 
     /** Blocks until a request is due. If nobody waits, it returns an empty list, and the thread must end. */
     private synchronized List<JobWait> nextBatch() {
-        polled.stream().filter(wait -> !wait.ended.isDone()).forEach(waits::add);
+        polled.stream().filter(wait -> !wait.ended.isDone()).forEach(this::insert);
         polled = List.of();
         while (!waits.isEmpty()) {
             final long nowNs = System.nanoTime();
-            final long leftNs = Math.max(waits.first().dueNs - nowNs, nextRequestNs - nowNs);
+            final long leftNs = Math.max(waits.candidates().get(0).dueNs - nowNs, nextRequestNs - nowNs);
             if (leftNs <= 0) {
                 return takeDue(nowNs);
             }
@@ -80,16 +95,14 @@ final class JobPoller {
 
     /** Takes the most urgent wait, and the due ones that can share its command. */
     private List<JobWait> takeDue(final long nowNs) {
-        final List<JobWait> due =
-                waits.stream().takeWhile(wait -> wait.dueNs - nowNs <= 0).toList();
-        final Comparator<JobWait> byUrgency = Comparator.comparingDouble(wait -> wait.urgency(nowNs));
-        final String queue = Collections.max(due, byUrgency).queue.name();
-        polled = due.stream()
-                .filter(wait -> wait.queue.name().equals(queue))
-                .sorted(byUrgency.reversed())
-                .limit(JobStore.MAX_RECORDS)
-                .toList();
-        polled.forEach(waits::remove);
+        final WaitOrder ofQueue = orderOf(waits.mostUrgentDue(nowNs).orElseThrow());
+        polled = new ArrayList<>();
+        Optional<JobWait> next = ofQueue.mostUrgentDue(nowNs);
+        while (next.isPresent() && polled.size() < JobStore.MAX_RECORDS) {
+            polled.add(next.get());
+            remove(next.get());
+            next = ofQueue.mostUrgentDue(nowNs);
+        }
         nextRequestNs = nowNs + polled.size() * lookupNs;
         return polled;
     }
@@ -110,7 +123,7 @@ final class JobPoller {
         try {
             final List<JobReference> references =
                     batch.stream().map(JobWait::reference).toList();
-            final List<JobRecord> jobs = first.queue.jobStore().get(references, isFull);
+            final List<JobRecord> jobs = first.queue.jobStore().find(references, isFull);
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).onAnswer(jobs.get(i), sentNs);
             }
@@ -128,6 +141,6 @@ final class JobPoller {
 
     private void failAll(final JobsException error) {
         polled.forEach(wait -> wait.fail(error));
-        List.copyOf(waits).forEach(wait -> wait.fail(error));
+        waits.all().forEach(wait -> wait.fail(error));
     }
 }

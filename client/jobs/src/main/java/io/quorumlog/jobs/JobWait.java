@@ -36,10 +36,12 @@ final class JobWait {
     /** When the next poll is due. It changes only while the poller has taken this wait out of its order. */
     volatile long dueNs;
 
+    /** The pause before the next poll, or 0 before the first. It changes with {@link #dueNs}. */
+    volatile long pauseNs;
+
     private final JobReference asked;
     private final long startNs;
     private final long timeoutNs;
-    private volatile long pauseNs;
     private volatile @Nullable JobRecord last;
     private volatile @Nullable JobsException outage;
     private volatile @Nullable JobsException failure;
@@ -61,6 +63,10 @@ final class JobWait {
     JobReference reference() {
         final JobRecord job = last;
         return job == null ? asked : job.reference;
+    }
+
+    long deadlineNs() {
+        return startNs + timeoutNs;
     }
 
     boolean needsFullRecord() {

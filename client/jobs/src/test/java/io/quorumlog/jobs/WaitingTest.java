@@ -185,4 +185,23 @@ class WaitingTest extends TrackedScriptedTest {
         answers.release();
         assertEquals("quorumlog-callback", thread.get());
     }
+
+    @Test
+    void choosingAPollComparesOnlyAFewOfTheWaits() {
+        final WaitOrder order = new WaitOrder();
+        final long startNs = System.nanoTime();
+        for (int waitedMs = 10_000; waitedMs >= 0; waitedMs--) {
+            final JobWait wait = new JobWait(mail, JobReference.ofId(ID), JobWait.FOREVER, startNs);
+            final long polledNs = startNs + TimeUnit.MILLISECONDS.toNanos(waitedMs);
+            wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), polledNs);
+            wait.ended.complete(true);
+            order.add(wait);
+        }
+        assertEquals(8, order.candidates().size());
+        assertEquals(Optional.empty(), order.mostUrgentDue(startNs));
+        final long laterNs = startNs + TimeUnit.MINUTES.toNanos(1);
+        assertEquals(
+                startNs + TimeUnit.MILLISECONDS.toNanos(10),
+                order.mostUrgentDue(laterNs).orElseThrow().dueNs);
+    }
 }
