@@ -1,7 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.lang.System.Logger.Level.INFO;
-
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,7 +64,7 @@ final class DeferredRuns {
         synchronized (this) {
             runs.remove(run);
             if (runs.isEmpty()) {
-                Link.LOG.log(INFO, "no follow-ups are waiting any longer");
+                Log.info("no follow-ups are waiting any longer");
             }
         }
         run.end();

@@ -23,7 +23,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
             return new Ending(Outcome.POSTPONED, Report.RELEASE);
         }
         final String prefix = cancellation == null ? "" : "the time limit is over: ";
-        return failed(job, error, new Report(Report.Kind.FAIL, null, prefix + Reasons.of(error)));
+        return failed(job, error, new Report(Report.Kind.FAIL, null, Reasons.cut(prefix + Reasons.of(error))));
     }
 
     private static Ending failed(final Job job, final Throwable error, final Report report) {

@@ -1,11 +1,40 @@
 package io.quorumlog.jobs;
 
 import java.lang.System.Logger.Level;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the warnings and errors that must also appear while the JVM shuts down. */
+/**
+ * Writes the library's log, also while the JVM shuts down. Keys, types and error messages come from users, so no text may forge a line or
+ * control a terminal.
+ */
 final class Log {
+    /** Control characters, the separators of lines and paragraphs, and the controls of bidirectional text. */
+    private static final Pattern CONTROLS =
+            Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]");
+
     private Log() {}
+
+    static String escape(final String text) {
+        return CONTROLS.matcher(text)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(escapeOf(found.group().charAt(0))));
+    }
+
+    private static String escapeOf(final char control) {
+        return switch (control) {
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> "\\u" + HexFormat.of().toHexDigits(control);
+        };
+    }
+
+    static void info(final String message) {
+        write(Level.INFO, message, null);
+    }
 
     static void warn(final String message) {
         write(Level.WARNING, message, null);
@@ -13,10 +42,11 @@ final class Log {
 
     /** Adds the reason to the message, because many log formats and alerts show nothing else. */
     static void failure(final Level level, final String message, final Throwable error) {
-        write(level, message + ": " + Reasons.of(error), error);
+        write(level, message + ": " + Reasons.of(error), EscapedError.ifNeeded(error));
     }
 
-    private static void write(final Level level, final String message, final @Nullable Throwable error) {
+    private static void write(final Level level, final String text, final @Nullable Throwable error) {
+        final String message = escape(text);
         // java.util.logging removes its handlers in a shutdown hook, which runs beside the one that closes the workers.
         if (usesDefaultLogging() && isShuttingDown()) {
             System.err.println(level + ": " + message);

@@ -1,7 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.lang.System.Logger.Level.INFO;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +22,7 @@ final class Outages {
 
     synchronized void onSuccess() {
         if (causes.remove(Thread.currentThread()) != null && causes.isEmpty()) {
-            Link.LOG.log(INFO, subject + " continues");
+            Log.info(subject + " continues");
         }
     }
 

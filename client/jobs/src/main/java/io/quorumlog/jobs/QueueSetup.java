@@ -1,8 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.lang.System.Logger.Level.INFO;
-import static java.lang.System.Logger.Level.WARNING;
-
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -363,7 +360,7 @@ final class QueueSetup implements Policies.Source {
         try {
             link.transaction(commands);
             if (!tracking.isEmpty() && !config.isEmpty()) {
-                Link.LOG.log(INFO, "the existing queue '" + queue + "' now tracks jobs");
+                Log.info("the existing queue '" + queue + "' now tracks jobs");
             }
         } catch (JobsException e) {
             if (!e.hasCode("BUSYGROUP")) {
@@ -440,10 +437,8 @@ final class QueueSetup implements Policies.Source {
             final String queue, final String name, final String wanted, final Map<String, Reply> actual) {
         final String value = Replies.text(actual.get(name));
         if (!value.equals(wanted)) {
-            Link.LOG.log(
-                    WARNING,
-                    "the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
-                            + ", although it is declared with " + wanted + "; change it with queue create");
+            Log.warn("the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
+                    + ", although it is declared with " + wanted + "; change it with queue create");
         }
     }
 }

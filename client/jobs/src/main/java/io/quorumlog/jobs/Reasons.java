@@ -16,13 +16,31 @@ final class Reasons {
     private static final int WRAPPER_CHARS = 200;
     private static final int MAX_CAUSES = 20;
     private static final String CAUSED_BY = "; caused by ";
+    private static final String CUT_MARK = "...";
 
     private Reasons() {}
 
     static String of(final Throwable error) {
         final String chosen = JobFailure.find(error).map(Throwable::getMessage).orElse("");
-        final String text = chosen.isEmpty() ? withRootCause(error) : chosen;
-        return text.substring(0, Math.min(text.length(), MAX_BYTES));
+        return cut(chosen.isEmpty() ? withRootCause(error) : chosen);
+    }
+
+    /** It counts bytes, including those of the mark, so that the server never cuts that off. */
+    static String cut(final String text) {
+        final byte[] bytes =
+                text.substring(0, Math.min(text.length(), MAX_BYTES + 1)).getBytes(UTF_8);
+        if (bytes.length <= MAX_BYTES) {
+            return text;
+        }
+        int end = MAX_BYTES - CUT_MARK.length();
+        while (isInsideCharacter(bytes[end])) {
+            end--;
+        }
+        return new String(bytes, 0, end, UTF_8) + CUT_MARK;
+    }
+
+    private static boolean isInsideCharacter(final byte value) {
+        return (value & 0xc0) == 0x80;
     }
 
     /** Returns the error, and then each cause that a future has only passed on. */
@@ -57,14 +75,18 @@ final class Reasons {
         final String cause = summary(root);
         final boolean isTooLong =
                 text.length() > WRAPPER_CHARS && (text + CAUSED_BY + cause).getBytes(UTF_8).length > MAX_BYTES;
-        final String wrapper = isTooLong ? text.substring(0, WRAPPER_CHARS) + "..." : text;
+        final String wrapper = isTooLong ? text.substring(0, WRAPPER_CHARS) + CUT_MARK : text;
         return text.equals(cause) || wrapper.contains(cause) ? text : wrapper + CAUSED_BY + cause;
     }
 
     private static String summary(final Throwable error) {
+        return cut(textOf(error));
+    }
+
+    /** Returns the error's class and message, even if its own methods fail. */
+    static String textOf(final Throwable error) {
         try {
-            final String text = error.toString();
-            return text.substring(0, Math.min(text.length(), MAX_BYTES));
+            return String.valueOf(error.toString());
         } catch (RuntimeException | StackOverflowError e) {
             return error.getClass().getName();
         }

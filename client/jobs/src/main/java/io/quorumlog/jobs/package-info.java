@@ -10,7 +10,7 @@
  *   <li>The API: {@code Jobs}, {@code JobQueue}, {@code Job}, {@code JobType}, {@code JobRouter}, {@code Middleware},
  *       {@code TestJobs} and the other public types.
  *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
- *       {@code Replies}, {@code Threads}.
+ *       {@code Replies}, {@code Threads}, {@code Log}, {@code EscapedError}.
  *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
  *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
@@ -28,7 +28,7 @@
  *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},
- *       {@code RecordedStates}.
+ *       {@code RecordedStates}, {@code WaitOrder}.
  *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
  *       start with {@code Outbox}.
  * </ul>

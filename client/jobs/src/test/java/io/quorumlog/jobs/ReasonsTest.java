@@ -34,7 +34,7 @@ class ReasonsTest {
         assertEquals(
                 "java.lang.Error: " + "a".repeat(500) + "; caused by " + REFUSED,
                 Reasons.of(new Error("a".repeat(500), cause)));
-        assertEquals("java.lang.Error: " + "a".repeat(1007), Reasons.of(new Error("a".repeat(9000))));
+        assertEquals("java.lang.Error: " + "a".repeat(1004) + "...", Reasons.of(new Error("a".repeat(9000))));
     }
 
     @Test
