@@ -10,7 +10,7 @@ final class DeadJobRun extends JobRun {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final boolean isOwn;
-    private int call;
+    private volatile int call;
 
     DeadJobRun(
             final HeldJob held,
@@ -18,7 +18,7 @@ final class DeadJobRun extends JobRun {
             final ClientParts client,
             final DeadLetter letter,
             final DeadLetterGroups groups) {
-        super(held, receiver, client, result -> {}, newJob(held, receiver, client, letter));
+        super(held, receiver, client, /* listener= */ null, newJob(held, receiver, client, letter));
         isOwn = groups.streamOf(letter.death().queue()).equals(held.id.queue())
                 && letter.group().equals(groups.jobGroup);
     }
@@ -54,8 +54,10 @@ final class DeadJobRun extends JobRun {
     /** It acknowledges a letter that it gives up, because in this group, a rejected one would stay pending forever. */
     @Override
     Report reportOfFailure(final Report usual, final Throwable cause) {
-        final Report report = usual.at(call, ThreadLocalRandom.current().nextDouble());
-        if (!report.isFinal(call, DeadLetterGroups.MAX_CALLS)) {
+        // While the handler hangs, the letter can be delivered again.
+        final int number = (int) Math.max(call, held.attempt);
+        final Report report = usual.at(number, ThreadLocalRandom.current().nextDouble());
+        if (!report.isFinal(number, DeadLetterGroups.MAX_CALLS)) {
             return report;
         }
         final String letter = "the letter " + held.id.id() + " stays in '" + held.id.queue() + "'";

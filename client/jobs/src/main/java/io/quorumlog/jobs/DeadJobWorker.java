@@ -2,13 +2,13 @@ package io.quorumlog.jobs;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** The second worker, which reads the dead letters of a worker's queues, and calls onDead. No refusal ends it. Thread-safe. */
 final class DeadJobWorker {
+    final HandlerPool pool;
+
     private final Duration gracePeriod;
     private final Policies policies;
-    private final HandlerPool pool;
 
     /** The options and the group are those of the first worker. */
     DeadJobWorker(
@@ -39,24 +39,21 @@ final class DeadJobWorker {
         pool.start();
     }
 
-    boolean holdsAny(final Predicate<HeldJob> condition) {
-        return pool.holdsAny(condition);
-    }
-
     Optional<String> problem() {
         return pool.problem();
     }
 
     /** Begins to close it, and returns at once. */
-    void stop() {
+    void stop(final boolean precedesExit) {
         if (pool.stop()) {
-            Threads.create("closer", /* isDaemon= */ false, this::drain).start();
+            Threads.create("closer", /* isDaemon= */ false, () -> drain(precedesExit))
+                    .start();
         }
     }
 
-    private void drain() {
+    private void drain(final boolean precedesExit) {
         try {
-            pool.drain(new GracePeriod(gracePeriod), this::problem);
+            pool.drain(new GracePeriod(gracePeriod), this::problem, precedesExit);
         } finally {
             pool.end();
         }

@@ -5,6 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -16,6 +19,10 @@ final class DeferredRuns {
 
     /** The run that was refused last is at the end. */
     private final Set<JobRun> runs = new LinkedHashSet<>();
+
+    /** A run that ends with a report waits for the answer here, so that it does not hold up the others' transactions. */
+    private final Executor announcer =
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), HandlerThreads::create);
 
     private String problem = "";
 
@@ -67,7 +74,7 @@ final class DeferredRuns {
                 Log.info("no follow-ups are waiting any longer");
             }
         }
-        run.end();
+        run.end(announcer);
         // If the listener has interrupted this thread, the next job must not fail for that.
         Thread.interrupted();
     }

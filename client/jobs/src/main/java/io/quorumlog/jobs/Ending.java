@@ -4,8 +4,15 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a worker reports for a handler that has thrown. A lost job has no report. */
+/** What a worker reports for a handler that has thrown or hangs. A lost job has no report. */
 record Ending(Outcome outcome, @Nullable Report report) {
+    static final String TIME_LIMIT_PREFIX = "the time limit is over: ";
+
+    /** The error's message is the whole reason. */
+    static Ending ofHang(final Job job, final Throwable error) {
+        return failed(job, error, new Report(Report.Kind.FAIL, null, error.getMessage()));
+    }
+
     static Ending of(final Job job, final Throwable error, final HeldJob.@Nullable Cancellation cancellation) {
         if (cancellation == HeldJob.Cancellation.LOST) {
             return new Ending(Outcome.LOST, null);
@@ -22,7 +29,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
         if (cancellation == HeldJob.Cancellation.CLOSING || cancellation == HeldJob.Cancellation.EXPIRED) {
             return new Ending(Outcome.POSTPONED, Report.RELEASE);
         }
-        final String prefix = cancellation == null ? "" : "the time limit is over: ";
+        final String prefix = cancellation == null ? "" : TIME_LIMIT_PREFIX;
         return failed(job, error, new Report(Report.Kind.FAIL, null, Reasons.cut(prefix + Reasons.of(error))));
     }
 

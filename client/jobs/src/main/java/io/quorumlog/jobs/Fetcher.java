@@ -159,7 +159,10 @@ final class Fetcher {
             for (final Reply message : Replies.list(Replies.list(stream).get(1))) {
                 final List<Reply> parts = Replies.list(message);
                 final HeldJob.Id id = new HeldJob.Id(queue, Replies.text(parts.get(0)));
-                jobs.add(new HeldJob(id, Fields.jobId(id.id(), parts.get(1)), Fields.decode(parts.get(1)), consumer));
+                final HeldJob job =
+                        new HeldJob(id, Fields.jobId(id.id(), parts.get(1)), Fields.decode(parts.get(1)), consumer);
+                job.timeout = Duration.ofMillis(policies.of(queue).timeoutMs());
+                jobs.add(job);
             }
             if (rotates) {
                 Collections.rotate(order, -1 - order.indexOf(queue));
@@ -172,7 +175,7 @@ final class Fetcher {
     void recover() {
         ledger.retired().forEach((name, sinceNs) -> {
             final boolean isDone = (ledger.isClosing() || Link.since(sinceNs).compareTo(LATE_READ) > 0)
-                    && !ledger.any(job -> job.consumer.equals(name));
+                    && !ledger.any(job -> job.consumer.equals(name) && job.needsCluster());
             releaseUnknown(name);
             if (isDone) {
                 final List<List<Object>> deletions = new ArrayList<>();

@@ -12,6 +12,9 @@ final class GracePeriod {
     static final Duration REPORTS_END = Duration.ofSeconds(4);
     static final Duration CLOSING_END = Duration.ofMillis(4500);
 
+    /** After those steps, listeners get at least this long. */
+    static final Duration LISTENERS_TIME = Duration.ofMillis(400);
+
     private final long startNs = System.nanoTime();
     private final Duration length;
 

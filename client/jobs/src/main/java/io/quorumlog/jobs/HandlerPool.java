@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -9,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the jobs of one {@link Receiver} in threads. Its owner closes it with {@link #stop}, {@link #drain} and {@link #end}, in this
@@ -27,8 +28,10 @@ final class HandlerPool {
     private final DeferredRuns deferredRuns;
     private final ProgressReporter progress;
     private final BiFunction<HeldJob, Receiver, JobRun> newRun;
-    private final ExecutorService threads = Executors.newCachedThreadPool(HandlerPool::newThread);
+    private final ExecutorService threads = Executors.newCachedThreadPool(HandlerThreads::create);
     private final AtomicBoolean isStopping = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable LateHandlers lateHandlers;
 
     /** {@code newRun} is called under the ledger's lock. {@code onFailure} is passed to the receiver. */
     HandlerPool(
@@ -40,25 +43,15 @@ final class HandlerPool {
             final Consumer<Throwable> onFailure) {
         this.dispatcher = dispatcher;
         this.newRun = newRun;
-        ledger = new Ledger(options.concurrency(), this::startRun, System::nanoTime, ISOLATION_PERMIT);
+        ledger = new Ledger(options.concurrency(), this::startRun, link::nowNs, link::now, ISOLATION_PERMIT);
         receiver = new Receiver(link, ledger, policies, options, onFailure);
         deferredRuns = new DeferredRuns(ledger);
         progress = new ProgressReporter(link, policies);
     }
 
-    private static Thread newThread(final Runnable task) {
-        return Threads.create(
-                "job",
-                /* isDaemon= */ true,
-                () -> {
-                    HandlerThreads.markCurrent();
-                    task.run();
-                });
-    }
-
     void start() {
         receiver.start();
-        receiver.startLoop("progress", progress::step);
+        receiver.startRequests("progress", progress::step);
         receiver.startLoop("follow-ups", () -> {
             // This thread calls the listener, which may close the worker.
             HandlerThreads.markCurrent();
@@ -71,12 +64,15 @@ final class HandlerPool {
         if (run.job.isTracked()) {
             progress.watch(held, run.job);
         }
+        held.failAsHung = run::failAsHung;
         threads.execute(() -> run.run(dispatcher, deferredRuns));
         return run.job;
     }
 
-    boolean holdsAny(final Predicate<HeldJob> condition) {
-        return ledger.any(condition);
+    /** Returns whether a handler that closes its worker must still wait for another run. */
+    boolean holdsUpClosingHandler() {
+        return ledger.any(job -> job.hasReports() || (job.isActive() && HandlerThreads.canBeAwaited(job.thread)))
+                || ledger.isAnnouncing(thread -> thread != null && HandlerThreads.canBeAwaited(thread));
     }
 
     /** Returns why it waits. */
@@ -97,35 +93,65 @@ final class HandlerPool {
         return isStopping.get();
     }
 
-    /** Waits for the runs, cancels those that outlast the grace period, and then lets the receiver {@link Receiver#finish}. */
-    void drain(final GracePeriod grace, final Supplier<Optional<String>> problem) {
+    /**
+     * Waits for the runs, cancels those that outlast the grace period, and then lets the receiver {@link Receiver#finish}.
+     *
+     * @param precedesExit whether the process usually exits afterwards
+     */
+    void drain(final GracePeriod grace, final Supplier<Optional<String>> problem, final boolean precedesExit) {
         final BooleanSupplier isIdle = () -> !ledger.any(this::holdsUpClosing);
         grace.await(isIdle, Duration.ZERO);
         ledger.cancelAll();
         grace.await(isIdle, GracePeriod.HANDLERS_END);
+        if (precedesExit || receiver.hasGivenUp()) {
+            // Otherwise these jobs would count as crashed.
+            ledger.hungTooLong(job -> Duration.ZERO).forEach(job -> job.failAsHung.run());
+        }
+        final LateHandlers late = new LateHandlers(receiver);
         receiver.finish(grace, problem);
+        late.serve();
+        lateHandlers = late;
+        new GracePeriod(GracePeriod.LISTENERS_TIME).await(this::haveRunsEnded, Duration.ZERO);
+        grace.await(this::haveRunsEnded, GracePeriod.HANDLERS_END);
+    }
+
+    /** A run calls its listener after the cluster has answered, or after closing has stopped waiting for that. */
+    private boolean haveRunsEnded() {
+        return !ledger.any(job -> job.state == HeldJob.State.FINISHING && !HandlerThreads.isExiting(job.thread))
+                && !ledger.isAnnouncing(thread -> !HandlerThreads.isExiting(thread));
     }
 
     private boolean holdsUpClosing(final HeldJob job) {
-        if (receiver.hasGivenUp(job)) {
+        if (job.state == HeldJob.State.HUNG && receiver.hasGivenUp()) {
             return false;
         }
         return job.state == HeldJob.State.DEFERRED || (job.isActive() && !HandlerThreads.isExiting(job.thread));
     }
 
-    /** Gives up the jobs that are left, and lets the threads end. */
+    /** Ends closing. The receiver runs on only for the handlers that {@link #drain} has left behind. */
     void end() {
-        ledger.abandon();
-        threads.shutdown();
-        receiver.end();
+        try {
+            threads.shutdown();
+            if (lateHandlers == null) {
+                // An error has ended the drain.
+                ledger.endClosing();
+                receiver.end();
+            }
+        } finally {
+            closed.countDown();
+        }
     }
 
     boolean hasEnded() {
-        return receiver.hasEnded();
+        return closed.getCount() == 0;
     }
 
     void awaitEnd() throws InterruptedException {
-        receiver.awaitEnd();
+        closed.await();
+    }
+
+    void awaitLastReports() {
+        Optional.ofNullable(lateHandlers).ifPresent(LateHandlers::awaitLastReports);
     }
 
     @Override

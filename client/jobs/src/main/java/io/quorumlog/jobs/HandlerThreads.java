@@ -15,6 +15,17 @@ final class HandlerThreads {
 
     private HandlerThreads() {}
 
+    /** Returns a daemon thread for handlers or listeners, which has yet to be started. */
+    static Thread create(final Runnable task) {
+        return Threads.create(
+                "job",
+                /* isDaemon= */ true,
+                () -> {
+                    markCurrent();
+                    task.run();
+                });
+    }
+
     static void markCurrent() {
         IS_HANDLER_THREAD.set(true);
     }
@@ -33,8 +44,9 @@ final class HandlerThreads {
         }
     }
 
-    static boolean isClosing(final @Nullable Thread thread) {
-        return CLOSING.contains(thread);
+    /** Returns false for a thread that may itself wait for a closing handler. */
+    static boolean canBeAwaited(final @Nullable Thread thread) {
+        return !CLOSING.contains(thread) && !isExiting(thread);
     }
 
     /** System.exit waits for the shutdown hooks, which must not wait for its caller. */

@@ -1,5 +1,9 @@
 package io.quorumlog.jobs;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +13,14 @@ final class HeldJob {
     enum State {
         /** It starts once a renewal has proved that the worker owns it. */
         WAITING,
+        /** It starts once a slot is free. */
+        READY,
         RUNNING,
         /** Its handler was told to stop. */
         CANCELED,
-        /** Its handler ignores the time limit, so the job is no longer renewed. */
+        /** Its handler ignores the time limit, so the worker soon fails the job. */
         HUNG,
-        /** Its handler has ended, and the worker stores its follow-ups and calls the listener. */
+        /** Its handler has ended, and the worker stores its follow-ups or chooses its report. */
         FINISHING,
         /** Its follow-ups must wait, and it has freed its slot. */
         DEFERRED,
@@ -45,11 +51,19 @@ final class HeldJob {
 
     record Id(String queue, String id) {}
 
-    /** A report, with the consumer name under which its run has ended. */
-    record PendingReport(HeldJob job, String consumer, Report report) {}
+    /** A report, with the consumer name under which it has begun. It has a confirmation if a run waits for its answer. */
+    record PendingReport(
+            HeldJob job,
+            String consumer,
+            Report report,
+            @Nullable Confirmation confirmation) {
+        PendingReport with(final Report other) {
+            return new PendingReport(job, consumer, other, confirmation);
+        }
+    }
 
     /** A job as it was when its renewal was sent. */
-    record Renewal(HeldJob job, String consumer, int deliveries, State state, long sentNs) {}
+    record Renewal(HeldJob job, String consumer, int deliveries, State state, long sentNs, Moment sent) {}
 
     final Id id;
 
@@ -67,13 +81,21 @@ final class HeldJob {
     /** When it was delivered, or when its last successful renewal was sent. */
     long renewedNs;
 
+    /** When the last read or renewal that has proved the ownership was sent. */
+    Moment proven = new Moment(0, 0);
+
+    /** Its queue's timeout, for which such a proof is valid. */
+    Duration timeout = ChronoUnit.FOREVER.getDuration();
+
+    /** They are sent in order. Only a late success can follow another report. */
+    final Deque<PendingReport> reports = new ArrayDeque<>(2);
+
     // These describe its latest run.
 
     @Nullable
     Job run;
 
-    @Nullable
-    Thread thread;
+    volatile @Nullable Thread thread;
 
     long startedNs;
 
@@ -83,8 +105,14 @@ final class HeldJob {
     @Nullable
     Cancellation cancellation;
 
-    @Nullable
-    PendingReport pendingReport;
+    /** When the handler began to hang, or the job was delivered again after that. */
+    long hungNs;
+
+    /** Whether the worker has failed the run while its handler hung. */
+    volatile boolean isOverdue;
+
+    /** Makes the run fail its job. Call it without the ledger's lock. */
+    volatile Runnable failAsHung = () -> {};
 
     HeldJob(final Id id, final Map<String, byte[]> fields, final String consumer) {
         this(id, id.id(), fields, consumer);
@@ -106,8 +134,25 @@ final class HeldJob {
         return isInHandler() || state == State.FINISHING;
     }
 
+    boolean isUnstarted() {
+        return state == State.WAITING || state == State.READY;
+    }
+
     boolean needsSlot() {
-        return isActive() || state == State.WAITING || ownership == Ownership.REDELIVERED;
+        return isActive() || isUnstarted() || ownership == Ownership.REDELIVERED;
+    }
+
+    boolean hasReports() {
+        return !reports.isEmpty();
+    }
+
+    boolean mayFailAsHung() {
+        return state == State.HUNG && ownership != Ownership.LOST && !hasReports();
+    }
+
+    /** Returns false if only a handler is left, whose job needs neither a renewal nor a report. */
+    boolean needsCluster() {
+        return !isInHandler() || ownership != Ownership.LOST || hasReports();
     }
 
     @Override

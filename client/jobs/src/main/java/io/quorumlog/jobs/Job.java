@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** One run of a job. It is thread-safe. */
 public final class Job {
     private static final int MAX_PROGRESS_BYTES = 256;
+    private static final int MAX_SHOWN_CHARS = 200;
 
     final FollowUps followUps = new FollowUps();
     volatile boolean isCanceled;
@@ -158,6 +159,11 @@ public final class Job {
     /** Returns the name of its {@link JobType}, which is the field {@code job-type}. */
     public Optional<String> type() {
         return optionalText(Fields.TYPE);
+    }
+
+    /** Returns the start of its type for a message, because a sender can choose any length. */
+    Optional<String> shownType() {
+        return type().map(type -> type.substring(0, Math.min(type.length(), MAX_SHOWN_CHARS)));
     }
 
     /** Returns the key under which it was scheduled or submitted. */

@@ -26,8 +26,6 @@ public final class JobRouter implements JobHandler {
 
     record Route(JobHandler handler, HandlerRules rules) {}
 
-    private static final int MAX_SHOWN_CHARS = 200;
-
     private final Map<String, Route> routes = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Route> fallback = new AtomicReference<>();
 
@@ -101,9 +99,6 @@ public final class JobRouter implements JobHandler {
     }
 
     private static String describeType(final Job job) {
-        return job.type()
-                .map(type -> type.substring(0, Math.min(type.length(), MAX_SHOWN_CHARS)))
-                .map(type -> "the job type '" + type + "'")
-                .orElse("jobs without a type");
+        return job.shownType().map(type -> "the job type '" + type + "'").orElse("jobs without a type");
     }
 }

@@ -6,8 +6,11 @@ import static java.lang.System.Logger.Level.WARNING;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,22 +22,27 @@ sealed class JobRun permits DeadJobRun {
 
     private final Receiver receiver;
     private final ClientParts client;
-    private final Consumer<JobResult> listener;
+    private final @Nullable Consumer<JobResult> listener;
 
     private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
     private HeldJob.@Nullable Cancellation cancellation;
     private @Nullable Completion completion;
+    private boolean isOverdue;
     private Duration duration = Duration.ZERO;
     private Set<String> targets = Set.of();
 
-    /** Whether a transaction with its follow-ups got no reply. */
+    /** Whether a transaction with its follow-ups got no reply, and no later one has succeeded. */
     private boolean mayBeStored;
 
     /** Until the outcome is known, it is a failure, in case the JVM runs out of memory. */
     private @Nullable Report report = Report.FAIL;
 
-    JobRun(final HeldJob held, final Receiver receiver, final ClientParts client, final Consumer<JobResult> listener) {
+    JobRun(
+            final HeldJob held,
+            final Receiver receiver,
+            final ClientParts client,
+            final @Nullable Consumer<JobResult> listener) {
         this(held, receiver, client, listener, newJob(held, receiver, client));
     }
 
@@ -42,7 +50,7 @@ sealed class JobRun permits DeadJobRun {
             final HeldJob held,
             final Receiver receiver,
             final ClientParts client,
-            final Consumer<JobResult> listener,
+            final @Nullable Consumer<JobResult> listener,
             final Job job) {
         this.held = held;
         this.receiver = receiver;
@@ -72,7 +80,7 @@ sealed class JobRun permits DeadJobRun {
             Log.failure(WARNING, "could not process the result of " + job, thrown);
         } finally {
             if (!isDeferred) {
-                end();
+                end(Runnable::run);
             }
         }
     }
@@ -99,6 +107,7 @@ sealed class JobRun permits DeadJobRun {
             error = thrown;
         }
         cancellation = receiver.ledger.leaveHandler(held);
+        isOverdue = held.isOverdue;
         duration = Link.since(startNs);
         // Restoring the flag and returning is a common way to stop, and acknowledging would then lose the job.
         if (hasReturnedInterrupted && cancellation != null && cancellation != HeldJob.Cancellation.TIME_LIMIT) {
@@ -106,39 +115,58 @@ sealed class JobRun permits DeadJobRun {
         }
     }
 
-    /** Calls the listener, and passes the report to the ledger. */
-    void end() {
+    /** Passes the report to the ledger. The announcer then waits for the cluster's answer, and calls the listener. */
+    void end(final Executor announcer) {
+        final Ledger ledger = receiver.ledger;
+        final Announcement announcement;
         try {
-            if (cancellation != null) {
-                Log.warn("the canceled handler of " + job + " has ended, and the job " + fate());
+            final JobResult result = new JobResult(job, outcome, duration, Optional.ofNullable(error));
+            announcement = new Announcement(result, isOverdue ? null : listener, cancellation != null);
+            if (report == null) {
+                announcement.make(mayBeStored ? Confirmation.Answer.UNKNOWN : Confirmation.Answer.CONFIRMED);
             }
-            listener.accept(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
         } catch (Throwable thrown) {
-            Log.failure(WARNING, "could not process the result of " + job, thrown);
-        } finally {
-            receiver.ledger.endRun(held, report);
+            ledger.endRun(held, report, null);
+            throw thrown;
+        }
+        if (report != null && announcement.isNeeded()) {
+            announcement.confirmation.isUncertain = mayBeStored;
+            ledger.endRun(held, report, announcement.confirmation);
+            announcer.execute(() -> announcement.makeWhenAnswered(ledger));
+        } else {
+            ledger.endRun(held, report, null);
         }
     }
 
-    private String fate() {
-        return switch (outcome) {
-            case DONE -> "counts as done";
-            case FAILED -> "has used an attempt";
-            case POSTPONED -> "is given back without using an attempt";
-            case REJECTED -> "becomes a dead letter";
-            case LOST -> "is no longer this worker's";
-        };
+    /** Fails the job's delivery from another thread, while the handler hangs. Only the run's first failure is announced. */
+    synchronized void failAsHung() {
+        final Ledger ledger = receiver.ledger;
+        final Throwable timeout = new TimeoutException(Ending.TIME_LIMIT_PREFIX + "the handler has not stopped");
+        // The place where the handler hangs is what its author needs to see.
+        Optional.ofNullable(held.thread).map(Thread::getStackTrace).ifPresent(timeout::setStackTrace);
+        final Ending ending = Ending.ofHang(job, timeout);
+        final Report failure = reportOfFailure(Objects.requireNonNull(ending.report()), timeout);
+        if (held.isOverdue) {
+            if (ledger.failAsHung(held, failure, null)) {
+                Log.warn(job + " was delivered again, and fails because its earlier handler has not stopped");
+            }
+            return;
+        }
+        final JobResult result = new JobResult(job, ending.outcome(), Link.since(held.startedNs), Optional.of(timeout));
+        final Announcement announcement = new Announcement(result, listener, /* logsFate= */ false);
+        if (ledger.failAsHung(held, failure, announcement.confirmation)) {
+            HandlerThreads.create(() -> announcement.makeWhenAnswered(ledger)).start();
+        }
     }
 
     private void fail(final Throwable cause, final HeldJob.@Nullable Cancellation cancellation) {
         error = cause;
-        final Ending ending = Ending.of(job, cause, cancellation);
+        // The worker has already reported the failure of an overdue run.
+        final Ending ending = Ending.of(job, cause, isOverdue ? HeldJob.Cancellation.LOST : cancellation);
         final Report usual = ending.report();
         outcome = ending.outcome();
         report = usual == null ? null : reportOfFailure(usual, cause);
-        if (outcome == Outcome.FAILED || outcome == Outcome.REJECTED) {
-            Log.failure(WARNING, job + " has failed", cause);
-        } else if (outcome == Outcome.POSTPONED) {
+        if (outcome == Outcome.POSTPONED) {
             JobFailure.find(cause)
                     .map(Throwable::getCause)
                     .ifPresent(reason -> Log.failure(INFO, job + " is postponed", reason));
@@ -173,6 +201,7 @@ sealed class JobRun permits DeadJobRun {
                     Link.backOff(failures);
                 }
             }
+            outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;
             return true;
         } finally {
             receiver.outages.onSuccess();
@@ -196,6 +225,10 @@ sealed class JobRun permits DeadJobRun {
      * after its commit gets CONFLICT.
      */
     void storeFollowUps() {
+        client.link().runForWorker(this::sendTransaction);
+    }
+
+    private void sendTransaction() {
         final List<NewJob> followUps = job.followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
         commands.add(completion().command(receiver.policyOf(held), held.id.id(), held.consumer));
@@ -206,16 +239,17 @@ sealed class JobRun permits DeadJobRun {
             isSent = true;
             client.link().transaction(commands);
             outcome = Outcome.DONE;
+            mayBeStored = false;
             client.warnings().onAdded(followUps);
         } catch (JobsException e) {
             if (e.isRetriable()) {
                 mayBeStored |= isSent && e.isUncertain();
                 throw e;
             }
-            if (e.hasCode("CONFLICT")) {
+            if (e.hasCode("CONFLICT") || e.kind() == JobsException.Kind.CLOSED) {
                 outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;
             } else if (isSent && completion().adaptTo(e)) {
-                storeFollowUps();
+                sendTransaction();
             } else {
                 fail(e, null);
             }

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.Confirmation.Answer;
 import io.quorumlog.jobs.HeldJob.Cancellation;
 import io.quorumlog.jobs.HeldJob.Ownership;
 import io.quorumlog.jobs.HeldJob.PendingReport;
@@ -21,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a worker's threads share: its jobs and its consumer names. It decides what may run, and does no I/O. */
@@ -37,13 +39,17 @@ final class Ledger {
     private static final int MAX_DEFERRED_JOBS = 1000;
     private static final long MAX_DEFERRED_BYTES = 64 << 20;
 
-    private final int slots;
+    private final Slots slots;
     private final Function<HeldJob, Job> starter;
     private final LongSupplier clockNs;
+    private final Supplier<Moment> proofClock;
     private final Semaphore permit;
     private final Map<HeldJob, Long> deferredBytes = new HashMap<>();
     private final Map<HeldJob.Id, HeldJob> held = new LinkedHashMap<>();
     private final Set<HeldJob.Id> removedDuringRead = new HashSet<>();
+
+    /** Those whose runs have yet to announce their outcomes. */
+    private final Set<Confirmation> confirmations = new HashSet<>();
 
     /** The names under which it no longer reads, and since when. */
     private final Map<String, Long> retiredNs = new HashMap<>();
@@ -53,18 +59,32 @@ final class Ledger {
     /** The name of the outstanding read. */
     private @Nullable String readsAs;
 
+    /** When the latest read was sent. */
+    private Moment readSent;
+
     /** The job that holds the permit. */
     private @Nullable HeldJob isolated;
 
     private boolean isClosing;
+    private boolean isAbandoned;
     private boolean hasUnconfirmedReports;
 
-    /** The starter makes another thread run a job. The permit for isolated jobs is shared by the process's workers. */
-    Ledger(final int slots, final Function<HeldJob, Job> starter, final LongSupplier clockNs, final Semaphore permit) {
+    /**
+     * The starter makes another thread run a job. The second clock tells how old a proof of ownership is. The permit for isolated jobs is
+     * shared by the process's workers.
+     */
+    Ledger(
+            final int slots,
+            final Function<HeldJob, Job> starter,
+            final LongSupplier clockNs,
+            final Supplier<Moment> proofClock,
+            final Semaphore permit) {
         this.permit = permit;
-        this.slots = slots;
+        this.slots = new Slots(slots);
         this.starter = starter;
         this.clockNs = clockNs;
+        this.proofClock = proofClock;
+        readSent = proofClock.get();
     }
 
     /** Returns whether the condition holds before the time is up. Only the worker's own threads wait here, and nobody interrupts them. */
@@ -103,13 +123,13 @@ final class Ledger {
         if (isClosing || hasUnconfirmedReports) {
             return 0;
         }
-        int free = slots;
+        int free = slots.count;
         for (final HeldJob job : held.values()) {
             if (job.needsSlot()) {
                 free--;
             }
         }
-        final int room = HELD_PER_SLOT * slots - held.size() + deferredBytes.size();
+        final int room = HELD_PER_SLOT * slots.count - held.size() + deferredBytes.size();
         return Math.max(0, Math.min(free, room));
     }
 
@@ -127,6 +147,7 @@ final class Ledger {
     synchronized String beginRead() {
         removedDuringRead.clear();
         readsAs = consumer;
+        readSent = proofClock.get();
         return consumer;
     }
 
@@ -140,11 +161,12 @@ final class Ledger {
     synchronized void onDelivered(final List<HeldJob> jobs) {
         for (final HeldJob delivered : jobs) {
             delivered.renewedNs = clockNs.getAsLong();
+            delivered.proven = readSent;
             final HeldJob known = held.putIfAbsent(delivered.id, delivered);
             if (known != null) {
                 onRedelivered(known, delivered.consumer);
             } else if (mayStart(delivered) && !removedDuringRead.contains(delivered.id)) {
-                start(delivered);
+                makeReady(delivered);
             } else {
                 // A report that crossed the read may have ended this delivery already.
                 waitOrRelease(delivered);
@@ -156,8 +178,9 @@ final class Ledger {
         job.consumer = name;
         job.deliveries++;
         job.renewedNs = clockNs.getAsLong();
+        job.hungNs = job.renewedNs;
         job.attempt = 0;
-        if (job.state == State.WAITING) {
+        if (job.isUnstarted()) {
             waitOrRelease(job);
         } else if (job.state == State.RUNNING || job.state == State.DEFERRED) {
             job.ownership = Ownership.OWNED;
@@ -178,7 +201,7 @@ final class Ledger {
         if (mayStart(job)) {
             job.state = State.WAITING;
         } else {
-            beginReport(job, Report.RELEASE);
+            beginReport(job, Report.RELEASE, null);
         }
     }
 
@@ -213,8 +236,27 @@ final class Ledger {
 
     // Runs.
 
+    private void makeReady(final HeldJob job) {
+        job.state = State.READY;
+        slots.request(job);
+        startReadyJobs();
+    }
+
+    private void startReadyJobs() {
+        for (HeldJob job = slots.grantNext(); job != null; job = slots.grantNext()) {
+            if (proofClock.get().since(job.proven).compareTo(job.timeout) < 0) {
+                start(job);
+            } else {
+                // It may have timed out, and have been canceled or taken since.
+                slots.free(job);
+                waitOrRelease(job);
+            }
+        }
+    }
+
     private void start(final HeldJob job) {
         job.cancellation = null;
+        job.isOverdue = false;
         job.thread = null;
         job.startedNs = clockNs.getAsLong();
         try {
@@ -222,6 +264,7 @@ final class Ledger {
             job.state = State.RUNNING;
         } catch (OutOfMemoryError e) {
             // No thread can be created now. The next renewal tries again.
+            slots.free(job);
             job.state = State.WAITING;
         }
     }
@@ -249,28 +292,54 @@ final class Ledger {
         }
         deferredBytes.put(job, bytes);
         releasePermit(job);
+        slots.free(job);
+        startReadyJobs();
         notifyAll();
     }
 
-    /** Frees the job's slot. The report is null if the cluster needs none. */
-    synchronized void endRun(final HeldJob job, final @Nullable Report report) {
+    /**
+     * Frees the job's slot, or passes it to the report's confirmation, for which {@link #onAnnounced} must follow. The report is null if
+     * the cluster needs none.
+     */
+    synchronized void endRun(
+            final HeldJob job, final @Nullable Report report, final @Nullable Confirmation confirmation) {
         if (job.state == State.DEFERRED) {
             deferredBytes.remove(job);
         }
-        if (report == null) {
-            complete(job);
-        } else {
+        if (confirmation != null) {
+            slots.pass(job, confirmation);
+        }
+        slots.free(job);
+        if (report != null) {
             // An expired job has timed out, so a read that overtook its report would use an attempt.
             hasUnconfirmedReports |= job.cancellation == Cancellation.EXPIRED;
-            beginReport(job, report);
+            beginReport(job, report, confirmation);
+        } else if (job.hasReports()) {
+            job.state = State.REPORTING;
+        } else {
+            complete(job);
         }
+        startReadyJobs();
+        notifyAll();
+    }
+
+    /** The run has logged its end, and called the listener. */
+    synchronized void onAnnounced(final Confirmation confirmation) {
+        confirmations.remove(confirmation);
+        slots.free(confirmation);
+        startReadyJobs();
+    }
+
+    /** Returns whether a run has yet to announce its outcome in such a thread, which is null until it has begun to wait. */
+    synchronized boolean isAnnouncing(final Predicate<@Nullable Thread> condition) {
+        return confirmations.stream().anyMatch(confirmation -> condition.test(confirmation.thread));
     }
 
     /** The first cause stays, unless the job is lost, because its failure must then not be reported. */
     private void cancel(final HeldJob job, final Cancellation cause) {
         if (job.state == State.RUNNING) {
             job.state = State.CANCELED;
-        } else if (!job.isInHandler() || cause != Cancellation.LOST) {
+        } else if (!job.isInHandler() || job.isOverdue || cause != Cancellation.LOST) {
             return;
         }
         job.cancellation = cause;
@@ -292,9 +361,26 @@ final class Ledger {
             releasePermit(job);
             if (job.state == State.CANCELED && excess.compareTo(STOP_TIME) > 0) {
                 job.state = State.HUNG;
-                Log.warn("the handler of " + job + " ignores its time limit, so the job is no longer renewed");
+                job.hungNs = clockNs.getAsLong();
+                Log.warn("the handler of " + job + " ignores its time limit, so the job fails unless it ends soon");
             }
         }
+    }
+
+    /** Returns the hung jobs whose deliveries the worker should fail now. */
+    List<HeldJob> hungTooLong(final Function<HeldJob, Duration> longestHang) {
+        return select(job -> job.mayFailAsHung() && since(job.hungNs).compareTo(longestHang.apply(job)) >= 0);
+    }
+
+    /** Ends the delivery of a job whose handler keeps its slot. Returns false if that is no longer due. */
+    synchronized boolean failAsHung(final HeldJob job, final Report report, final @Nullable Confirmation confirmation) {
+        if (!job.mayFailAsHung()) {
+            return false;
+        }
+        job.isOverdue = true;
+        job.ownership = Ownership.OWNED;
+        addReport(job, report, confirmation);
+        return true;
     }
 
     /** Cancels the handlers whose job has gone without a renewal for its expiry time. */
@@ -307,7 +393,7 @@ final class Ledger {
     }
 
     boolean areAllSlotsHung() {
-        return select(job -> job.state == State.HUNG).size() >= slots;
+        return select(job -> job.state == State.HUNG).size() >= slots.count;
     }
 
     private Duration since(final long startNs) {
@@ -316,9 +402,19 @@ final class Ledger {
 
     // Reports.
 
-    private void beginReport(final HeldJob job, final Report report) {
-        job.pendingReport = new PendingReport(job, job.consumer, report);
+    private void beginReport(final HeldJob job, final Report report, final @Nullable Confirmation confirmation) {
+        addReport(job, report, confirmation);
         job.state = State.REPORTING;
+    }
+
+    private void addReport(final HeldJob job, final Report report, final @Nullable Confirmation confirmation) {
+        job.reports.add(new PendingReport(job, job.consumer, report, confirmation));
+        if (confirmation != null) {
+            confirmations.add(confirmation);
+            if (isAbandoned) {
+                confirmation.settle(Answer.LOST);
+            }
+        }
         notifyAll();
     }
 
@@ -326,10 +422,10 @@ final class Ledger {
     synchronized List<PendingReport> reports() {
         final List<PendingReport> reports = new ArrayList<>();
         for (final HeldJob job : held.values()) {
-            if (job.state != State.REPORTING || reports.size() == MAX_REPORTS) {
+            if (!job.hasReports() || reports.size() == MAX_REPORTS) {
                 continue;
             }
-            final PendingReport pending = Objects.requireNonNull(job.pendingReport);
+            final PendingReport pending = job.reports.getFirst();
             // If the last read under a retired name brings the job again, a repeat would fail that attempt too.
             final boolean mayFailTwice = pending.report().kind() == Report.Kind.FAIL
                     && !pending.consumer().equals(consumer);
@@ -337,7 +433,7 @@ final class Ledger {
                 continue;
             }
             if (mayFailTwice && job.ownership == Ownership.REDELIVERED) {
-                reports.add(new PendingReport(job, pending.consumer(), Report.RELEASE));
+                reports.add(pending.with(Report.RELEASE));
             } else {
                 reports.add(pending);
             }
@@ -346,12 +442,39 @@ final class Ledger {
     }
 
     synchronized void replaceReport(final HeldJob job, final Report report) {
-        job.pendingReport =
-                new PendingReport(job, Objects.requireNonNull(job.pendingReport).consumer(), report);
+        job.reports.addFirst(job.reports.removeFirst().with(report));
     }
 
-    synchronized void onConfirmed(final List<HeldJob> jobs) {
-        jobs.forEach(this::complete);
+    /** The cluster has given its final answer to the first report of each job. */
+    synchronized void onConfirmed(final List<HeldJob> jobs, final boolean hasEffect) {
+        jobs.forEach(job -> confirm(job, hasEffect));
+    }
+
+    private void confirm(final HeldJob job, final boolean hasEffect) {
+        final Confirmation confirmation = job.reports.removeFirst().confirmation();
+        if (job.state == State.REPORTING && !job.hasReports()) {
+            complete(job);
+        } else if (job.ownership == Ownership.OWNED) {
+            job.ownership = Ownership.LOST;
+        }
+        if (confirmation != null) {
+            confirmation.onReply(hasEffect);
+        }
+    }
+
+    /** A report got no reply, and will be repeated. */
+    synchronized void onUncertain(final PendingReport pending) {
+        final Confirmation confirmation = pending.confirmation();
+        if (confirmation != null) {
+            confirmation.isUncertain = true;
+        }
+        retire(pending.consumer());
+    }
+
+    /** Frees the slots of the runs that wait for an answer, because only running further jobs can empty the cluster. */
+    synchronized void onClusterFull() {
+        confirmations.stream().filter(each -> each.answer() == null).forEach(slots::free);
+        startReadyJobs();
     }
 
     /** Ends a delivery that has neither a run nor a report left. */
@@ -361,6 +484,7 @@ final class Ledger {
         } else {
             job.state = State.REMOVED;
             held.remove(job.id);
+            slots.free(job);
             removedDuringRead.add(job.id);
             releasePermit(job);
         }
@@ -377,9 +501,10 @@ final class Ledger {
     // Renewals.
 
     synchronized List<Renewal> renewals() {
+        final Moment now = proofClock.get();
         return held.values().stream()
-                .filter(job -> job.ownership != Ownership.LOST && job.state != State.HUNG)
-                .map(job -> new Renewal(job, job.consumer, job.deliveries, job.state, clockNs.getAsLong()))
+                .filter(job -> job.ownership != Ownership.LOST)
+                .map(job -> new Renewal(job, job.consumer, job.deliveries, job.state, clockNs.getAsLong(), now))
                 .toList();
     }
 
@@ -393,14 +518,15 @@ final class Ledger {
             return;
         }
         job.renewedNs = renewal.sentNs();
+        job.proven = renewal.sent();
         if (renewal.state() == State.WAITING && job.state == State.WAITING) {
-            start(job);
+            makeReady(job);
         }
     }
 
     private void onLost(final HeldJob job) {
         job.ownership = Ownership.LOST;
-        if (job.state == State.WAITING) {
+        if (job.isUnstarted()) {
             complete(job);
         } else {
             cancel(job, Cancellation.LOST);
@@ -440,8 +566,8 @@ final class Ledger {
     synchronized void close() {
         isClosing = true;
         retire(consumer);
-        for (final HeldJob waiting : select(job -> job.state == State.WAITING)) {
-            beginReport(waiting, Report.RELEASE);
+        for (final HeldJob job : select(HeldJob::isUnstarted)) {
+            beginReport(job, Report.RELEASE, null);
         }
         notifyAll();
     }
@@ -450,13 +576,20 @@ final class Ledger {
         held.values().forEach(job -> cancel(job, Cancellation.CLOSING));
     }
 
-    /** Gives up the jobs that are left at the end of closing. */
-    synchronized void abandon() {
+    /** No run waits any longer for the answer to a report that has begun. Handlers that still run keep their jobs. */
+    synchronized void endClosing() {
+        confirmations.forEach(confirmation -> confirmation.settle(Answer.UNKNOWN));
         for (final HeldJob job : held.values()) {
             releasePermit(job);
-            if (job.isInHandler()) {
-                Log.warn("the handler of " + job + " has not stopped, so the job times out");
+            if (job.isInHandler() && job.ownership != Ownership.LOST && !job.isOverdue) {
+                Log.warn("the handler of " + job + " has not stopped, so the job is renewed while this process lives");
             }
         }
+    }
+
+    /** The worker sends nothing from now on. */
+    synchronized void abandon() {
+        isAbandoned = true;
+        confirmations.forEach(confirmation -> confirmation.settle(Answer.UNKNOWN));
     }
 }

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +46,14 @@ class Link {
     @SuppressWarnings("ThreadLocalUsage") // It must not affect the thread's calls to other clients.
     private final ThreadLocal<Boolean> mayRetry = ThreadLocal.withInitial(() -> true);
 
+    @SuppressWarnings("ThreadLocalUsage") // The same applies here.
+    private final ThreadLocal<Boolean> isForWorker = ThreadLocal.withInitial(() -> false);
+
+    /** The receivers that keep the connections open. */
+    private final Set<Object> users = new HashSet<>();
+
     private volatile boolean isClosed;
+    private volatile boolean areConnectionsClosed;
 
     /** What a call reports if it gets no connection. In an outage, that is the error of the calls before it. */
     private volatile String busyReason = BUSY;
@@ -109,7 +118,7 @@ class Link {
     }
 
     void requireUsable() {
-        if (isClosed) {
+        if (isClosed && (areConnectionsClosed || !isForWorker.get())) {
             throw JobsException.closed();
         }
         if (Thread.currentThread().isInterrupted()) {
@@ -167,9 +176,14 @@ class Link {
         return patienceByCommand.computeIfAbsent(command, unused -> new Patience());
     }
 
-    /** The monotonic clock for {@link #isRepeatSafe}. */
+    /** The monotonic clock for {@link #isRepeatSafe} and for a worker's time limits. */
     long nowNs() {
         return System.nanoTime();
+    }
+
+    /** The clock by which a worker tells how old a reply is. */
+    Moment now() {
+        return new Moment(System.nanoTime(), System.currentTimeMillis());
     }
 
     /** Returns whether the next attempt to add a job ends before its stream may forget an ID that was first sent at that time. */
@@ -227,8 +241,43 @@ class Link {
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(mostNs / 2, mostNs + 1));
     }
 
-    void close() {
+    /** Runs a worker's own requests, which continue after {@link #close} while a receiver retains the link. */
+    <T> T forWorker(final Supplier<T> requests) {
+        final boolean before = isForWorker.get();
+        isForWorker.set(true);
+        try {
+            return requests.get();
+        } finally {
+            isForWorker.set(before);
+        }
+    }
+
+    /** Does the same without a result. */
+    void runForWorker(final Runnable requests) {
+        forWorker(() -> {
+            requests.run();
+            return true;
+        });
+    }
+
+    synchronized void retain(final Object user) {
+        users.add(user);
+    }
+
+    synchronized void release(final Object user) {
+        users.remove(user);
+        closeIfUnused();
+    }
+
+    synchronized void close() {
         isClosed = true;
-        connections.close();
+        closeIfUnused();
+    }
+
+    private void closeIfUnused() {
+        if (isClosed && users.isEmpty()) {
+            areConnectionsClosed = true;
+            connections.close();
+        }
     }
 }

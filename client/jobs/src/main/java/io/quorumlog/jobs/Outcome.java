@@ -10,6 +10,6 @@ public enum Outcome {
     POSTPONED,
     /** The job becomes a dead letter at once. */
     REJECTED,
-    /** Another worker has the job, or it was deleted, so nothing was reported. */
+    /** Another worker has the job, or it was canceled or deleted, so the run has had no effect on it. */
     LOST
 }

@@ -98,4 +98,9 @@ final class Policies {
                 .mapToLong(policy -> Math.max(1, policy.timeoutMs() / RENEWALS_PER_TIMEOUT))
                 .reduce(RENEWAL_MS, Math::min));
     }
+
+    /** Returns for how long a handler may hang. Its job fails just before it would time out without renewals. */
+    Duration longestHang(final HeldJob job) {
+        return of(job.id.queue()).timeoutOf(job.attempt).minus(renewalInterval());
+    }
 }

@@ -1,7 +1,6 @@
 package io.quorumlog.jobs;
 
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,7 +16,8 @@ final class Receiver {
     private final Fetcher fetcher;
     private final Thread reader;
     private final Consumer<Throwable> onFailure;
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean isClosed;
+    private volatile boolean hasEnded;
 
     /** {@code onFailure} gets each error that is not an outage, unless the policies are those of dead letters. */
     Receiver(
@@ -36,10 +36,14 @@ final class Receiver {
         reader = Threads.create("reader", /* isDaemon= */ false, () -> repeat(fetcher::step, ledger::isClosing));
     }
 
-    void start() {
+    synchronized void start() {
+        if (hasEnded) {
+            return;
+        }
+        link.retain(this);
         reader.start();
-        startLoop("reporter", new Reporter(link, ledger, policies)::step);
-        startLoop("renewer", new Renewer(link, ledger, policies)::step);
+        startRequests("reporter", new Reporter(link, ledger, policies)::step);
+        startRequests("renewer", new Renewer(link, ledger, policies)::step);
         startLoop("watchdog", watchdog::step);
     }
 
@@ -47,6 +51,11 @@ final class Receiver {
     void startLoop(final String name, final Runnable step) {
         Threads.create(name, /* isDaemon= */ true, () -> repeat(step, this::hasEnded))
                 .start();
+    }
+
+    /** Does the same with a step whose requests continue after the client is closed. */
+    void startRequests(final String name, final Runnable step) {
+        startLoop(name, () -> link.runForWorker(step));
     }
 
     private void repeat(final Runnable step, final BooleanSupplier isOver) {
@@ -64,18 +73,21 @@ final class Receiver {
                 failures++;
                 Link.backOff(failures);
             } catch (RuntimeException | Error e) {
+                if (isClosed && isOver.getAsBoolean()) {
+                    return;
+                }
                 if (e instanceof JobsException refusal && refusal.isRetriable()) {
                     answersAtFailure = link.answers();
                     // The first repeat usually finds the new leader, and logging would delay it.
                     if (failures > 0) {
                         outages.onFailure(refusal);
                     }
-                } else if (policies.areOfDeadLetters() && !hasEnded()) {
+                } else if (policies.areOfDeadLetters()) {
                     // The next refresh creates a deleted group again.
                     policies.invalidate();
                     answersAtFailure = link.answers();
                     outages.onFailure(e);
-                } else if (!hasEnded()) {
+                } else {
                     onFailure.accept(e);
                 }
                 Link.backOff(failures);
@@ -92,31 +104,45 @@ final class Receiver {
     /** Asks the cluster for the number of a job's attempt. */
     int attempt(final HeldJob held) {
         final Object[] command = Attempts.command(held.id, policies.group()).toArray();
-        return Attempts.parse(Replies.list(link.retry(() -> link.call(command))));
+        return Attempts.parse(Replies.list(link.forWorker(() -> link.retry(() -> link.call(command)))));
     }
 
     QueueSetup.Policy policyOf(final HeldJob held) {
         return policies.of(held.id.queue());
     }
 
-    /** Returns whether the job's handler is one of those that have made the worker fail by ignoring their time limit. */
-    boolean hasGivenUp(final HeldJob job) {
-        return job.state == HeldJob.State.HUNG && watchdog.hasGivenUp();
+    /** Returns whether handlers have made the worker fail by ignoring their time limit. */
+    boolean hasGivenUp() {
+        return watchdog.hasGivenUp();
     }
 
     /** Waits for the last read and reports, and deletes the consumers. If it waits in vain, its warning names the problem. */
     void finish(final GracePeriod grace, final Supplier<Optional<String>> problem) {
-        if (!grace.await(() -> !reader.isAlive() && !ledger.has(HeldJob.State.REPORTING), GracePeriod.REPORTS_END)) {
+        if (grace.await(this::isIdle, GracePeriod.REPORTS_END)) {
+            deleteConsumers(grace);
+        } else {
             final String reason = problem.get().map(text -> ": " + text).orElse("");
             Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again" + reason);
-        } else if (policies.areKnown()) {
-            final Thread last = Threads.create("closer", /* isDaemon= */ true, this::deleteConsumers);
+        }
+        isClosed = true;
+        ledger.endClosing();
+    }
+
+    /** Returns whether the last read has ended, and all reports are confirmed. */
+    boolean isIdle() {
+        return !reader.isAlive() && !ledger.any(HeldJob::hasReports);
+    }
+
+    /** Deletes those that no job needs, and waits for that at most until closing ends. */
+    void deleteConsumers(final GracePeriod grace) {
+        if (policies.areKnown()) {
+            final Thread last = Threads.create("closer", /* isDaemon= */ true, () -> link.runForWorker(this::recover));
             last.start();
             grace.await(() -> !last.isAlive(), GracePeriod.CLOSING_END);
         }
     }
 
-    private void deleteConsumers() {
+    private void recover() {
         try {
             link.retry(
                     () -> {
@@ -129,17 +155,16 @@ final class Receiver {
         }
     }
 
-    /** Ends its loops. */
-    void end() {
-        ended.countDown();
+    /** Ends its loops, and lets the client close its connections. */
+    synchronized void end() {
+        isClosed = true;
+        hasEnded = true;
+        ledger.abandon();
+        link.release(this);
     }
 
     boolean hasEnded() {
-        return ended.getCount() == 0;
-    }
-
-    void awaitEnd() throws InterruptedException {
-        ended.await();
+        return hasEnded;
     }
 
     @Override

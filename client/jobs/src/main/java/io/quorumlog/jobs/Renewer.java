@@ -41,9 +41,7 @@ final class Renewer {
             renew();
             renewedNs = nowNs;
         }
-        if (policies.haveLimits()) {
-            learnAttempts();
-        }
+        learnAttempts();
     }
 
     private void renew() {
@@ -63,13 +61,18 @@ final class Renewer {
 
     /** A job's timeout grows with its attempts, and the watchdog must know it before an outage begins. */
     private void learnAttempts() {
-        final List<HeldJob> jobs = ledger.select(job -> job.state == HeldJob.State.RUNNING
-                && job.attempt == 0
-                && policies.of(job.id.queue()).isLimited()
-                && Link.since(job.startedNs).compareTo(SHORT_RUN) >= 0);
+        final List<HeldJob> jobs = ledger.select(job -> job.attempt == 0 && needsTimeout(job));
         sendEach(jobs, job -> Attempts.command(job.id, policies.group()), (job, rows) -> {
             job.attempt = Math.max(1, Attempts.parse(rows));
         });
+    }
+
+    private boolean needsTimeout(final HeldJob job) {
+        if (job.state == HeldJob.State.RUNNING) {
+            return policies.of(job.id.queue()).isLimited()
+                    && Link.since(job.startedNs).compareTo(SHORT_RUN) >= 0;
+        }
+        return job.mayFailAsHung();
     }
 
     private <T> void sendEach(

@@ -53,12 +53,14 @@ final class TestWorker {
         final Job job = run.job();
         final long startNs = System.nanoTime();
         final Optional<Throwable> error = call(job);
+        final Ending success = new Ending(recorder.isRunning(run.recorded()) ? Outcome.DONE : Outcome.LOST, null);
         final Ending ending =
-                error.map(thrown -> Ending.of(job, thrown, cancellation(run))).orElse(new Ending(Outcome.DONE, null));
+                error.map(thrown -> Ending.of(job, thrown, cancellation(run))).orElse(success);
         if (error.isEmpty()) {
             recorder.endRun(run, null);
         }
-        options.listener().accept(new JobResult(job, ending.outcome(), Link.since(startNs), error));
+        final JobResult result = new JobResult(job, ending.outcome(), Link.since(startNs), error);
+        Optional.ofNullable(options.listener()).ifPresent(listener -> listener.accept(result));
         final Report report = ending.report();
         final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
         return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Cancels the handlers whose time is over. It does no I/O, so a silent node does not delay it. */
+/** Cancels the handlers whose time is over, and fails the jobs of those that hang. It does no I/O, so a silent node does not delay it. */
 final class Watchdog {
     private final Ledger ledger;
     private final Policies policies;
@@ -28,6 +28,7 @@ final class Watchdog {
     void step() {
         LockSupport.parkNanos(Renewer.TICK_NS);
         ledger.enforceTimeLimits();
+        ledger.hungTooLong(policies::longestHang).forEach(job -> job.failAsHung.run());
         if (policies.haveLimits()) {
             expire();
         }

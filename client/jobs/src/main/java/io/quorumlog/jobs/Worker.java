@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +44,9 @@ public final class Worker implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     private volatile @Nullable DeadJobWorker deadJobWorker;
+
+    /** Whether {@link Builder#run} has started it, after which a process usually exits. */
+    private volatile boolean precedesExit;
 
     private Worker(final Jobs jobs, final WorkerOptions options, final JobHandler handler) {
         this.jobs = jobs;
@@ -88,7 +91,7 @@ public final class Worker implements AutoCloseable {
         worker.start();
         deadJobWorker = worker;
         if (pool.isStopping()) {
-            worker.stop();
+            worker.stop(precedesExit);
         }
     }
 
@@ -96,9 +99,8 @@ public final class Worker implements AutoCloseable {
         return Optional.ofNullable(deadJobWorker);
     }
 
-    private boolean holdsAny(final Predicate<HeldJob> condition) {
-        return pool.holdsAny(condition)
-                || deadJobWorker().filter(worker -> worker.holdsAny(condition)).isPresent();
+    private Stream<HandlerPool> pools() {
+        return Stream.concat(Stream.of(pool), deadJobWorker().map(worker -> worker.pool).stream());
     }
 
     private JobRun newRun(final HeldJob held, final Receiver receiver) {
@@ -124,7 +126,7 @@ public final class Worker implements AutoCloseable {
         if (pool.isStopping()) {
             return State.STOPPED;
         }
-        if (holdsAny(job -> job.state == HeldJob.State.HUNG)) {
+        if (pools().anyMatch(each -> each.ledger.has(HeldJob.State.HUNG))) {
             return State.UNHEALTHY;
         }
         return problem().isPresent() ? State.WAITING : State.RUNNING;
@@ -141,7 +143,7 @@ public final class Worker implements AutoCloseable {
     /** Begins to {@link #close} it, and returns at once. */
     public void stop() {
         if (pool.stop()) {
-            deadJobWorker().ifPresent(DeadJobWorker::stop);
+            deadJobWorker().ifPresent(worker -> worker.stop(precedesExit));
             Threads.create("closer", /* isDaemon= */ false, this::drain).start();
         }
     }
@@ -149,7 +151,7 @@ public final class Worker implements AutoCloseable {
     private void drain() {
         try {
             final GracePeriod grace = new GracePeriod(gracePeriod);
-            pool.drain(grace, this::problem);
+            pool.drain(grace, this::problem, precedesExit);
             deadJobWorker().ifPresent(worker -> grace.await(worker::hasEnded, GracePeriod.CLOSING_END));
         } finally {
             pool.end();
@@ -159,7 +161,8 @@ public final class Worker implements AutoCloseable {
 
     /**
      * Takes no further jobs, and waits for the running ones. After the grace period, it cancels them, and gives back those that stop.
-     * It returns at most five seconds later, even in an outage. In a handler, it waits only for the other jobs.
+     * It returns at most five seconds later, even in an outage. In a handler, it waits only for the other jobs. The job of a handler
+     * that still runs then is renewed and reported in the background, which does not keep the JVM running.
      */
     @Override
     public void close() {
@@ -173,14 +176,15 @@ public final class Worker implements AutoCloseable {
 
     private void awaitOtherJobs() {
         final GracePeriod grace = new GracePeriod(gracePeriod);
-        grace.await(() -> hasEnded() || !holdsAny(Worker::holdsUpClosingHandler), GracePeriod.REPORTS_END);
+        grace.await(() -> hasEnded() || pools().noneMatch(HandlerPool::holdsUpClosingHandler), GracePeriod.REPORTS_END);
     }
 
-    private static boolean holdsUpClosingHandler(final HeldJob job) {
-        if (job.isActive()) {
-            return !HandlerThreads.isClosing(job.thread) && !HandlerThreads.isExiting(job.thread);
-        }
-        return job.state == HeldJob.State.REPORTING;
+    /**
+     * Waits up to about two seconds for the reports of handlers that have ended after {@link #close}. It does not wait for a handler that
+     * still runs. An exit does this by itself, unless a shutdown hook has closed the worker; such a hook should call this last.
+     */
+    public void awaitLastReports() {
+        pools().forEach(HandlerPool::awaitLastReports);
     }
 
     private void awaitEnd() {
@@ -214,7 +218,7 @@ public final class Worker implements AutoCloseable {
         private HandlerRules rules = HandlerRules.NONE;
         private @Nullable JobHandler onDead;
         private Duration gracePeriod = DEFAULT_GRACE_PERIOD;
-        private Consumer<JobResult> listener = result -> {};
+        private @Nullable Consumer<JobResult> listener;
 
         Builder(final Jobs jobs, final List<JobQueue> queues) {
             require(!queues.isEmpty(), "a worker needs at least one queue");
@@ -241,7 +245,10 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Cancels a handler that runs for longer. Its job fails, unless it still returns normally. By default there is no limit. */
+        /**
+         * Cancels a handler that runs for longer. Its job fails, unless it still returns normally. If the handler does not stop, the job
+         * fails about one timeout later, with a {@link java.util.concurrent.TimeoutException}. By default there is no limit.
+         */
         public Builder timeLimit(final Duration limit) {
             rules = rules.timeLimit(limit);
             return this;
@@ -291,7 +298,10 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Sets a listener for each run's end. It is called in the handler's thread, unless the job's follow-ups had to wait. */
+        /**
+         * Sets a listener that is called once for each run, after the cluster has answered its report. It is called in the handler's
+         * thread, unless the handler hangs, or the job's follow-ups had to wait.
+         */
         public Builder onResult(final Consumer<JobResult> resultListener) {
             listener = Objects.requireNonNull(resultListener);
             return this;
@@ -317,6 +327,7 @@ public final class Worker implements AutoCloseable {
          */
         public void run(final JobHandler handler) {
             final Worker worker = build(handler);
+            worker.precedesExit = true;
             final Thread hook = Threads.create(
                     "shutdown",
                     /* isDaemon= */ false,

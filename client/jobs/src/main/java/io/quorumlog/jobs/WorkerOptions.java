@@ -13,7 +13,7 @@ record WorkerOptions(
         HandlerRules rules,
         boolean failsWhenHung,
         Duration gracePeriod,
-        Consumer<JobResult> listener,
+        @Nullable Consumer<JobResult> listener,
         @Nullable JobHandler onDead) {
     private static final Duration DEFAULT_DEAD_TIME_LIMIT = Duration.ofMinutes(5);
 
@@ -29,7 +29,7 @@ record WorkerOptions(
                 HandlerRules.NONE.timeLimit(DEFAULT_DEAD_TIME_LIMIT),
                 /* failsWhenHung= */ false,
                 gracePeriod,
-                result -> {},
+                /* listener= */ null,
                 null);
     }
 }

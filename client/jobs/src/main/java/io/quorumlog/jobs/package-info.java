@@ -21,7 +21,8 @@
  *       {@code Watchdog}, {@code JobRun}, {@code FollowUps}, {@code DeferredRuns}, {@code Attempts},
  *       {@code ConsumerNames}, {@code Policies}, {@code Outages}, {@code Reasons}, {@code Completion},
  *       {@code ProgressReporter}, {@code GracePeriod}, {@code HandlerThreads}, {@code WorkerOptions},
- *       {@code ClientParts}.
+ *       {@code ClientParts}, {@code Slots}, {@code Confirmation}, {@code Announcement}, {@code LateHandlers},
+ *       {@code Moment}.
  *   <li>Retries and dead jobs: {@code Dispatcher}, {@code HandlerRules}, {@code RetryRules}, {@code Ending},
  *       {@code DeadJobWorker}, {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks},
  *       {@code TestWorker}.

@@ -25,6 +25,7 @@ class LedgerTest {
                     return Job.of(Map.of());
                 },
                 System::nanoTime,
+                () -> new Moment(0, 0),
                 new Semaphore(1));
         final String consumer = ledger.beginRead();
         try {

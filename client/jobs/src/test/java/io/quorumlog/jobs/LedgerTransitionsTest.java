@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,12 +23,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs ledger.txt, whose header explains the steps. */
 class LedgerTransitionsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private final List<Job> runs = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final Map<String, HeldJob.Renewal> sentRenewals = new HashMap<>();
     private final Semaphore permit = new Semaphore(1);
+    private final Map<String, Confirmation> confirmations = new LinkedHashMap<>();
     private long nowNs;
-    private final Ledger ledger = new Ledger(2, this::start, () -> nowNs, permit);
+    private long sleptMs;
+    private final Ledger ledger = new Ledger(2, this::start, () -> nowNs, this::now, permit);
 
     static List<Named<List<String>>> cases() throws IOException {
         final List<Named<List<String>>> cases = new ArrayList<>();
@@ -58,6 +63,11 @@ class LedgerTransitionsTest {
             case "reports" -> ledger.reports().stream().map(this::describeReport);
             case "renewals" ->
                 ledger.renewals().stream().map(each -> each.job().id.id() + at(each.consumer()));
+            case "answers" -> confirmations.entrySet().stream().map(LedgerTransitionsTest::describeAnswer);
+            case "announced" -> Stream.of(ledger.isAnnouncing(thread -> true) ? "not-all" : "all");
+            case "hung-too-long" ->
+                ledger.hungTooLong(job -> TIMEOUT.minusSeconds(1)).stream().map(job -> job.id.id());
+            case "needs-cluster" -> Stream.of(ledger.any(HeldJob::needsCluster) ? "yes" : "no");
             case "permit" -> Stream.of(List.of("taken", "free").get(permit.availablePermits()));
             case "blocked" -> ledger.blockedQueues().stream();
             case "starts" -> runs.stream().map(Job::id);
@@ -81,11 +91,17 @@ class LedgerTransitionsTest {
                         Stream.of(words).skip(1).map(this::delivery).toList());
             }
             case "defer" -> ledger.defer(held(words[1]), Long.parseLong(words[2]) << 20);
-            case "expire" -> ledger.expire(job -> Duration.ofSeconds(30));
+            case "expire" -> ledger.expire(job -> TIMEOUT);
+            case "end-closing" -> ledger.endClosing();
             case "abandon" -> ledger.abandon();
             case "leave" -> ledger.leaveHandler(held(words[1]));
-            case "end" -> ledger.endRun(held(words[1]), report(words[2]));
-            case "confirm" -> ledger.onConfirmed(List.of(held(words[1])));
+            case "end" -> ledger.endRun(held(words[1]), report(words[2]), observe(words));
+            case "fail-hung" -> ledger.failAsHung(held(words[1]), Report.FAIL, observe(words));
+            case "confirm", "no-effect" -> ledger.onConfirmed(List.of(held(words[1])), words[0].equals("confirm"));
+            case "no-reply" -> ledger.onUncertain(held(words[1]).reports.getFirst());
+            case "full" -> ledger.onClusterFull();
+            case "announce" -> ledger.onAnnounced(Objects.requireNonNull(confirmations.get(words[1])));
+            case "sleep" -> sleptMs += TimeUnit.SECONDS.toMillis(Long.parseLong(words[1]));
             case "unconfirmed" -> ledger.setUnconfirmedReports(words[1].equals("yes"));
             case "send-renewals" ->
                 ledger.renewals().forEach(each -> sentRenewals.put(each.job().id.id(), each));
@@ -100,6 +116,24 @@ class LedgerTransitionsTest {
             case "cancel-all" -> ledger.cancelAll();
             default -> throw new AssertionError("unknown step " + words[0]);
         }
+    }
+
+    private Moment now() {
+        return new Moment(nowNs, TimeUnit.NANOSECONDS.toMillis(nowNs) + sleptMs);
+    }
+
+    private @Nullable Confirmation observe(final String[] words) {
+        if (!words[words.length - 1].equals("observed")) {
+            return null;
+        }
+        final Confirmation confirmation = new Confirmation(false);
+        confirmations.put(words[1], confirmation);
+        return confirmation;
+    }
+
+    private static String describeAnswer(final Map.Entry<String, Confirmation> entry) {
+        final Confirmation.Answer answer = entry.getValue().answer();
+        return entry.getKey() + ":" + (answer == null ? "open" : word(answer));
     }
 
     private Job start(final HeldJob held) {
@@ -117,7 +151,9 @@ class LedgerTransitionsTest {
     }
 
     private HeldJob delivery(final String id) {
-        return new HeldJob(new HeldJob.Id("mail", id), Map.of(), names.get(names.size() - 1));
+        final HeldJob job = new HeldJob(new HeldJob.Id("mail", id), Map.of(), names.get(names.size() - 1));
+        job.timeout = TIMEOUT;
+        return job;
     }
 
     private HeldJob held(final String id) {
@@ -135,7 +171,8 @@ class LedgerTransitionsTest {
     private static String describeJob(final HeldJob job) {
         final String ownership = job.ownership == HeldJob.Ownership.OWNED ? "" : "," + word(job.ownership);
         final String cause = job.isInHandler() && job.cancellation != null ? ",cause=" + word(job.cancellation) : "";
-        return job.id.id() + ":" + word(job.state) + ownership + cause;
+        final String overdue = job.isActive() && job.isOverdue ? ",overdue" : "";
+        return job.id.id() + ":" + word(job.state) + ownership + cause + overdue;
     }
 
     private String describeReport(final HeldJob.PendingReport pending) {

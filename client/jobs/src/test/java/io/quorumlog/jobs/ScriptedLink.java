@@ -30,6 +30,9 @@ final class ScriptedLink extends Link {
     volatile Consumer<List<String>> onPipeline = requests -> {};
     volatile LongSupplier clock = System::nanoTime;
 
+    /** It stands still unless a test moves it, so that a busy machine lets no delivery expire. */
+    volatile Moment moment = new Moment(0, 0);
+
     private final Deque<Answer> script = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new ArrayList<>();
     private final List<String> consumers = new ArrayList<>();
@@ -82,6 +85,12 @@ final class ScriptedLink extends Link {
 
     void deliver(final String id) {
         once("XREADGROUP .*BLOCK", delivery("mail", id));
+    }
+
+    /** Lets time pass at once for the time limits. */
+    void skip(final Duration time) {
+        final LongSupplier before = clock;
+        clock = () -> before.getAsLong() + time.toNanos();
     }
 
     /** Consumer names appear as c1, c2 and so on. */
@@ -161,6 +170,11 @@ final class ScriptedLink extends Link {
     @Override
     long nowNs() {
         return clock.getAsLong();
+    }
+
+    @Override
+    Moment now() {
+        return moment;
     }
 
     private static Reply encode(final Object value) {

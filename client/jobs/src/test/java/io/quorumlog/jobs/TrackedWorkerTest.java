@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +30,7 @@ class TrackedWorkerTest extends TrackedScriptedTest {
 
     private List<String> finish(final JobHandler handler) {
         final Worker worker = worker().start(handler);
-        ScriptedLink.until(() -> !outcomes.isEmpty() && !worker.pool.holdsAny(job -> true));
+        ScriptedLink.until(() -> !outcomes.isEmpty() && !worker.pool.ledger.any(job -> true));
         assertEquals(List.of(Outcome.DONE), outcomes);
         assertNotEquals(Worker.State.FAILED, worker.state());
         return link.requests("XJOBDONE|" + REPORTS);
@@ -71,13 +72,16 @@ class TrackedWorkerTest extends TrackedScriptedTest {
         link.always(
                 "XCLAIM", IntStream.rangeClosed(1, 10).mapToObj(i -> i + "-0").toList());
         final List<Integer> sizes = new CopyOnWriteArrayList<>();
+        final AtomicBoolean haveAllEnded = new AtomicBoolean();
         link.onPipeline = requests -> {
             if (requests.get(0).startsWith("XJOBDONE")) {
-                ScriptedLink.until(() -> outcomes.size() == 10);
+                ScriptedLink.until(haveAllEnded::get);
                 sizes.add(requests.size());
             }
         };
-        worker().concurrency(10).start(job -> job.setResult("x".repeat(64 * 1024)));
+        final Worker worker = worker().concurrency(10).start(job -> job.setResult("x".repeat(64 * 1024)));
+        ScriptedLink.until(() -> worker.pool.ledger.select(HeldJob::hasReports).size() == 10);
+        haveAllEnded.set(true);
         ScriptedLink.until(() -> link.requests("XJOBDONE .* RESULT").size() == 10);
         assertTrue(Collections.max(sizes) <= 4, sizes::toString);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.test.QuorumLogCluster;
@@ -15,7 +16,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -117,6 +120,61 @@ class WorkerIT {
     }
 
     @Test
+    void aHandlerThatOutlastsItsClientKeepsItsJobUntilTheProcessExits() throws Exception {
+        try (Jobs jobs = Jobs.connect(cluster.servers())) {
+            final JobQueue late = jobs.declare("late", LateHandler.OPTIONS);
+            final JobHandle finishing = late.submit(Map.of("ends", true));
+            late.send(Map.of("ends", false));
+            final Process process = launch(LateHandler.class);
+            try (BufferedReader output = process.inputReader(UTF_8)) {
+                assertTrue(output.lines().anyMatch("closed"::equals));
+                // With one attempt, this worker would make a job that has timed out a dead letter.
+                jobs.worker(late).start(job -> {});
+                ScriptedLink.until(() -> finishing.status().progress().isPresent());
+                process.getOutputStream().close();
+                assertEquals(0, process.waitFor());
+            } finally {
+                process.destroyForcibly().waitFor();
+            }
+            assertEquals("attempt 1", finishing.status().result());
+            assertEquals(1, jobs.queue("late-next").counts().ready());
+        }
+    }
+
+    /** Both handlers outlast the client by more than the timeout. The process exits as soon as one is about to return. */
+    static final class LateHandler {
+        static final Duration TIMEOUT = Duration.ofSeconds(2);
+        static final QueueOptions OPTIONS =
+                QueueOptions.defaults().tracked().attempts(1).timeout(TIMEOUT);
+
+        public static void main(final String[] arguments) throws InterruptedException {
+            final Semaphore events = new Semaphore(0);
+            final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+            try (Jobs jobs = Jobs.connect(arguments[0])) {
+                jobs.declare("late-next", QueueOptions.defaults().lazy());
+                jobs.worker(jobs.queue("late"))
+                        .concurrency(2)
+                        .gracePeriod(Duration.ZERO)
+                        .start(job -> {
+                            events.release();
+                            closed.join();
+                            Thread.interrupted();
+                            Thread.sleep(job.text("ends").equals("true") ? TIMEOUT.toMillis() + 1000 : Long.MAX_VALUE);
+                            job.setProgress("late");
+                            System.in.readAllBytes();
+                            job.setResult("attempt " + job.attempt());
+                            job.followUp("late-next", Map.of());
+                            events.release();
+                        });
+                events.acquire(2);
+            }
+            System.out.println("closed");
+            closed.complete(true);
+            events.acquire();
+        }
+    }
+
+    @Test
     void failuresDuringAShutdownAreLoggedWithTheirReasons() throws Exception {
         final Process process = launch(LateFailures.class);
         try (BufferedReader output = process.inputReader(UTF_8)) {
@@ -124,12 +182,13 @@ class WorkerIT {
             process.toHandle().destroy();
             assertLinesMatch(
                     List.of(
-                            "WARNING: job 1-0 of 'mail' has failed: java.io.IOException: no route",
+                            "ERROR: the worker .* has failed: .*NOPERM no",
                             "WARNING: could not process the result of .*: java.lang.IllegalStateException: no meter",
-                            "WARNING: the worker .* waits for the cluster: NOLEADER none",
-                            "ERROR: the worker .* has failed: .*NOPERM no"),
+                            "WARNING: job 1-0 of 'mail' has failed: java.io.IOException: no\\nroute",
+                            "WARNING: the worker .* waits for the cluster: NOLEADER none"),
                     output.lines()
-                            .filter(line -> line.matches("(WARNING|ERROR): .*"))
+                            .filter(line -> line.matches("(WARNING|ERROR): .*|route"))
+                            .sorted()
                             .toList());
         } finally {
             process.destroyForcibly().waitFor();
@@ -152,7 +211,7 @@ class WorkerIT {
             worker.start(job -> {
                 System.out.println("started");
                 ScriptedLink.until(() -> jobs.workers.iterator().next().state() == Worker.State.STOPPED);
-                throw new IOException("no route");
+                throw new IOException("no\nroute");
             });
         }
     }
