@@ -71,12 +71,18 @@ public final class QuorumLogAutoConfiguration {
     }
 
     @Bean
+    static LastReports quorumlogLastReports() {
+        return new LastReports();
+    }
+
+    @Bean
     JobWorkers quorumlogWorkers(
             final ConfigurableApplicationContext context,
             final Jobs jobs,
             final JobListeners listeners,
-            final QuorumLogProperties properties) {
-        return new JobWorkers(context, jobs, listeners, properties);
+            final QuorumLogProperties properties,
+            final LastReports lastReports) {
+        return new JobWorkers(context, jobs, listeners, properties, lastReports);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -2,17 +2,21 @@ package io.quorumlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.jobs.Job;
+import io.quorumlog.jobs.JobHandle;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.Jobs;
 import java.io.BufferedReader;
 import java.io.File;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -149,6 +153,69 @@ class LifecycleIT extends Applications {
         }
     }
 
+    /** Like a connection pool, it closes only when the listener is about to return, which is over a timeout after the workers' end. */
+    @EnableAutoConfiguration
+    static class PoolUser implements DisposableBean {
+        private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+        private final CountDownLatch returned = new CountDownLatch(1);
+
+        public static void main(final String[] arguments) {
+            SpringApplication.run(PoolUser.class, arguments);
+        }
+
+        @JobListener(queues = "${q}")
+        void run(final Job job) throws InterruptedException {
+            System.out.println("started");
+            closing.join();
+            Thread.interrupted();
+            Thread.sleep(3000);
+            job.setResult("attempt " + job.attempt());
+            returned.countDown();
+        }
+
+        @Override
+        public void destroy() throws InterruptedException {
+            closing.complete(true);
+            returned.await();
+        }
+    }
+
+    @Test
+    void aJobThatAPoolWaitsForAtShutdownIsRenewedAndReported() throws Exception {
+        final String[] properties = {
+            "quorumlog.grace-period=0s",
+            "quorumlog.queues.${q}.tracked=true",
+            "quorumlog.queues.${q}.timeout=2s",
+            "logging.level.io.quorumlog.jobs=warn"
+        };
+        final Process process = launchProcess(PoolUser.class, System.getProperty("java.class.path"), properties);
+        final Jobs jobs = start(Automatic.class, properties).getBean(Jobs.class);
+        final JobHandle handle = jobs.queue(queue).submit(Map.of());
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            assertEquals("started", output.readLine());
+            jobs.worker(jobs.queue(queue)).start(job -> job.setResult("another worker"));
+            process.toHandle().destroy();
+            assertLinesMatch(
+                    List.of(".* is canceled, .*", ".* is renewed while this process lives", ".* counts as done"),
+                    output.lines().toList());
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+        assertEquals("attempt 1", handle.status().result());
+    }
+
+    private Process launchProcess(final Class<?> program, final String classes, final String... properties)
+            throws IOException {
+        final var builder = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes,
+                program.getName());
+        builder.command().addAll(arguments(properties));
+        return builder.redirectErrorStream(true).start();
+    }
+
     @Test
     void withoutTheOptionalLibrariesAProcessRunsUntilSigtermAndFinishesItsJob() throws Exception {
         final String classes = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
@@ -158,14 +225,7 @@ class LifecycleIT extends Applications {
                 .collect(Collectors.joining(File.pathSeparator));
         assertNotEquals(System.getProperty("java.class.path"), classes);
         command("XADD", queue, "*", "data", "2000");
-        final var program = new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classes,
-                Program.class.getName());
-        program.command().addAll(arguments());
-        final Process process = program.redirectErrorStream(true).start();
+        final Process process = launchProcess(Program.class, classes);
         try (BufferedReader output = process.inputReader(UTF_8)) {
             assertEquals("started", output.readLine());
             process.toHandle().destroy();
