@@ -22,11 +22,11 @@ final class LateHandlers {
     private final Set<HeldJob> jobs;
     private final Thread exitHook = Threads.create("exit", /* isDaemon= */ false, this::awaitLastReports);
 
-    /** Notes the handlers that are running now. */
+    /** Notes the handlers that are running now, and the canceled ones that have ended too late for closing to await their reports. */
     LateHandlers(final Receiver receiver) {
         this.receiver = receiver;
         ledger = receiver.ledger;
-        jobs = Set.copyOf(ledger.select(HeldJob::isInHandler));
+        jobs = Set.copyOf(ledger.select(job -> job.isActive() && job.cancellation != null));
     }
 
     /** Ends the receiver now, or in the background once these handlers no longer need it. */

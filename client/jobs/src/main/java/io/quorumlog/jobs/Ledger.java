@@ -420,6 +420,10 @@ final class Ledger {
 
     /** Returns the reports that may be sent now. */
     synchronized List<PendingReport> reports() {
+        if (isAbandoned) {
+            // A run may have announced its report as lost.
+            return List.of();
+        }
         final List<PendingReport> reports = new ArrayList<>();
         for (final HeldJob job : held.values()) {
             if (!job.hasReports() || reports.size() == MAX_REPORTS) {

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -18,7 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Errors that reach the worker inside the exceptions of futures, and the causes of a {@link JobFailure}. */
 final class FutureFailuresTest extends RetryingTest {
     private static final Duration DELAY = Duration.ofMillis(70);
-    private static final IOException CAUSE = new IOException("refused");
+
+    private static IOException refusal() {
+        return new IOException("refused");
+    }
 
     private static Exception nested(final Throwable error) {
         return new ExecutionException(new CompletionException(error));
@@ -28,10 +32,10 @@ final class FutureFailuresTest extends RetryingTest {
         return List.of(
                 arguments(new CompletionException(JobFailure.postpone(DELAY)), "SILENT DELAY 70 IFOWNER"),
                 arguments(nested(JobFailure.reject("never")), "FATAL REASON never IFOWNER"),
-                arguments(nested(JobFailure.retryIn(DELAY, "busy", CAUSE)), "FAIL DELAY 70 REASON busy IFOWNER"),
-                arguments(nested(CAUSE), "FATAL REASON .*refused"),
+                arguments(nested(JobFailure.retryIn(DELAY, "busy", refusal())), "FAIL DELAY 70 REASON busy IFOWNER"),
+                arguments(nested(refusal()), "FATAL REASON .*refused"),
                 arguments(new CompletionException(null), "FAIL DELAY 5 "),
-                arguments(nested(new Exception(CAUSE)), "FAIL DELAY 5 "),
+                arguments(nested(new Exception(refusal())), "FAIL DELAY 5 "),
                 arguments(new Exception(nested(JobFailure.reject("never"))), "FAIL DELAY 5 "));
     }
 
@@ -49,7 +53,7 @@ final class FutureFailuresTest extends RetryingTest {
         assertEquals(
                 List.of(true, false),
                 List.of(
-                        rules.rejects(new CompletionException(CAUSE)),
+                        rules.rejects(new CompletionException(refusal())),
                         rules.rejects(new CompletionException(JobFailure.retryIn(DELAY, "busy")))));
     }
 
@@ -70,9 +74,9 @@ final class FutureFailuresTest extends RetryingTest {
 
     static List<JobFailure> failuresWithACause() {
         return List.of(
-                JobFailure.reject("never", CAUSE),
-                JobFailure.retryIn(DELAY, "busy", CAUSE),
-                JobFailure.postpone(DELAY, CAUSE));
+                JobFailure.reject("never", refusal()),
+                JobFailure.retryIn(DELAY, "busy", refusal()),
+                JobFailure.postpone(DELAY, refusal()));
     }
 
     @ParameterizedTest
@@ -80,7 +84,7 @@ final class FutureFailuresTest extends RetryingTest {
     void aCauseIsLogged(final JobFailure failure) {
         reportsOf(throwing(failure));
         assertEquals(List.of(failure.outcome()), outcomes);
-        assertTrue(traces.stream().anyMatch(error -> Reasons.isCausedBy(error, CAUSE)));
+        assertTrue(traces.stream().anyMatch(error -> Reasons.isCausedBy(error, requireNonNull(failure.getCause()))));
     }
 
     @Test
