@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 /** A proxy for one node, which records requests and injects faults. It replaces the node's port in replies, so no client goes around it. */
 public final class Wire implements AutoCloseable {
     public interface Fault {
-        /** Returns the reply, or null to close the connection. The request runs only if the node is called. */
+        /** Returns the reply, "" to silence the connection, or null to close it. The request runs only if the node is called. */
         String reply(Callable<String> node) throws Exception;
     }
 
@@ -158,6 +158,7 @@ public final class Wire implements AutoCloseable {
             node.setTcpNoDelay(true);
             final InputStream fromClient = new BufferedInputStream(client.getInputStream());
             final InputStream fromNode = new BufferedInputStream(node.getInputStream());
+            boolean isSilent = false;
             while (true) {
                 final String frame = frame(fromClient);
                 final String request =
@@ -189,7 +190,11 @@ public final class Wire implements AutoCloseable {
                             .computeIfAbsent(command, unused -> ConcurrentHashMap.newKeySet())
                             .add(peek(fromClient));
                 }
-                client.getOutputStream().write(reply.getBytes(ISO_8859_1));
+                // The client would take the next reply for the one that is missing.
+                isSilent |= reply.isEmpty();
+                if (!isSilent) {
+                    client.getOutputStream().write(reply.getBytes(ISO_8859_1));
+                }
             }
         } catch (Exception closed) {
             // The program, the node or the test has ended.
