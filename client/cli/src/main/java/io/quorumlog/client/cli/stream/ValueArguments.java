@@ -41,7 +41,7 @@ public final class ValueArguments {
 
     private static int firstValue(final List<byte[]> words) {
         return switch (Words.command(words)) {
-            case "xjobget", "xjoblist", "xjobcancel", "xjobretry" -> 2;
+            case "xjobget", "xjoblist", "xjobcancel", "xjobretry", "xjobtrack" -> 2;
             case StreamWrites.XADD -> 4;
             case "xjobprogress" -> 5;
             case "xjobadd" -> after(words, "fields", 2);
