@@ -1,6 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.lang.System.Logger.Level.INFO;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +43,7 @@ final class OutboxHolds {
 
     void release(final String stream) {
         holds.remove(stream);
-        Link.LOG.log(INFO, "the outbox no longer holds the jobs for '" + stream + "'");
+        Log.info("the outbox no longer holds the jobs for '" + stream + "'");
     }
 
     /** Returns a stream that is due for another attempt. */
