@@ -31,9 +31,10 @@ final class LibraryThread extends Thread {
     /** Throws an {@link IllegalStateException} if the current thread belongs to this owner. */
     static void checkMayWaitFor(final Object owner) {
         if (isCurrent(owner)) {
-            throw new IllegalStateException("a callback on the thread " + currentThread().getName()
-                    + " must not wait for a result that depends on this thread: chain the work with thenCompose,"
-                    + " or move it to another thread, for example with thenRunAsync");
+            throw new IllegalStateException(
+                    "a callback on the thread " + currentThread().getName()
+                            + " must not wait for a result that depends on this thread: chain the work with thenCompose,"
+                            + " or move it to another thread, for example with thenRunAsync");
         }
     }
 }

@@ -13,7 +13,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -113,12 +113,12 @@ final class MachineStateTest {
         final byte[] one = {1};
         final byte[] empty = {};
 
-        assertNotEquals(digest(empty), digest((byte[]) null));
-        assertNotEquals(digest(one, empty), digest(empty, one));
+        assertNotEquals(digest(List.of(empty)), digest(Collections.singletonList(null)));
+        assertNotEquals(digest(List.of(one, empty)), digest(List.of(empty, one)));
     }
 
-    private static long digest(final byte @Nullable []... results) {
-        return MachinePosition.NONE.after(id(1), Arrays.asList(results)).digest();
+    private static long digest(final List<byte @Nullable []> results) {
+        return MachinePosition.NONE.after(id(1), results).digest();
     }
 
     @Test

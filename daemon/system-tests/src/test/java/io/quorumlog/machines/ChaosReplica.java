@@ -84,7 +84,8 @@ final class ChaosReplica {
         repeat(this::read);
         repeat(this::readLocal);
         Election election = Election.join(fencedClient, "chaos", "process-" + process, LEASE, this::hold);
-        var unused = CompletableFuture.anyOf(replica.ended(), fencedReplica.ended(), election.ended()).exceptionally(ChaosReplica::exit);
+        var unused = CompletableFuture.anyOf(replica.ended(), fencedReplica.ended(), election.ended())
+                .exceptionally(ChaosReplica::exit);
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         while (input.readLine() != null) {
             isAskedToResign = true;
@@ -171,7 +172,8 @@ final class ChaosReplica {
         if (operation.kind() == Kind.PROPOSE) {
             // An uncertain proposal can stay pending for the whole timeout, which is too long to wait.
             CompletableFuture<byte[]> result = fencedReplica.proposeAsync(Journal.command(operation.id(), 0), lease);
-            return Journal.result(result.copy().orTimeout(LEASE.toSeconds(), TimeUnit.SECONDS).join());
+            return Journal.result(
+                    result.copy().orTimeout(LEASE.toSeconds(), TimeUnit.SECONDS).join());
         }
         lease.add(FENCED_STREAM, Map.of("id", operation.id().toString()));
         return JournalState.EMPTY;

@@ -12,7 +12,8 @@ record JournalState(int length, long checksum) {
     }
 
     JournalState after(Id command) {
-        return new JournalState(length + 1, checksum * 1_000_003 + command.toString().hashCode());
+        return new JournalState(
+                length + 1, checksum * 1_000_003 + command.toString().hashCode());
     }
 
     @Override

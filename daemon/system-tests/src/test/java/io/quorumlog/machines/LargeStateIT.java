@@ -70,11 +70,15 @@ final class LargeStateIT {
         System.out.println("large state: " + (passes - 1L) * ROWS + " commands in " + since(startNs) + ", then "
                 + stored.bytes(stored.log()) + " bytes in the log");
         MessageId request = stored.requestSnapshot();
-        await("the requested snapshot").atMost(LONGEST_STEP).until(() -> stored.newestSnapshot().isAfter(request));
+        await("the requested snapshot")
+                .atMost(LONGEST_STEP)
+                .until(() -> stored.newestSnapshot().isAfter(request));
         MessageId requested = stored.newestSnapshot();
 
         timeouts += ask(writer, LargeReplica.OVERWRITE);
-        await("the next snapshot to trim the log").atMost(LONGEST_STEP).until(() -> !requested.isAfter(stored.firstInLog()));
+        await("the next snapshot to trim the log")
+                .atMost(LONGEST_STEP)
+                .until(() -> !requested.isAfter(stored.firstInLog()));
 
         Sizes sizes = new Sizes(stored.bytes(stored.log()), stored.totalBytes(), ask(writer, LargeReplica.MEMORY));
         System.out.println("large state: " + STATE_MB + " MB, " + timeouts + " timeouts, " + sizes + ", and "

@@ -45,7 +45,9 @@ enum NodeFault {
                 yield () -> cluster.resume(leader);
             }
             case CUT_OFF_LEADER -> {
-                members(cluster).filter(id -> id != leader).forEach(id -> cluster.network().cut(leader, id));
+                members(cluster)
+                        .filter(id -> id != leader)
+                        .forEach(id -> cluster.network().cut(leader, id));
                 yield cluster.network()::heal;
             }
             case LEADERS_CLOCK_AHEAD -> moveClock(cluster, leader, HOUR_S);
@@ -58,7 +60,9 @@ enum NodeFault {
     /** No command shows an overruled clock, and the node's warnings about it are rate-limited, so this waits for time. */
     private static Runnable moveClock(ProcessCluster cluster, int id, long seconds) {
         cluster.clock(id).jump(seconds);
-        await().pollDelay(Duration.ofNanos(TestClock.SEEN_WITHIN_NS)).atMost(ProcessCluster.PATIENCE).until(() -> true);
+        await().pollDelay(Duration.ofNanos(TestClock.SEEN_WITHIN_NS))
+                .atMost(ProcessCluster.PATIENCE)
+                .until(() -> true);
         return () -> setAllClocks(cluster, 0);
     }
 

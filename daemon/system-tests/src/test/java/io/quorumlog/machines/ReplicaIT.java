@@ -212,7 +212,9 @@ final class ReplicaIT {
 
         final Subscription tail = machines.own(client.tail(client.append(add(1)), entry -> {
             listener.complete(Thread.currentThread());
-            IntStream.range(0, count).forEach(i -> assertFalse(replica.proposeAsync(entry.payload()).isCancelled()));
+            IntStream.range(0, count)
+                    .forEach(i ->
+                            assertFalse(replica.proposeAsync(entry.payload()).isCancelled()));
         }));
         ProcessCluster.untilTrue(
                 "the listener's wait",

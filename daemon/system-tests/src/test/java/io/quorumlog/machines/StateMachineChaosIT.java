@@ -111,7 +111,8 @@ final class StateMachineChaosIT {
         healHolder.run();
         healNodes.run();
         if (isOvertaken) {
-            replicas.await("a running replica to load a snapshot", () -> holder.loads().get() > loads);
+            replicas.await(
+                    "a running replica to load a snapshot", () -> holder.loads().get() > loads);
         }
         if (holderFault != HolderFault.KILL) {
             awaitRefusedWrites(hold.token());
@@ -187,13 +188,19 @@ final class StateMachineChaosIT {
     private void check(History history) {
         Map<String, Long> counts = history.operations().stream()
                 .collect(Collectors.groupingBy(
-                        operation -> operation.kind() + " " + operation.outcome(), TreeMap::new, Collectors.counting()));
-        long leases = history.of(Kind.HOLD).stream().map(Operation::token).distinct().count();
-        int loads = replicas.started().stream().mapToInt(instance -> instance.loads().get()).sum();
+                        operation -> operation.kind() + " " + operation.outcome(),
+                        TreeMap::new,
+                        Collectors.counting()));
+        long leases =
+                history.of(Kind.HOLD).stream().map(Operation::token).distinct().count();
+        int loads = replicas.started().stream()
+                .mapToInt(instance -> instance.loads().get())
+                .sum();
         System.out.println("state machines: " + leases + " leases, " + loads + " loaded snapshots, " + counts);
 
         List<String> violations = new ArrayList<>();
-        for (Rule rule : List.of(new WritesApplyOnce(), new Linearizability(Kind.READ), new OneHolder(), new Fencing())) {
+        for (Rule rule :
+                List.of(new WritesApplyOnce(), new Linearizability(Kind.READ), new OneHolder(), new Fencing())) {
             rule.violations(history).stream().limit(SHOWN_VIOLATIONS).forEach(violations::add);
         }
         assertEquals(List.of(), violations, "-Dseed=" + SEED);
