@@ -89,8 +89,10 @@ public final class StateMachineCheck {
     private record Runs<M extends StateMachine>(
             Supplier<M> factory, List<byte[]> commands, Function<? super M, String> query) {
 
+        @SuppressWarnings("ReferenceEquality") // Two empty states may be equal.
         void compareAll() {
-            if (factory.get() == factory.get()) {
+            final M first = factory.get();
+            if (first == factory.get()) {
                 throw new AssertionError("The factory has returned the same instance twice. " + SHARED_STATE);
             }
             // Shared state is still empty only now. Backward, no command can see the effect of those before it.
@@ -100,9 +102,9 @@ public final class StateMachineCheck {
             }
 
             final List<Outcome> expected = new ArrayList<>();
-            final M first = factory.get();
+            final M machine = factory.get();
             for (int index = 0; index < commands.size(); index++) {
-                expected.add(new Outcome(apply(first, index), query.apply(first)));
+                expected.add(new Outcome(apply(machine, index), query.apply(machine)));
             }
             pause();
             for (int run = 0; run < REPEATS; run++) {
