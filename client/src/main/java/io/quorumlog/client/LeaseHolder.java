@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ final class LeaseHolder {
 
     /** Causes can form a cycle. */
     private static final int MAX_CAUSES = 20;
+
+    private static final List<Class<? extends Exception>> WAYS_OF_STOPPING = List.of(
+            InterruptedException.class, InterruptedIOException.class, ClosedByInterruptException.class, LeaseLostException.class);
 
     private final StreamLink link;
     private final ElectionStreams streams;
@@ -98,24 +102,28 @@ final class LeaseHolder {
                         WARNING, "the work has returned, which gives up " + lease + "; awaitLoss would keep it");
             }
         } catch (Throwable e) {
-            StreamLink.LOG.log(isWayOfStopping(e) ? DEBUG : ERROR, "the work under " + lease + " has failed: " + e, e);
+            StreamLink.LOG.log(levelOf(e), "the work under " + lease + " has failed: " + e, e);
         } finally {
             hasWorkEnded = !state.isLost();
             state.lose();
         }
     }
 
-    /** Returns whether the work has thrown only because it was told to stop. A bug in its cleanup must still be logged. */
-    private boolean isWayOfStopping(final Throwable error) {
-        final Stream<Throwable> causes = Stream.iterate(error, Objects::nonNull, Throwable::getCause);
-        return !lease.isHeld() && causes.limit(MAX_CAUSES).anyMatch(LeaseHolder::followsFromLoss);
+    /** Work that was told to stop may do so by throwing. A write that this has cut off, or a bug in the cleanup, must still be seen. */
+    private System.Logger.Level levelOf(final Throwable error) {
+        if (lease.isHeld()) {
+            return ERROR;
+        }
+        if (hasCause(error, WAYS_OF_STOPPING)) {
+            return DEBUG;
+        }
+        return hasCause(error, List.of(UncertainException.class, UnavailableException.class)) ? WARNING : ERROR;
     }
 
-    private static boolean followsFromLoss(final Throwable error) {
-        return error instanceof InterruptedException
-                || error instanceof InterruptedIOException
-                || error instanceof ClosedByInterruptException
-                || error instanceof QuorumLogException;
+    private static boolean hasCause(final Throwable error, final List<Class<? extends Exception>> classes) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> classes.stream().anyMatch(type -> type.isInstance(cause)));
     }
 
     private void renewUntilLost() {

@@ -254,6 +254,19 @@ final class ElectionIT {
     }
 
     @Test
+    void refusedWriteOfTheCleanupIsLogged() throws Exception {
+        final Election election = join(machines.client(), "a", LONG_LEASE, lease -> {
+            lease.awaitLoss();
+            lease.add(output, Map.of("a", new byte[2 << 20]));
+        });
+        nextLease();
+
+        election.close();
+
+        machines.awaitError("TOOBIG");
+    }
+
+    @Test
     void workThatIgnoresClosingKeepsItsLeaseUnreleased() throws Exception {
         final QuorumLogClient client = machines.client();
         final Semaphore end = new Semaphore(0);
