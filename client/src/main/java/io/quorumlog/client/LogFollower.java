@@ -62,6 +62,7 @@ final class LogFollower<M extends StateMachine> {
             return;
         }
         final StreamId applied = state.position().id();
+        final long lastSent = proposals.lastNumber();
         final MachineLog.Page page = log.readAfter(applied);
         if (!page.follows()) {
             onGap(applied, page.bounds());
@@ -70,8 +71,11 @@ final class LogFollower<M extends StateMachine> {
         for (final StreamMessage message : page.messages()) {
             apply(state, message.id(), MachineMessage.parse(message));
         }
+        if (page.reachesEnd()) {
+            proposals.onCaughtUp(lastSent);
+        }
         final boolean hasCaughtUp = !catchUpTarget.isAfter(state.position().id());
-        if (hasCaughtUp && replica.isRunning() && !snapshots.saver().isBusy()) {
+        if (hasCaughtUp && replica.isRunning()) {
             snapshots.schedule().markIfDue(state, page.bounds());
         }
     }
@@ -92,6 +96,7 @@ final class LogFollower<M extends StateMachine> {
                 WARNING, log.stream + " lacks messages after " + applied + ", so this replica loads a snapshot");
         // The old state goes first, so that the heap need not hold two.
         replica.replace(null);
+        snapshots.saver().endOffer();
     }
 
     private void apply(final MachineState<M> state, final StreamId id, final MachineMessage message) throws Exception {
@@ -111,8 +116,11 @@ final class LogFollower<M extends StateMachine> {
             final MachineState<M> state, final StreamId id, final MachineMessage message) throws Exception {
         Thread.interrupted();
         final List<byte @Nullable []> results = state.apply(id, message);
-        if (message instanceof MachineMessage.Mark offer && offer.from().equals(replicaId) && id.equals(state.mark())) {
-            snapshots.saver().save(state);
+        if (message instanceof MachineMessage.Mark offer && offer.from().equals(replicaId)) {
+            if (id.equals(state.mark())) {
+                snapshots.saver().save(state);
+            }
+            snapshots.saver().endOffer();
         }
         return results;
     }

@@ -30,7 +30,11 @@ final class MachineLog {
     }
 
     /** The result of a read. {@code follows} says whether the messages directly follow the position that was asked for. */
-    record Page(List<StreamMessage> messages, Bounds bounds, boolean follows) {}
+    record Page(List<StreamMessage> messages, Bounds bounds, boolean follows) {
+        boolean reachesEnd() {
+            return messages.size() < READ_COUNT;
+        }
+    }
 
     final String stream;
 

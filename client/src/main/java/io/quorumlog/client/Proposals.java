@@ -41,7 +41,7 @@ final class Proposals {
         final long endNs;
         final CompletableFuture<byte @Nullable []> result = new GuardedFuture<>();
 
-        /** Whether it has returned its room. The monitor guards it. */
+        /** Whether it has been given up, as at its timeout. The monitor guards it. */
         boolean isOver;
 
         Proposal(final byte[] command, final @Nullable Lease lease, final long endNs) {
@@ -59,7 +59,10 @@ final class Proposals {
     private final InflightRoom room;
     private final Deque<Proposal> unsent = new ArrayDeque<>();
 
-    /** A batch that may be in the log stays whole until it ends, because its results are matched by their order. */
+    /**
+     * A batch keeps its room until the replica has read past it, even after its timeout. Otherwise, proposals could fill the log faster than
+     * a slow state machine applies them.
+     */
     private final Map<Long, List<Proposal>> sent = new LinkedHashMap<>();
 
     private long lastNumber;
@@ -128,14 +131,33 @@ final class Proposals {
     }
 
     synchronized boolean isPending(final long number) {
-        return sent.containsKey(number);
+        return !isOver(sent.getOrDefault(number, List.of()));
+    }
+
+    private static boolean isOver(final List<Proposal> batch) {
+        return batch.stream().allMatch(proposal -> proposal.isOver);
+    }
+
+    synchronized long lastNumber() {
+        return lastNumber;
+    }
+
+    /** The replica has applied all that was stored when this was the last number. Batches that have timed out need no room any more. */
+    synchronized void onCaughtUp(final long number) {
+        for (final long each : List.copyOf(sent.keySet())) {
+            if (each <= number && !isPending(each)) {
+                end(each);
+            }
+        }
     }
 
     /** Makes the proposals of a batch that is certainly not in the log the next to be sent. */
     synchronized void putBack(final long number) {
         final List<Proposal> batch = Objects.requireNonNullElse(sent.remove(number), List.of());
         for (int i = batch.size() - 1; i >= 0; i--) {
-            if (!batch.get(i).isOver) {
+            if (batch.get(i).isOver) {
+                returnRoom(batch.get(i));
+            } else {
                 unsent.addFirst(batch.get(i));
             }
         }
@@ -161,10 +183,7 @@ final class Proposals {
     }
 
     private void returnRoom(final Proposal proposal) {
-        if (!proposal.isOver) {
-            proposal.isOver = true;
-            room.giveBack(proposal.command.length);
-        }
+        room.giveBack(proposal.command.length);
     }
 
     private static void fail(final List<Proposal> proposals, final QuorumLogException cause) {
@@ -207,10 +226,9 @@ final class Proposals {
                     .filter(proposal -> !proposal.isOver && condition.test(proposal))
                     .toList();
             neverSent = unsent.stream().filter(condition).toList();
-            uncertain.forEach(this::returnRoom);
+            uncertain.forEach(proposal -> proposal.isOver = true);
             neverSent.forEach(this::returnRoom);
-            unsent.removeIf(proposal -> proposal.isOver);
-            sent.values().removeIf(batch -> batch.stream().allMatch(proposal -> proposal.isOver));
+            unsent.removeIf(condition);
         }
         fail(uncertain, new UncertainException(reason + ", so the command may or may not be applied"));
         fail(neverSent, new UnavailableException(reason + ", and the command was not stored"));
@@ -238,6 +256,9 @@ final class Proposals {
             isClosed = true;
             notifyAll();
         }
-        return giveUp(proposal -> true, reason);
+        final int failed = giveUp(proposal -> true, reason);
+        // That frees all room, so that no caller keeps waiting for it.
+        onCaughtUp(Long.MAX_VALUE);
+        return failed;
     }
 }

@@ -93,7 +93,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
         final StreamId last = log.bounds().last();
         final String id = UUID.randomUUID().toString();
         final LogFollower.Snapshots<M> parts = new LogFollower.Snapshots<>(
-                new StateLoader<>(log, snapshots, factory), new SnapshotSchedule(log, snapshots, id), saver);
+                new StateLoader<>(log, snapshots, factory), new SnapshotSchedule(log, snapshots, saver, id), saver);
         state.startThread("apply", new LogFollower<>(log, state, proposals, parts, comparison, id)::run);
         state.startThread("propose", new ProposalSender(link, log, state, proposals, id)::run);
         state.startThread("timeouts", proposals::enforceTimeouts);
@@ -220,7 +220,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
     public void close() {
         if (state.isRunning() && !LibraryThread.isCurrent(LibraryThread.SHARED_OWNER) && !state.isInsideMachine()) {
             proposals.awaitPending(Deadlines.after(CLOSING_WAIT));
-            saver.awaitIdle(link.deadlineNs());
+            saver.close(link.deadlineNs());
         }
         state.close();
     }

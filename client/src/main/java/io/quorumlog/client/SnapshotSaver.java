@@ -23,6 +23,8 @@ final class SnapshotSaver {
     private final SnapshotStore snapshots;
     private final Supplier<? extends StateMachine> factory;
     private int uploads;
+    private boolean hasOffer;
+    private boolean isClosing;
 
     SnapshotSaver(final String stream, final SnapshotStore snapshots, final Supplier<? extends StateMachine> factory) {
         this.stream = stream;
@@ -99,10 +101,22 @@ final class SnapshotSaver {
         return uploads > 0;
     }
 
-    /** Waits for the snapshot that is being saved, but not beyond the deadline. */
-    synchronized void awaitIdle(final long endNs) {
+    /** Returns whether the replica may add a mark. If so, {@link #endOffer} follows once that mark is applied or refused. */
+    synchronized boolean beginOffer() {
+        hasOffer |= !isClosing;
+        return !isClosing;
+    }
+
+    synchronized void endOffer() {
+        hasOffer = false;
+        notifyAll();
+    }
+
+    /** Waits for the snapshot that this replica has offered, until the deadline. Short-lived processes would otherwise never trim the log. */
+    synchronized void close(final long endNs) {
+        isClosing = true;
         try {
-            while (uploads > 0 && endNs - System.nanoTime() > 0) {
+            while ((hasOffer || uploads > 0) && endNs - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, endNs - System.nanoTime());
             }
         } catch (InterruptedException e) {

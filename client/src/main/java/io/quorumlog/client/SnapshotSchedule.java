@@ -19,6 +19,7 @@ final class SnapshotSchedule {
 
     private final MachineLog log;
     private final SnapshotStore snapshots;
+    private final SnapshotSaver saver;
     private final String replicaId;
     private long nextCheckNs = System.nanoTime();
     private boolean hasWarned;
@@ -31,7 +32,8 @@ final class SnapshotSchedule {
 
     private long storedBytes;
 
-    SnapshotSchedule(final MachineLog log, final SnapshotStore snapshots, final String replicaId) {
+    SnapshotSchedule(final MachineLog log, final SnapshotStore snapshots, final SnapshotSaver saver, final String replicaId) {
+        this.saver = saver;
         this.log = log;
         this.snapshots = snapshots;
         this.replicaId = replicaId;
@@ -43,18 +45,29 @@ final class SnapshotSchedule {
             markSeenNs = System.nanoTime();
             storedBytes = 0; // The new snapshot may be smaller.
         }
-        if (nextCheckNs - System.nanoTime() > 0 || !isDue(state, bounds)) {
+        if (nextCheckNs - System.nanoTime() > 0 || saver.isBusy() || !isDue(state, bounds) || !saver.beginOffer()) {
             return;
         }
         nextCheckNs = Deadlines.after(CHECK_PAUSE);
-        snapshots.newestFirst().stream().findFirst().ifPresent(newest -> {
-            stored = newest.mark();
-            storedBytes = newest.bytes();
-        });
-        if (isDue(state, bounds)) {
-            final MachineMessage.Mark offer = new MachineMessage.Mark(replicaId, mark, bounds.first());
-            onReply(log.add(offer.fields(), state.position().id(), null));
+        boolean isMarked = false;
+        try {
+            snapshots.newestFirst().stream().findFirst().ifPresent(newest -> {
+                stored = newest.mark();
+                storedBytes = newest.bytes();
+            });
+            isMarked = isDue(state, bounds) && addMark(state, bounds);
+        } finally {
+            if (!isMarked) {
+                saver.endOffer();
+            }
         }
+    }
+
+    private boolean addMark(final MachineState<?> state, final MachineLog.Bounds bounds) {
+        final MachineMessage.Mark offer = new MachineMessage.Mark(replicaId, mark, bounds.first());
+        final ReplyError error = log.add(offer.fields(), state.position().id(), null);
+        onReply(error);
+        return !error.exists();
     }
 
     private boolean isDue(final MachineState<?> state, final MachineLog.Bounds bounds) {

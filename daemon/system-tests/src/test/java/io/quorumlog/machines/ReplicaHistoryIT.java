@@ -7,6 +7,7 @@ import static io.quorumlog.machines.MachineFixture.failureOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,6 +78,23 @@ final class ReplicaHistoryIT {
                 machines.call("TTL", chunksOf(machines.ids(machines.snapshots).get(1))));
         assertFalse(ahead.hasDiverged() || lagging.hasDiverged());
         assertEquals(List.of(), machines.errors());
+    }
+
+    @Test
+    void closingSavesTheSnapshotThatTheReplicaHasOffered() throws IOException {
+        final Wire wire = machines.wire();
+        final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
+        final Wire.Gate mark = MachineFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
+        replica.propose(add(1));
+        mark.awaitReached();
+
+        final Thread closer = new Thread(replica::close);
+        closer.start();
+        ProcessCluster.untilTrue("the closer's wait or end", () -> closer.getState() != Thread.State.RUNNABLE);
+        mark.open();
+
+        assertNull(replica.ended().join());
+        assertEquals(1, machines.length(machines.snapshots));
     }
 
     @Test
