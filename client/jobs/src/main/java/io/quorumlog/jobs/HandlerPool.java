@@ -31,7 +31,7 @@ final class HandlerPool {
     private final ExecutorService threads = Executors.newCachedThreadPool(HandlerThreads::create);
     private final AtomicBoolean isStopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile @Nullable LateHandlers lateHandlers;
+    private volatile boolean isDrained;
 
     /** {@code newRun} is called under the ledger's lock. {@code onFailure} is passed to the receiver. */
     HandlerPool(
@@ -110,7 +110,7 @@ final class HandlerPool {
         final LateHandlers late = new LateHandlers(receiver);
         receiver.finish(grace, problem);
         late.serve();
-        lateHandlers = late;
+        isDrained = true;
         new GracePeriod(GracePeriod.LISTENERS_TIME).await(this::haveRunsEnded, Duration.ZERO);
         grace.await(this::haveRunsEnded, GracePeriod.HANDLERS_END);
     }
@@ -132,7 +132,7 @@ final class HandlerPool {
     void end() {
         try {
             threads.shutdown();
-            if (lateHandlers == null) {
+            if (!isDrained) {
                 // An error has ended the drain.
                 ledger.endClosing();
                 receiver.end();
@@ -148,10 +148,6 @@ final class HandlerPool {
 
     void awaitEnd() throws InterruptedException {
         closed.await();
-    }
-
-    void awaitLastReports() {
-        Optional.ofNullable(lateHandlers).ifPresent(LateHandlers::awaitLastReports);
     }
 
     @Override

@@ -164,6 +164,15 @@ public final class Jobs implements AutoCloseable {
         backend.close();
     }
 
+    /**
+     * Waits up to about two seconds for the reports of this process's handlers that have ended after their workers were closed. It does
+     * not wait for a handler that still runs. Call it last in a shutdown hook that waits for handlers, as when it closes a connection
+     * pool, because the JVM halts as soon as its hooks have ended.
+     */
+    public static void awaitLastReports() {
+        LateHandlers.awaitLastReportsOfProcess();
+    }
+
     /** Closes the workers, and waits for the sends in flight. */
     void drain() {
         final long startNs = System.nanoTime();

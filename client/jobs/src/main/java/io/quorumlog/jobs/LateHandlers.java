@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps a closed worker's receiver running for the handlers that have outlasted closing, because another worker would otherwise start
@@ -16,6 +17,9 @@ final class LateHandlers {
     private static final Duration RETURN_TIME = Duration.ofMillis(250);
 
     private static final Duration EXIT_DELAY = Duration.ofSeconds(2);
+
+    /** An exit concerns the whole process, whatever client a worker belongs to. */
+    private static final Set<LateHandlers> OF_PROCESS = ConcurrentHashMap.newKeySet();
 
     private final Receiver receiver;
     private final Ledger ledger;
@@ -35,6 +39,7 @@ final class LateHandlers {
             receiver.end();
             return;
         }
+        OF_PROCESS.add(this);
         unlessExiting(() -> Runtime.getRuntime().addShutdownHook(exitHook));
         Threads.create("late-handlers", /* isDaemon= */ true, this::awaitEnd).start();
     }
@@ -51,6 +56,7 @@ final class LateHandlers {
             }
         } finally {
             receiver.end();
+            OF_PROCESS.remove(this);
             unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
         }
     }
@@ -63,8 +69,12 @@ final class LateHandlers {
         }
     }
 
+    static void awaitLastReportsOfProcess() {
+        OF_PROCESS.forEach(LateHandlers::awaitLastReports);
+    }
+
     /** Waits briefly for the reports of the handlers that have ended, but not for those that still run. */
-    void awaitLastReports() {
+    private void awaitLastReports() {
         final GracePeriod period = new GracePeriod(RETURN_TIME);
         period.await(receiver::hasEnded, Duration.ZERO);
         period.await(() -> jobs.isEmpty() || !isReporting(), EXIT_DELAY);

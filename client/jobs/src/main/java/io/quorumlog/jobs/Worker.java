@@ -179,14 +179,6 @@ public final class Worker implements AutoCloseable {
         grace.await(() -> hasEnded() || pools().noneMatch(HandlerPool::holdsUpClosingHandler), GracePeriod.REPORTS_END);
     }
 
-    /**
-     * Waits up to about two seconds for the reports of handlers that have ended after {@link #close}. It does not wait for a handler that
-     * still runs. An exit does this by itself, unless a shutdown hook has closed the worker; such a hook should call this last.
-     */
-    public void awaitLastReports() {
-        pools().forEach(HandlerPool::awaitLastReports);
-    }
-
     private void awaitEnd() {
         boolean isInterrupted = false;
         while (!hasEnded()) {

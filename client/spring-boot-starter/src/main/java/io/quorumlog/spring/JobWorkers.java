@@ -36,7 +36,6 @@ final class JobWorkers
     private final Jobs jobs;
     private final JobListeners listeners;
     private final QuorumLogProperties properties;
-    private final LastReports lastReports;
     private final ClusterSetup setup;
 
     /** One for each worker whose queues exist, in the order of {@link #workers}. */
@@ -50,13 +49,11 @@ final class JobWorkers
             final ConfigurableApplicationContext context,
             final Jobs jobs,
             final JobListeners listeners,
-            final QuorumLogProperties properties,
-            final LastReports lastReports) {
+            final QuorumLogProperties properties) {
         this.context = context;
         this.jobs = jobs;
         this.listeners = listeners;
         this.properties = properties;
-        this.lastReports = lastReports;
         setup = new ClusterSetup(jobs);
     }
 
@@ -199,7 +196,6 @@ final class JobWorkers
         isRunning = false;
         workers.forEach(Worker::stop);
         workers.forEach(Worker::close);
-        lastReports.add(workers);
         workers.clear();
     }
 

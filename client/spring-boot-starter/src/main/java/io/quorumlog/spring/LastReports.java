@@ -1,8 +1,6 @@
 package io.quorumlog.spring;
 
-import io.quorumlog.jobs.Worker;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import io.quorumlog.jobs.Jobs;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -12,12 +10,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * created before the application's beans, and so is destroyed after them, just before the JVM halts.
  */
 final class LastReports implements BeanFactoryPostProcessor, DisposableBean {
-    private final List<Worker> closedWorkers = new CopyOnWriteArrayList<>();
-
-    void add(final List<Worker> workers) {
-        closedWorkers.addAll(workers);
-    }
-
     @Override
     public void postProcessBeanFactory(final ConfigurableListableBeanFactory beans) {
         // Only the time of its creation matters.
@@ -25,6 +17,6 @@ final class LastReports implements BeanFactoryPostProcessor, DisposableBean {
 
     @Override
     public void destroy() {
-        closedWorkers.forEach(Worker::awaitLastReports);
+        Jobs.awaitLastReports();
     }
 }

@@ -80,9 +80,8 @@ public final class QuorumLogAutoConfiguration {
             final ConfigurableApplicationContext context,
             final Jobs jobs,
             final JobListeners listeners,
-            final QuorumLogProperties properties,
-            final LastReports lastReports) {
-        return new JobWorkers(context, jobs, listeners, properties, lastReports);
+            final QuorumLogProperties properties) {
+        return new JobWorkers(context, jobs, listeners, properties);
     }
 
     @Configuration(proxyBeanMethods = false)
