@@ -26,7 +26,10 @@ final class LeaseHolder {
     private static final int MAX_CAUSES = 20;
 
     private static final List<Class<? extends Exception>> WAYS_OF_STOPPING = List.of(
-            InterruptedException.class, InterruptedIOException.class, ClosedByInterruptException.class, LeaseLostException.class);
+            InterruptedException.class,
+            InterruptedIOException.class,
+            ClosedByInterruptException.class,
+            LeaseLostException.class);
 
     private final StreamLink link;
     private final ElectionStreams streams;

@@ -32,7 +32,8 @@ final class SnapshotSchedule {
 
     private long storedBytes;
 
-    SnapshotSchedule(final MachineLog log, final SnapshotStore snapshots, final SnapshotSaver saver, final String replicaId) {
+    SnapshotSchedule(
+            final MachineLog log, final SnapshotStore snapshots, final SnapshotSaver saver, final String replicaId) {
         this.saver = saver;
         this.log = log;
         this.snapshots = snapshots;

@@ -11,7 +11,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the jobs of one {@link Receiver} in threads. Its owner closes it with {@link #stop}, {@link #drain} and {@link #end}, in this

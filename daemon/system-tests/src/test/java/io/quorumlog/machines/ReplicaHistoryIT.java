@@ -84,7 +84,8 @@ final class ReplicaHistoryIT {
     void closingSavesTheSnapshotThatTheReplicaHasOffered() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate mark = MachineFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
+        final Wire.Gate mark =
+                MachineFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
         replica.propose(add(1));
         mark.awaitReached();
 
