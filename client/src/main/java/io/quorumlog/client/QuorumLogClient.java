@@ -691,6 +691,7 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /** Returns new connections with this client's settings. They outlive the client, so the caller closes them. */
     JobConnections newJobConnections() {
+        finder.survivor().check();
         return new JobConnections(finder.verifiedAddresses(), access, timeout());
     }
 

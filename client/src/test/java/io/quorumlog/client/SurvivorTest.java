@@ -64,6 +64,7 @@ class SurvivorTest extends WriterFixture {
 
         assertFails(() -> writer.append(bytes("new")));
         assertStops(writer::last);
+        assertStops(() -> Election.join(writer, "name", "candidate", Lease::awaitLoss));
         assertStops(() -> reader.read(1, 1));
         assertEquals(List.of("old"), a.log());
     }
