@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -27,6 +28,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 5)
 @Measurement(iterations = 30)
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
+@NullMarked
+@SuppressWarnings("NullAway.Init") // JMH sets the parameters, and calls the setup.
 public class HandoverBenchmark {
     private static final int MEMBERS = 3;
     private static final long STANDBY_MS = 300;

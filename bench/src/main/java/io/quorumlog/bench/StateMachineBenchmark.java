@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -42,6 +43,8 @@ import org.openjdk.jmh.runner.IterationType;
 @Warmup(iterations = 12, time = 1)
 @Measurement(iterations = 15, time = 1)
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
+@NullMarked
+@SuppressWarnings("NullAway.Init") // JMH sets the parameters, and calls the setup.
 public class StateMachineBenchmark {
     private static final int MEMBERS = 3;
 

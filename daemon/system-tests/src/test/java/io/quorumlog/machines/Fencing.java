@@ -1,7 +1,7 @@
 package io.quorumlog.machines;
 
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 final class Fencing implements Rule {
     @Override
     public void check(History history, Consumer<String> violations) {
-        Map<Id, Operation> fenced = new HashMap<>();
+        Map<OperationId, Operation> fenced = new HashMap<>();
         for (Operation write : history.of(Kind.PROPOSE, Kind.ADD)) {
             if (write.token() != Operation.UNFENCED) {
                 fenced.put(write.id(), write);
             }
         }
         List<Operation> uses = new ArrayList<>(history.of(Kind.HOLD));
-        for (List<Id> stored : List.of(history.commands(), history.messages())) {
+        for (List<OperationId> stored : List.of(history.commands(), history.messages())) {
             List<Operation> writes =
                     stored.stream().map(fenced::get).filter(Objects::nonNull).toList();
             checkTokensRise(writes, violations);

@@ -3,7 +3,7 @@ package io.quorumlog.machines;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.StateMachine;
-import io.quorumlog.machines.Operation.Id;
+import io.quorumlog.machines.Operation.OperationId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,7 +19,7 @@ final class Journal implements StateMachine {
     private static final int PADDING_BYTES = 1 << 20;
 
     private final Runnable onLoad;
-    private final List<Id> commands = new ArrayList<>();
+    private final List<OperationId> commands = new ArrayList<>();
     private JournalState state = JournalState.EMPTY;
     private long latestMs;
     private boolean isJustRestored;
@@ -29,7 +29,7 @@ final class Journal implements StateMachine {
         this.onLoad = onLoad;
     }
 
-    static byte[] command(Id id, int paddingBytes) {
+    static byte[] command(OperationId id, int paddingBytes) {
         return (id + " ".repeat(paddingBytes)).getBytes(UTF_8);
     }
 
@@ -41,7 +41,7 @@ final class Journal implements StateMachine {
         return state;
     }
 
-    List<Id> commands() {
+    List<OperationId> commands() {
         return List.copyOf(commands);
     }
 
@@ -55,11 +55,11 @@ final class Journal implements StateMachine {
             isJustRestored = false;
             onLoad.run();
         }
-        add(Id.parse(new String(command, UTF_8).strip()));
+        add(OperationId.parse(new String(command, UTF_8).strip()));
         return state.toString().getBytes(UTF_8);
     }
 
-    private void add(Id command) {
+    private void add(OperationId command) {
         commands.add(command);
         state = state.after(command);
     }
@@ -68,7 +68,7 @@ final class Journal implements StateMachine {
     public void snapshot(DataOutputStream out) throws IOException {
         out.writeLong(latestMs);
         out.writeInt(commands.size());
-        for (Id command : commands) {
+        for (OperationId command : commands) {
             out.writeUTF(command.toString());
         }
         out.write(new byte[PADDING_BYTES]);
@@ -78,7 +78,7 @@ final class Journal implements StateMachine {
     public void restore(DataInputStream in) throws IOException {
         latestMs = in.readLong();
         for (int left = in.readInt(); left > 0; left--) {
-            add(Id.parse(in.readUTF()));
+            add(OperationId.parse(in.readUTF()));
         }
         in.skipNBytes(PADDING_BYTES);
         isJustRestored = true;

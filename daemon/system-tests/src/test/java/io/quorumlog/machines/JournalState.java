@@ -1,6 +1,6 @@
 package io.quorumlog.machines;
 
-import io.quorumlog.machines.Operation.Id;
+import io.quorumlog.machines.Operation.OperationId;
 
 /** Identifies a sequence of commands by its length, and by a checksum that depends on their order. */
 record JournalState(int length, long checksum) {
@@ -11,7 +11,7 @@ record JournalState(int length, long checksum) {
         return new JournalState(Integer.parseInt(parts[0]), Long.parseLong(parts[1]));
     }
 
-    JournalState after(Id command) {
+    JournalState after(OperationId command) {
         return new JournalState(
                 length + 1, checksum * 1_000_003 + command.toString().hashCode());
     }

@@ -40,6 +40,7 @@ final class LargeReplica {
 
     private static final int IN_FLIGHT = 256;
 
+    @SuppressWarnings("ArrayRecordComponent") // Proposals are never compared.
     private record Proposal(byte[] row, CompletableFuture<byte[]> result) {}
 
     /** A command is a row, which starts with its number. */

@@ -1,7 +1,7 @@
 package io.quorumlog.machines;
 
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +21,8 @@ record Linearizability(Kind reads) implements Rule {
     @Override
     public void check(History history, Consumer<String> violations) {
         List<JournalState> states = new ArrayList<>(List.of(JournalState.EMPTY));
-        Map<Id, JournalState> results = new HashMap<>();
-        for (Id command : history.commands()) {
+        Map<OperationId, JournalState> results = new HashMap<>();
+        for (OperationId command : history.commands()) {
             JournalState next = states.get(states.size() - 1).after(command);
             states.add(next);
             results.putIfAbsent(command, next);

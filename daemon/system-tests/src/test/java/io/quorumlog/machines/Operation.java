@@ -8,7 +8,7 @@ package io.quorumlog.machines;
  * @param token the token of the lease that the call used, or {@link #UNFENCED}
  * @param state the state that a read returned, or that a proposal produced
  */
-record Operation(Id id, Kind kind, long token, long startNs, long endNs, Outcome outcome, JournalState state) {
+record Operation(OperationId id, Kind kind, long token, long startNs, long endNs, Outcome outcome, JournalState state) {
     static final long UNFENCED = 0;
 
     enum Kind {
@@ -31,10 +31,10 @@ record Operation(Id id, Kind kind, long token, long startNs, long endNs, Outcome
     }
 
     /** Each thread numbers its calls in the order in which it makes them. */
-    record Id(int process, int thread, int number) {
-        static Id parse(String text) {
+    record OperationId(int process, int thread, int number) {
+        static OperationId parse(String text) {
             String[] parts = text.split("\\.", -1);
-            return new Id(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
+            return new OperationId(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
         }
 
         @Override
@@ -43,7 +43,7 @@ record Operation(Id id, Kind kind, long token, long startNs, long endNs, Outcome
         }
     }
 
-    static Operation started(Id id, Kind kind, long token, long startNs) {
+    static Operation started(OperationId id, Kind kind, long token, long startNs) {
         return new Operation(id, kind, token, startNs, Long.MAX_VALUE, Outcome.UNCERTAIN, JournalState.EMPTY);
     }
 
@@ -62,7 +62,7 @@ record Operation(Id id, Kind kind, long token, long startNs, long endNs, Outcome
     static Operation parse(String line) {
         String[] words = line.split(" ", -1);
         return new Operation(
-                Id.parse(words[0]),
+                OperationId.parse(words[0]),
                 Kind.valueOf(words[1]),
                 Long.parseLong(words[2]),
                 Long.parseLong(words[3]),

@@ -3,8 +3,8 @@ package io.quorumlog.machines;
 import io.quorumlog.client.LeaseLostException;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +24,8 @@ final class Recorder {
     }
 
     Operation start(Kind kind, long token) {
-        Operation operation = Operation.started(new Id(process, thread, ++calls), kind, token, System.nanoTime());
+        Operation operation =
+                Operation.started(new OperationId(process, thread, ++calls), kind, token, System.nanoTime());
         if (kind == Kind.PROPOSE || kind == Kind.ADD) {
             System.out.println(operation.toLine());
         }

@@ -184,11 +184,10 @@ final class ReplicaIT {
                 result.thenRun(() -> replica.propose(add(100))),
                 result.thenRun(() -> replica.read(Counter::sum)),
                 result.thenRun(() -> replica.ended().join()));
-        final CompletableFuture<Long> allowed = result.thenApply(unused -> {
+        final CompletableFuture<Long> allowed = result.thenCompose(unused -> {
                     Thread.currentThread().interrupt();
                     return replica.proposeAsync(add(1));
                 })
-                .thenCompose(next -> next)
                 .thenApply(unused -> replica.readLocal(Counter::sum));
         reads.open();
 

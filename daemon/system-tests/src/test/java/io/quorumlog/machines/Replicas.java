@@ -1,7 +1,7 @@
 package io.quorumlog.machines;
 
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.process.NetworkCluster;
 import io.quorumlog.process.ProcessCluster;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class Replicas implements AutoCloseable {
     private final Random random;
     private final List<Instance> started = new ArrayList<>();
     private final Map<Integer, Instance> byMachine = new TreeMap<>();
-    private final Map<Id, Operation> operations = new ConcurrentHashMap<>();
+    private final Map<OperationId, Operation> operations = new ConcurrentHashMap<>();
 
     Replicas(NetworkCluster cluster, Random random) {
         this.cluster = cluster;

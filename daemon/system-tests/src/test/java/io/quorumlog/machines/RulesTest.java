@@ -3,8 +3,8 @@ package io.quorumlog.machines;
 import static io.quorumlog.machines.Operation.UNFENCED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +14,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each rule accepts what the guarantees allow, and rejects a history that breaks them in one place. */
 final class RulesTest {
-    private static final Id A = new Id(1, 1, 1);
-    private static final Id B = new Id(2, 1, 1);
-    private static final Id SECOND_OF_A = new Id(1, 1, 2);
+    private static final OperationId A = new OperationId(1, 1, 1);
+    private static final OperationId B = new OperationId(2, 1, 1);
+    private static final OperationId SECOND_OF_A = new OperationId(1, 1, 2);
     private static final Rule LINEARIZABLE = new Linearizability(Kind.READ);
     private static final String USED_LATE = "a token was used after a higher one";
 
     private final List<Operation> operations = new ArrayList<>();
-    private List<Id> commands = List.of();
-    private List<Id> messages = List.of();
+    private List<OperationId> commands = List.of();
+    private List<OperationId> messages = List.of();
 
     @Test
     void readDuringAProposalMaySeeEitherState() {
@@ -166,15 +166,15 @@ final class RulesTest {
         assertFinds(new Fencing(), USED_LATE);
     }
 
-    private static JournalState after(Id... applied) {
+    private static JournalState after(OperationId... applied) {
         JournalState state = JournalState.EMPTY;
-        for (Id command : applied) {
+        for (OperationId command : applied) {
             state = state.after(command);
         }
         return state;
     }
 
-    private void store(Kind kind, Id... ids) {
+    private void store(Kind kind, OperationId... ids) {
         if (kind == Kind.PROPOSE) {
             commands = List.of(ids);
         } else {
@@ -182,11 +182,11 @@ final class RulesTest {
         }
     }
 
-    private void propose(Id id, long startNs, long endNs, JournalState result) {
+    private void propose(OperationId id, long startNs, long endNs, JournalState result) {
         operations.add(new Operation(id, Kind.PROPOSE, UNFENCED, startNs, endNs, Outcome.ACKNOWLEDGED, result));
     }
 
-    private void write(Id id, Kind kind, long token, long startNs, Outcome outcome) {
+    private void write(OperationId id, Kind kind, long token, long startNs, Outcome outcome) {
         operations.add(new Operation(id, kind, token, startNs, startNs + 1, outcome, after()));
     }
 
@@ -198,8 +198,8 @@ final class RulesTest {
         operations.add(new Operation(nextId(process), Kind.HOLD, token, startNs, endNs, Outcome.ACKNOWLEDGED, after()));
     }
 
-    private Id nextId(int process) {
-        return new Id(process, 2, operations.size());
+    private OperationId nextId(int process) {
+        return new OperationId(process, 2, operations.size());
     }
 
     private void assertFinds(Rule rule, String... expected) {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
 import io.quorumlog.machines.Replicas.Instance;
 import io.quorumlog.machines.StoredMachine.MessageId;
@@ -177,9 +177,10 @@ final class StateMachineChaosIT {
     }
 
     private History history(StoredMachine stored) {
-        List<Id> messages = new ArrayList<>();
+        List<OperationId> messages = new ArrayList<>();
         stored.forEachMessage(
-                ChaosReplica.FENCED_STREAM, fields -> messages.add(Id.parse(StoredMachine.text(fields.get(1)))));
+                ChaosReplica.FENCED_STREAM,
+                fields -> messages.add(OperationId.parse(StoredMachine.text(fields.get(1)))));
         try (Replica<Journal> replica = Replica.open(stored.client(), Journal.NAME, () -> new Journal(() -> {}))) {
             return new History(replicas.operations(), replica.read(Journal::commands), messages);
         }

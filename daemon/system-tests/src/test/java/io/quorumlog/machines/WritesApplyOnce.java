@@ -1,7 +1,7 @@
 package io.quorumlog.machines;
 
-import io.quorumlog.machines.Operation.Id;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,8 +25,8 @@ final class WritesApplyOnce implements Rule {
         checkOrder(history.messages(), violations);
     }
 
-    private static void checkOutcomes(List<Operation> writes, List<Id> stored, Consumer<String> violations) {
-        Set<Id> unexplained = new HashSet<>(stored);
+    private static void checkOutcomes(List<Operation> writes, List<OperationId> stored, Consumer<String> violations) {
+        Set<OperationId> unexplained = new HashSet<>(stored);
         for (Operation write : writes) {
             boolean isStored = unexplained.remove(write.id());
             if (!isStored && write.isAcknowledged()) {
@@ -38,11 +38,11 @@ final class WritesApplyOnce implements Rule {
         unexplained.forEach(id -> violations.accept("nobody wrote a stored ID: " + id));
     }
 
-    private static void checkOrder(List<Id> stored, Consumer<String> violations) {
-        Set<Id> seen = new HashSet<>();
-        Map<Writer, Id> latest = new HashMap<>();
-        for (Id id : stored) {
-            Id previous = latest.put(new Writer(id.process(), id.thread()), id);
+    private static void checkOrder(List<OperationId> stored, Consumer<String> violations) {
+        Set<OperationId> seen = new HashSet<>();
+        Map<Writer, OperationId> latest = new HashMap<>();
+        for (OperationId id : stored) {
+            OperationId previous = latest.put(new Writer(id.process(), id.thread()), id);
             if (!seen.add(id)) {
                 violations.accept("a write took effect twice: " + id);
             } else if (previous != null && previous.number() > id.number()) {
