@@ -45,6 +45,7 @@ final class TrackedCopy {
         queues.clear();
         for (final SourceQueue queue : SourceQueue.findAll(source)) {
             if (queue.streams().stream().anyMatch(name -> copied.contains(name) && !state.isTracked(queue, name))) {
+                checkLevel(queue);
                 checkStreams(queue);
                 queues.put(queue.name(), queue);
             }
@@ -58,9 +59,14 @@ final class TrackedCopy {
                         + " is not known to be one; leave the option out");
             }
         }
+    }
+
+    private void checkLevel(final SourceQueue queue) {
         if (target.figure("level") < Level.VERSION_0_10) {
-            throw new StreamException("--tracked needs LEVEL " + Level.VERSION_0_10 + " on " + target.name
-                    + "; raise its level, or leave the option out to copy tracked jobs as plain ones");
+            throw new StreamException("the tracked queue " + Server.shown(queue.name()) + " needs feature level "
+                    + Level.VERSION_0_10 + " on " + target.name + "; raise it with the command 'level "
+                    + Level.VERSION_0_10
+                    + "', which rules out a downgrade, or leave out --tracked to copy the jobs as plain ones");
         }
     }
 
