@@ -185,6 +185,8 @@ enum Outcome {
     TRACKED_JOB_REQUEUED,
     /** The key of a dead job was taken. */
     TRACKED_REQUEUE_REFUSED,
+    /** XJOBTRACK has given a row to a plain message. */
+    TRACKED_AGAIN,
     TRACKED_JOBS_LISTED_IN_PAGES,
     TRACKED_TRANSACTION,
     TRACKED_SHARE_FULL,

@@ -85,8 +85,14 @@ final class SimTrackedClient {
             case 4, 5 -> control.removeMessages();
             case 6 -> control.copy();
             case 7, 8, 9 -> control.nextPage();
-            default -> control.lookUp();
+            default -> mayTrack() && random.percent(40) ? control.track() : control.lookUp();
         };
+    }
+
+    /** A lack of room evicts jobs and their rows, which would hide what XJOBTRACK has done. */
+    private boolean mayTrack() {
+        return !simulation.writerPlan().hasSmallTable()
+                && !simulation.plan().disks.isFinite();
     }
 
     /** Each change in it adds a message, so that the log shows their order. */

@@ -1602,6 +1602,14 @@ enum SourceDefect implements KnownMistake {
             "found.pointer().isAt(stream, message) ? found : null",
             "found.pointer().stream() == stream"
                     + " ? found.movedTo(new JobRow.Pointer(found.pointer().place(), stream, message.copy())) : null"),
+    TRACKING_THAT_TAKES_A_HELD_KEY(
+            "71",
+            "XJOBTRACK gives a restored job the key of an unfinished one",
+            Mix.of(TRACKED_JOBS),
+            Set.of("TrackingSparesOtherJobs"),
+            "job/JobTrackCommand.java",
+            "&& !queue.of(latest).state().isUnfinished()",
+            ""),
     RETRY_THAT_LEAVES_ITS_MESSAGE(
             "71",
             "a job that is requeued or made due also stays where it was",

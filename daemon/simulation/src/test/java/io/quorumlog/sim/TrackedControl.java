@@ -13,10 +13,11 @@ import io.quorumlog.sim.invariant.ObservedJob;
 import io.quorumlog.sim.invariant.ObservedJob.Place;
 import io.quorumlog.sim.invariant.ObservedJob.Position;
 import io.quorumlog.sim.invariant.ReportedJob;
+import io.quorumlog.sim.invariant.TrackingSparesOtherJobs.Tracking;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One operator's requests. It looks up, lists, cancels and retries tracked jobs, and removes and copies their messages. */
+/** One operator's requests. It looks up, lists, cancels and retries tracked jobs, and removes, copies and tracks their messages. */
 final class TrackedControl {
     private static final String FIRST_CURSOR = "0";
 
@@ -155,6 +156,27 @@ final class TrackedControl {
                     case 1 -> "XADD " + Place.OUTCOME.stream() + start + " job-state done job-attempts 1" + payload;
                     default -> "XADD " + NAME + start + payload;
                 });
+    }
+
+    /** The message is a live job, a copy, or one whose queue was deleted. Sometimes the ID is that of another job. */
+    JobRequest track() {
+        final int since = rule.history().now();
+        final Position position = anyPosition();
+        final String jobId = rule.history()
+                .claimAt(position)
+                .filter(job -> random.percent(90))
+                .map(ObservedJob::id)
+                .orElseGet(() -> queue.recentJobId(random));
+        final Tracking request = new Tracking(jobId, position, random.percent(20));
+        final boolean wasPlain = rule.history().jobs().stream().noneMatch(job -> jobId.equals(job.id()));
+        rule.tracking().onSent(request);
+        final String command = "XJOBTRACK " + NAME + " " + jobId + " " + position;
+        return new JobRequest(command + (request.isEarlier() ? " EARLIER" : ""), reply -> {
+            rule.tracking().onAnswer(since, request, text(values(reply).get(1)));
+            if (wasPlain && first(reply).equals("1")) {
+                simulation.reached(Outcome.TRACKED_AGAIN);
+            }
+        });
     }
 
     private String anyReference() {

@@ -5,7 +5,7 @@ import io.quorumlog.sim.invariant.ObservedJob.State;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A message that XJOBADD did not create is plain, whatever its fields. It has no serial, takes no key, and leaves no outcome. */
+/** A message that neither XJOBADD nor XJOBTRACK has tracked is plain, whatever its fields. It has no serial, takes no key, and leaves no outcome. */
 final class CopiesStayPlain extends SimulationInvariant {
     private final JobHistory history;
     private final Set<String> positions = new HashSet<>();
@@ -25,6 +25,10 @@ final class CopiesStayPlain extends SimulationInvariant {
         if (isScheduled && message.position().place() == Place.SCHEDULED) {
             throw broken(message + " takes the key of a scheduled job");
         }
+    }
+
+    void onTracked(final ObservedJob job) {
+        payloads.remove(job.payload());
     }
 
     void onOutcome(final ObservedJobMessage outcome) {

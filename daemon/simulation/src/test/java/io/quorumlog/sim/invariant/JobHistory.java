@@ -10,12 +10,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Every state that the tracked queue has had. It is derived from streams and the group, never from the rows of jobs. */
+/** Every state that the tracked queue has had. It is derived from streams and the group; only XJOBTRACK needs the rows of jobs. */
 public final class JobHistory {
     public static final char GROUP = 'j';
 
@@ -41,6 +42,14 @@ public final class JobHistory {
     /** Of the tracked and the plain jobs. */
     public List<Position> positions() {
         return List.copyOf(live);
+    }
+
+    /** The job that the message at a position claims to be. */
+    public Optional<ObservedJob> claimAt(final Position position) {
+        return messages(position.place()).stream()
+                .filter(message -> message.id().equals(position.id()))
+                .findFirst()
+                .map(message -> ObservedJobMessage.of(position.place(), message).asJob());
     }
 
     public boolean hasEnded(final String jobId) {
@@ -105,7 +114,7 @@ public final class JobHistory {
         for (final Message message : messages(Place.SCHEDULED)) {
             final ObservedJob claimed =
                     ObservedJobMessage.of(Place.SCHEDULED, message).asJob();
-            if (!claimed.equals(jobs.get(claimed.id()))) {
+            if (!claimed.equals(jobs.get(claimed.id())) || !current().isLatest(claimed)) {
                 keys.add(claimed.key());
             }
         }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * @param jobs by ID, without the unknown ones
  * @param latest the ID of each key's latest submitted or requeued job, even if that is unknown
- * @param plainKeys the keys of scheduled messages that are not tracked
+ * @param plainKeys the keys of scheduled messages that are not tracked, or not their key's latest job
  * @param pending the IDs of the group's pending messages
  * @param numbers of the streams, with 0 for a missing one
  */
@@ -49,6 +49,10 @@ record JobSnapshot(
         return find(new Position(Place.QUEUE, messageId).toString());
     }
 
+    boolean isLatest(final ObservedJob job) {
+        return job.id().equals(latest.get(job.key()));
+    }
+
     boolean isUnfinished(final String key) {
         return latestOf(key).filter(job -> job.state().isUnfinished()).isPresent();
     }
@@ -61,6 +65,13 @@ record JobSnapshot(
         final Map<String, ObservedJob> all = new TreeMap<>(jobs);
         all.put(job.id(), job);
         return new JobSnapshot(all, latest, plainKeys, pending, numbers);
+    }
+
+    /** The job's key does not name it, even if it did before the job became unknown. */
+    JobSnapshot withEarlier(final ObservedJob job) {
+        final Map<String, String> ids = new TreeMap<>(latest);
+        ids.remove(job.key(), job.id());
+        return new JobSnapshot(jobs, ids, plainKeys, pending, numbers).with(job);
     }
 
     JobSnapshot withLatest(final ObservedJob job) {

@@ -28,6 +28,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private final KeysNameTheLatestJob latest;
     private final CopiesStayPlain copies;
     private final JobRepliesAreTrue replies;
+    private final TrackingSparesOtherJobs tracking;
 
     /** The submissions that have not stored a message, by their payload. */
     private final Map<String, JobSubmission> sent = new HashMap<>();
@@ -46,6 +47,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         latest = new KeysNameTheLatestJob(history);
         copies = new CopiesStayPlain(history);
         replies = new JobRepliesAreTrue(history);
+        tracking = new TrackingSparesOtherJobs(history);
     }
 
     public void use() {
@@ -63,6 +65,10 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
 
     public JobRepliesAreTrue replies() {
         return replies;
+    }
+
+    public TrackingSparesOtherJobs tracking() {
+        return tracking;
     }
 
     /** Whether the table has more rows of jobs than there are jobs. */
@@ -169,12 +175,18 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private void onBatch(final SortedMap<byte[], byte[]> rows) {
         history.onBatch(rows);
         repeats.onBatch(rows, history.current().queueNumber());
-        rowCount = rows.subMap(new byte[] {'j'}, new byte[] {'j' + 1}).size();
+        final List<ObservedJobRow> jobRows = ObservedJobRow.allOf(rows);
+        rowCount = jobRows.size();
         for (final ObservedJob old : movedInBatch) {
             if (history.isLive(old.position())) {
                 throw broken(old + " has moved or ended, but is also still there");
             }
         }
         movedInBatch.clear();
+        tracking.onBatch(jobRows).ifPresent(job -> {
+            copies.onTracked(job);
+            usedIds.add(history.current().queueNumber() + "/" + job.id());
+            history.onBatch(rows); // Only the group says whether the job has started.
+        });
     }
 }
