@@ -219,7 +219,8 @@ export class Jobs {
      * Closes its workers, waits for the sends in flight, and closes its connections. It resolves at most five seconds
      * after the workers' longest grace period, or after the default one if it has no worker. In a handler, it waits only
      * for the sends, and for the jobs whose handlers are not closing too. Once its workers have closed, the waits for
-     * jobs reject with the kind closed.
+     * jobs reject with the kind closed. It also waits briefly for the reports of handlers that have outlasted an
+     * earlier closing, so call it last before process.exit.
      */
     close(): Promise<void>;
 }

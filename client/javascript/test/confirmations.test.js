@@ -5,9 +5,10 @@
 /** @import * as api from '../api.js' */
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
-const {JobsError, Postpone, Reject} = require('../src/index.js');
+const {JobRouter, JobsError, Postpone, Reject} = require('../src/index.js');
+const {Ledger} = require('../src/worker/ledger.js');
 const {skipping} = require('../test-support/clock.js');
-const {fail, retrying} = require('../test-support/retries.js');
+const {fail, IMPORT, retrying} = require('../test-support/retries.js');
 const {delivery, FIELDS, LOST_REPLY, REPORTS, scripted, until} = require('../test-support/scripted-link.js');
 
 const OUTAGE = new JobsError('NOLEADER none');
@@ -141,6 +142,44 @@ test('if closing ends without an answer, onResult gets the outcome of the handle
     assert.deepEqual(outcomes, []);
     await worker.close();
     assert.deepEqual(outcomes, ['done']);
+});
+
+/** @type {[string, unknown[], string][]} */
+const UNCONFIRMED_FOLLOW_UPS = [
+    ['refused', [OUTAGE], 'lost'],
+    ['refused after a lost reply', [OUTAGE, LOST_REPLY], 'done'],
+    ['in flight', [], 'done'],
+    ['in flight after waiting for room', [new JobsError('TRYAGAIN suspended')], 'done'],
+];
+for (const [name, lastToFirst, outcome] of UNCONFIRMED_FOLLOW_UPS) {
+    test(`follow-ups that are ${name} when closing ends get a warning and one onResult`, async t => {
+        const {link, logged, outcomes, newWorker} = scripted(t);
+        const skip = skipping(t, performance);
+        /** @type {PromiseWithResolvers<unknown>} */
+        const reply = Promise.withResolvers();
+        link.always('MULTI', lastToFirst.includes(OUTAGE) ? OUTAGE : reply.promise);
+        lastToFirst.forEach(each => link.once('MULTI', each));
+        link.deliver('1-0');
+        const ended = t.mock.method(Ledger.prototype, 'endRun');
+        const worker = await newWorker().start(job => job.followUp('mail', FIELDS));
+        await until(() => link.requests('MULTI').length > lastToFirst.length);
+        const closed = worker.close();
+        skip(5000);
+        await closed;
+        assert.deepEqual(outcomes, [outcome]);
+        assert.match(logged.join('\n'), /closes without an answer/);
+        reply.resolve([1, '2-0']);
+        await until(() => ended.mock.callCount() > 0);
+        assert.deepEqual(outcomes, [outcome]);
+    });
+}
+
+test("a failure's line and reason have only the start of a long type", async t => {
+    const {logged, outcomes, newWorker, deliver} = retrying(t);
+    deliver(['job-type', 'x'.repeat(100_000)]);
+    await newWorker().start(new JobRouter().on(IMPORT, fail));
+    await until(() => outcomes.length > 0);
+    assert.match(logged[0], /^attempt 1 of the 'x{200}' job 1-0 .* the job type 'x{200}'/);
 });
 
 test('follow-ups that may be stored are not logged as confirmed', async t => {

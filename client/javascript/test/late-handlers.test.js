@@ -6,9 +6,11 @@
 const assert = require('node:assert/strict');
 const {execFile} = require('node:child_process');
 const {test} = require('node:test');
+const {setTimeout: sleep} = require('node:timers/promises');
 const {promisify} = require('node:util');
 const {JobRouter, JobsError} = require('../src/index.js');
 const {Link} = require('../src/connection/link.js');
+const {Receiver} = require('../src/worker/receiver.js');
 const {skipping} = require('../test-support/clock.js');
 const {REPORTS, retrying} = require('../test-support/retries.js');
 const {FIELDS, RELEASED, until} = require('../test-support/scripted-link.js');
@@ -191,9 +193,36 @@ test('the follow-ups of a canceled handler outlast an outage at the end of closi
     });
     await until(() => started.mock.callCount() > 0);
     await worker.close();
+    assert.deepEqual(outcomes, ['done']);
     link.always('MULTI', [1, '2-0']);
     await link.waitFor('XGROUP DELCONSUMER');
     assert.deepEqual(outcomes, ['done']);
+});
+
+test('a repeated close of the client waits for the report of a late handler, but not for the handler', async t => {
+    const {link, jobs, outcomes, end, closeDuringRun} = deaf(t);
+    const waits = t.mock.method(Receiver.prototype, 'awaitLastReports');
+    await closeDuringRun();
+    assert.equal(waits.mock.callCount(), 0);
+    await jobs.close();
+    link.always('XACK', () => sleep(300, 1));
+    const closed = jobs.close();
+    end.resolve();
+    await closed;
+    assert.deepEqual(outcomes, ['done']);
+});
+
+test('after run, closing the client waits for a late onDead, whose line names the dead job', async t => {
+    const {link, jobs, logged, newWorker, deliverLetter, end, handler} = deaf(t);
+    deliverLetter();
+    const worker = newWorker({onDead: handler});
+    const ended = worker.run(() => {});
+    await until(() => handler.mock.callCount() > 0);
+    await Promise.all([worker.close(), ended]);
+    link.always('XACK', () => sleep(50, 1));
+    end.resolve();
+    await jobs.close();
+    assert.match(logged.join('\n'), /the canceled handler of dead job 7-0 of 'mail' has ended/);
 });
 
 test('after close, a handler that throws gives its job back', async t => {

@@ -140,7 +140,7 @@ class Scenario {
     start(job) {
         const controller = new AbortController();
         this.runs.push({id: job.id, signal: controller.signal});
-        return {context: {controller, timeLimit: 60_000}, failAsHung() {}};
+        return {context: {controller, timeLimit: 60_000}, failAsHung() {}, announceUnconfirmed() {}};
     }
 
     beginRead() {

@@ -24,6 +24,8 @@ class Jobs {
     #middleware;
     /** @type {Set<Worker>} */
     #workers = new Set();
+    /** @type {Set<import('../worker/receiver.js').Receiver>} */
+    #lateReceivers = new Set();
 
     /** @param {api.ConnectionOptions} options */
     constructor(options = {}) {
@@ -71,6 +73,7 @@ class Jobs {
             setup: this.#setup,
             warnings: this.#producer.warnings,
             middleware: this.#middleware,
+            lateReceivers: this.#lateReceivers,
         };
         const worker = new Worker(all, options, parts);
         this.#workers.add(worker);
@@ -96,7 +99,9 @@ class Jobs {
 
     /** @param {Worker[]} workers @param {number} deadline */
     async #closeInOrder(workers, deadline) {
-        await Promise.all(workers.map(worker => worker.stop()));
+        // The process may exit next. Only an earlier closing can have left these handlers behind.
+        const lastReports = [...this.#lateReceivers].map(receiver => receiver.awaitLastReports());
+        await Promise.all([...lastReports, ...workers.map(worker => worker.stop())]);
         await this.#producer.calls.wait(deadline - performance.now());
         this.#backend.poller.close();
         this.#link.close();

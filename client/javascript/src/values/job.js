@@ -196,6 +196,13 @@ class Job {
     }
 }
 
+/**
+ * Returns the start of a type for a message, because a sender can choose any length.
+ * @param {string} type
+ */
+const shownType = type => type.slice(0, 200);
+
 exports.contextOf = contextOf;
 exports.HandlerContext = HandlerContext;
 exports.Job = Job;
+exports.shownType = shownType;

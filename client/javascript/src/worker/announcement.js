@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+const {shownType} = require('../values/job.js');
 const {Confirmation} = require('./confirmation.js');
 
 /** In an outage, a failure is logged after this time, without the number of its attempt. */
@@ -18,7 +19,6 @@ const FATES = {
 };
 
 class Announcement {
-    #held;
     #ledger;
     #log;
     #result;
@@ -30,14 +30,12 @@ class Announcement {
     #confirmation;
 
     /**
-     * @param {import('./held-job.js').HeldJob} held
      * @param {{ledger: import('./ledger.js').Ledger, log: import('../values/log.js').Log}} receiver
      * @param {api.JobResult} result with the handler's own outcome
      * @param {api.WorkerOptions['onResult']} listener
      * @param {boolean} logsFate whether a canceled handler has ended
      */
-    constructor(held, {ledger, log}, result, listener, logsFate) {
-        this.#held = held;
+    constructor({ledger, log}, result, listener, logsFate) {
         this.#ledger = ledger;
         this.#log = log;
         this.#result = result;
@@ -73,7 +71,7 @@ class Announcement {
         void this.#guarded(() => {
             if (this.#logsFate) {
                 const fate = answer === 'unknown' ? UNCONFIRMED : `and the job ${FATES[outcome]}`;
-                this.#log.warn(`the canceled handler of ${this.#held} has ended, ${fate}`);
+                this.#log.warn(`the canceled handler of ${this.#result.job} has ended, ${fate}`);
             }
             return this.#listener?.({...this.#result, outcome});
         });
@@ -87,7 +85,7 @@ class Announcement {
         const {job, error} = this.#result;
         // If the report had no effect, the number may be that of another worker's attempt.
         const attempt = this.#confirmation?.answer === 'lost' ? 0 : this.#confirmation?.attempt;
-        const subject = job.type === undefined ? this.#held : `the '${job.type}' ${this.#held}`;
+        const subject = job.type === undefined ? job : `the '${shownType(job.type)}' ${job}`;
         const event = attempt ? `attempt ${attempt} of ${subject} has failed` : `${subject} has failed`;
         void this.#guarded(() => this.#log.failure('warn', event, error));
     }
@@ -100,7 +98,7 @@ class Announcement {
         try {
             await action();
         } catch (thrown) {
-            this.#log.failure('warn', `could not process the result of ${this.#held}`, thrown);
+            this.#log.failure('warn', `could not process the result of ${this.#result.job}`, thrown);
         }
     }
 }

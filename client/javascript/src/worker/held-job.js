@@ -9,7 +9,12 @@
  * @typedef {'waiting' | 'ready' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State
  */
 /** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
-/** @typedef {{context: {controller: AbortController, timeLimit: number}, failAsHung: () => void}} Run */
+/**
+ * @typedef {object} Run
+ * @property {{controller: AbortController, timeLimit: number}} context
+ * @property {() => void} failAsHung
+ * @property {() => void} announceUnconfirmed
+ */
 /**
  * A report, with the consumer name under which it has begun.
  * @typedef {{job: HeldJob, consumer: string, report: Report, confirmation?: Confirmation}} PendingReport
@@ -99,6 +104,11 @@ class HeldJob {
     /** Whether its run has started and not ended. */
     get isActive() {
         return this.isInHandler || this.state === 'finishing';
+    }
+
+    /** Only follow-ups keep a run from ending together with its handler. */
+    get awaitsFollowUps() {
+        return this.state === 'finishing' || this.state === 'deferred';
     }
 
     get isUnstarted() {

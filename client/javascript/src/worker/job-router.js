@@ -5,7 +5,7 @@
 /** @import * as api from '../../api.js' */
 const {shareAcrossCopies} = require('../values/copies.js');
 const {checkOptionsObject} = require('../values/fields.js');
-const {contextOf} = require('../values/job.js');
+const {contextOf, shownType} = require('../values/job.js');
 const {markUnhandled} = require('../values/unreadable.js');
 const {JobType} = require('../values/job-type.js');
 const {HandlerOptions} = require('../values/handler-options.js');
@@ -88,7 +88,7 @@ class JobRouter {
             await handler(job);
         } else if (!context?.death) {
             markUnhandled(job);
-            const subject = job.type === undefined ? 'jobs without a type' : `the job type '${job.type}'`;
+            const subject = job.type === undefined ? 'jobs without a type' : `the job type '${shownType(job.type)}'`;
             throw new Error(`this worker has no handler for ${subject}`);
         }
     };

@@ -16,6 +16,7 @@ const {Announcement} = require('./announcement.js');
 const {Completion} = require('./completion.js');
 const {ProgressReporter} = require('./progress-reporter.js');
 const {failure, hang, underPolicy} = require('./outcome.js');
+const {REPORT_AT_EXIT_MS} = require('./receiver.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
 /**
@@ -25,6 +26,7 @@ const {COMPLETE, FAIL} = require('./report.js');
  * @property {import('../setup/setup.js').Setup} setup
  * @property {import('../producer/warnings.js').Warnings} warnings
  * @property {import('../values/middleware.js').MiddlewareChain} middleware
+ * @property {Set<import('./receiver.js').Receiver>} lateReceivers those that serve handlers after closing
  */
 
 /** @type {AsyncLocalStorage<JobRun>} */
@@ -35,9 +37,6 @@ function callingRun() {
     const run = currentHandler.getStore();
     return run?.context.hasEnded ? undefined : run;
 }
-
-/** A process that has nothing else to do waits this long for the report of a handler that has outlasted closing. */
-const LAST_REPORT_MS = 2000;
 
 /**
  * Keeps the process alive for a limited time, which a worker that has closed does not do.
@@ -63,8 +62,10 @@ class JobRun {
     #client;
     #isTracked;
     #duration = 0;
-    /** Whether a transaction with its follow-ups got no reply. */
+    /** Whether a transaction with its follow-ups is in flight, or was not refused. */
     #mayBeStored = false;
+    /** Whether closing has announced the outcome while the follow-ups were unconfirmed. */
+    #isAnnounced = false;
     /** @type {Completion | undefined} */
     #completion;
 
@@ -123,7 +124,7 @@ class JobRun {
         this.#duration = performance.now() - this.#held.startedAt;
         this.#receiver.ledger.leaveHandler(this.#held);
         const finished = this.#finish(ending);
-        await (this.#receiver.ledger.isClosing ? keepingAlive(finished, LAST_REPORT_MS) : finished);
+        await (this.#receiver.ledger.isClosing ? keepingAlive(finished, REPORT_AT_EXIT_MS) : finished);
     }
 
     /** @param {Ending} ending */
@@ -146,7 +147,7 @@ class JobRun {
         const ending = this.decide(underPolicy(hang(), this, log));
         const report = ending.report ?? FAIL;
         if (held.isOverdue) {
-            log.warn(`${held} was delivered again, and fails because its earlier handler has not stopped`);
+            log.warn(`${this.job} was delivered again, and fails because its earlier handler has not stopped`);
             ledger.failAsHung(held, report);
             return;
         }
@@ -226,6 +227,7 @@ class JobRun {
         const acknowledgment = this.#acknowledgment();
         const additions = jobs.map(job => addCommand(job));
         const {lazyQueues} = this.#client.setup;
+        const mayBeStoredEarlier = this.#mayBeStored;
         let isSent = false;
         try {
             for (const {queue} of jobs) {
@@ -234,9 +236,10 @@ class JobRun {
                 }
             }
             isSent = true;
+            this.#mayBeStored = true;
             await receiver.transactions.transaction([acknowledgment, ...additions]);
         } catch (error) {
-            this.#mayBeStored ||= isSent && hasCode(error, 'UNCERTAIN');
+            this.#mayBeStored = mayBeStoredEarlier || (isSent && hasCode(error, 'UNCERTAIN'));
             if (receiver.hasEnded || hasCode(error, 'CONFLICT')) {
                 return this.#mayBeStored ? {outcome: 'done', isUnconfirmed: true} : {outcome: 'lost'};
             }
@@ -283,8 +286,7 @@ class JobRun {
         const held = this.#held;
         const {ledger} = this.#receiver;
         const ending = this.decide(undecided);
-        const listener = held.isOverdue ? undefined : this.#listener;
-        const announcement = this.#announcement(ending, listener, held.cancellation !== undefined);
+        const announcement = this.#lastAnnouncement(ending);
         if (!ending.report) {
             announcement.make(ending.isUnconfirmed ? 'unknown' : 'confirmed');
             ledger.endRun(held);
@@ -296,10 +298,24 @@ class JobRun {
         }
     }
 
+    /** Closing ends before the cluster has confirmed the follow-ups. While the receiver lasts, they are repeated. */
+    announceUnconfirmed() {
+        const isRepeated = this.#held.state === 'finishing' && !this.#receiver.hasEnded;
+        this.#lastAnnouncement({outcome: 'done'}).make(this.#mayBeStored || isRepeated ? 'unknown' : 'lost');
+        this.#isAnnounced = true;
+    }
+
+    /** @param {Ending} ending */
+    #lastAnnouncement(ending) {
+        const {isOverdue, cancellation} = this.#held;
+        const listener = isOverdue || this.#isAnnounced ? undefined : this.#listener;
+        return this.#announcement(ending, listener, cancellation !== undefined && !this.#isAnnounced);
+    }
+
     /** @param {Ending} ending @param {api.WorkerOptions['onResult']} listener @param {boolean} logsFate */
     #announcement({outcome, error}, listener, logsFate) {
         const result = {job: this.job, outcome, duration: this.#duration, error};
-        return new Announcement(this.#held, this.#receiver, result, listener, logsFate);
+        return new Announcement(this.#receiver, result, listener, logsFate);
     }
 }
 

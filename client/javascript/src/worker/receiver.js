@@ -16,6 +16,10 @@ const {Watchdog} = require('./watchdog.js');
 const DELETION_MS = 500;
 /** After closing, the worker waits this long for the answers to its last reports. */
 const LAST_REPORTS_MS = 60_000;
+// An application may exit as soon as a late handler has given back a resource. These limit the waits for that handler
+// to return, and for its report.
+const RETURN_AT_EXIT_MS = 250;
+const REPORT_AT_EXIT_MS = 2000;
 /** Only the receiver's own timer keeps the process alive, and only until closing ends. */
 const UNREF = {ref: false};
 
@@ -115,9 +119,14 @@ class Receiver {
         }
     }
 
-    /** Whether the last read has ended, and all reports are confirmed and announced. */
+    /** Whether the last read has ended, and all reports and follow-ups are confirmed and announced. */
     get isIdle() {
-        return !this.#isReading && !this.ledger.hasReports && this.ledger.areAllAnnounced;
+        return !this.#isReading && this.#areAllReported();
+    }
+
+    #areAllReported() {
+        const {ledger} = this;
+        return !ledger.hasReports && ledger.select(job => job.awaitsFollowUps).length === 0 && ledger.areAllAnnounced;
     }
 
     #answers() {
@@ -128,8 +137,9 @@ class Receiver {
      * Waits for the last read and reports, and deletes the consumers, until a monotonic time. If a handler still runs,
      * the other loops continue afterwards.
      * @param {number} deadline
+     * @param {Set<Receiver>} lateReceivers which it joins for that time
      */
-    async finish(deadline) {
+    async finish(deadline, lateReceivers) {
         const {ledger} = this;
         // A canceled handler that has just returned may still be storing its follow-ups.
         const hasLateHandlers = ledger.select(job => job.isActive && job.cancellation !== undefined).length > 0;
@@ -142,17 +152,30 @@ class Receiver {
         this.#isClosed = true;
         this.#reads.close();
         if (hasLateHandlers && ledger.needsCluster) {
-            void this.#serveLateHandlers();
+            lateReceivers.add(this);
+            void this.#serveLateHandlers().then(() => lateReceivers.delete(this));
         } else {
             this.#end();
         }
+        ledger.select(job => job.awaitsFollowUps).forEach(job => job.run?.announceUnconfirmed());
         await ledger.changed.wait(() => ledger.areAllAnnounced, DELETION_MS);
         clearInterval(this.#keepAlive);
     }
 
+    /** Waits briefly for the reports of the late handlers that have ended, but not for those that still run. */
+    async awaitLastReports() {
+        const {ledger} = this;
+        await ledger.changed.wait(() => this.#haveHandlersEnded(), RETURN_AT_EXIT_MS);
+        await ledger.changed.wait(() => this.hasEnded || this.#areAllReported(), REPORT_AT_EXIT_MS);
+    }
+
+    #haveHandlersEnded() {
+        return this.ledger.select(job => job.isInHandler && job.needsCluster).length === 0;
+    }
+
     async #serveLateHandlers() {
         const {ledger} = this;
-        const haveEnded = () => ledger.select(job => job.isInHandler && job.needsCluster).length === 0;
+        const haveEnded = () => this.#haveHandlersEnded();
         while (!haveEnded()) {
             await ledger.changed.wait(haveEnded, LAST_REPORTS_MS, UNREF);
         }
@@ -195,3 +218,4 @@ class Receiver {
 }
 
 exports.Receiver = Receiver;
+exports.REPORT_AT_EXIT_MS = REPORT_AT_EXIT_MS;

@@ -223,7 +223,8 @@ class Worker {
             // The process is about to exit, and these jobs would then count as crashed.
             ledger.hungTooLong(() => 0).forEach(job => job.run?.failAsHung());
         }
-        await this.#receiver.finish(Math.max(this.#graceEnd + CLOSING_END_MS, performance.now() + LAST_STEP_MS));
+        const deadline = Math.max(this.#graceEnd + CLOSING_END_MS, performance.now() + LAST_STEP_MS);
+        await this.#receiver.finish(deadline, this.#client.lateReceivers);
         await this.#deadJobWorker?.ended;
         this.#end.resolve();
     }
