@@ -7,9 +7,9 @@ from contextvars import ContextVar
 from typing import Any
 from unittest.mock import patch
 
-from scripted_link import LOST_REPLY, REPORTS, ScriptedTest, after, delivery, raising, until, wait
+from scripted_link import FIELDS, LOST_REPLY, REPORTS, ScriptedTest, after, delivery, raising, until, wait
 
-from quorumlog import Job, JobResult, JobsError, Postpone, Reject, RetryPolicy
+from quorumlog import Job, JobResult, JobRouter, JobsError, JobType, Postpone, Reject, RetryPolicy
 
 OUTAGE = JobsError("NOLEADER none")
 FULL = JobsError("OOM the table is full")
@@ -97,6 +97,61 @@ class OutcomeTest(ScriptedTest):
             self.link.wait_for("XCLAIM")
         self.assertEqual(["postponed"], self.outcomes)
 
+    def test_follow_ups_that_are_unconfirmed_when_closing_ends_get_a_warning_and_one_result(self) -> None:
+        # These are the first replies. Each further transaction stays in flight, unless a lazy declaration holds it up.
+        cases: dict[str, tuple[list[object], str]] = {
+            "in flight": ([], "done"),
+            "in flight after waiting for room": ([FULL], "done"),
+            "not sent after a lost reply": ([LOST_REPLY], "done"),
+            "not sent after a refusal": ([OUTAGE], "lost"),
+        }
+        for name, (replies, outcome) in cases.items():
+            with self.subTest(name):
+                self.setUp()
+                self.close_during_follow_ups(replies, outcome, is_sent=name.startswith("in flight"))
+
+    def close_during_follow_ups(self, replies: list[object], outcome: str, is_sent: bool) -> None:
+        is_stalled, may_continue = threading.Event(), threading.Event()
+        self.addCleanup(may_continue.set)
+
+        def stall() -> None:
+            is_stalled.set()
+            may_continue.wait()
+
+        def declare(queue: str) -> None:
+            if not is_sent and self.link.requests("MULTI"):
+                stall()
+
+        self.link.always("MULTI", after(stall, [1, "2-0"]))
+        for reply in replies:
+            self.link.once("MULTI", reply)
+        self.link.deliver("1-0")
+        with (
+            patch.multiple("quorumlog._worker.worker", CLOSING_END=0, _STOP_AT_CLOSING=0),
+            patch("quorumlog._worker.receiver.LAST_RESULTS", 20),
+            patch.object(self.jobs._setup, "declare_if_lazy", declare),
+            self.assertLogs("quorumlog") as logs,
+            self.worker().start(lambda job: job.follow_up("mail", FIELDS)) as worker,
+        ):
+            until(is_stalled.is_set)
+        self.assertEqual([outcome], self.outcomes)
+        self.assertIn("closes without an answer", "".join(logs.output))
+        may_continue.set()
+        until(lambda: not worker._ledger.needs_cluster())
+        self.assertEqual(([outcome], len(replies) + is_sent), (self.outcomes, len(self.link.requests("MULTI"))))
+
+    def test_blocked_on_result_after_follow_ups_does_not_look_like_an_outage(self) -> None:
+        may_return = threading.Event()
+        self.addCleanup(may_return.set)
+        self.link.deliver("1-0")
+        worker = self.jobs.worker(self.mail, grace_period=0, on_result=lambda result: may_return.wait())
+        with (
+            patch("quorumlog._worker.worker._STOP_AT_CLOSING", 0),
+            self.assertNoLogs("quorumlog"),
+            worker.start(lambda job: job.follow_up("mail", FIELDS)),
+        ):
+            self.link.wait_for("MULTI")
+
 
 class SlotTest(ScriptedTest):
     def setUp(self) -> None:
@@ -166,6 +221,12 @@ class FailureLineTest(ScriptedTest):
             expected = r"attempt 2 of the 'wel\ncome' job 7:mail-17 of 'mail' has failed: ValueError: wrong"
             self.assertEqual(expected, self.first_line(retry=retry))
             self.assertEqual(1, len(self.link.requests("XPENDING mail workers 1-0")))
+
+    def test_line_and_reason_have_only_the_start_of_a_long_type(self) -> None:
+        self.link.once("XREADGROUP", [["mail", [["1-0", ["job-type", "x" * 100_000]]]]])
+        with self.assertLogs("quorumlog") as logs, self.worker().start(JobRouter().on(JobType("other", str), print)):
+            until(lambda: self.outcomes)
+        self.assertRegex(logs.output[0], "the 'x{200}' job 1-0 .* the job type 'x{200}'")
 
     def test_attempt_of_another_worker_is_not_named(self) -> None:
         self.link.deliver("1-0")

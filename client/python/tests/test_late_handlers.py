@@ -1,11 +1,12 @@
 """A handler that ignores its time limit or the end of the grace period does not let its job run twice."""
 
 import threading
+import time
 from collections.abc import Callable
 from typing import Any
 from unittest.mock import patch
 
-from scripted_link import FIELDS, RELEASED, until
+from scripted_link import FIELDS, RELEASED, after, until
 from scripted_retries import REPORTS, RetryingTest
 
 from quorumlog import Job, JobResult, JobsError, RetryPolicy, Worker
@@ -168,6 +169,42 @@ class ClosedTest(StubbornTest):
         self.assertEqual([ACKNOWLEDGED, DELETED], self.link.requests("XN?ACK|XGROUP"))
         self.assertEqual((["done"], "stopped", reads), (self.outcomes, worker.state, self.link.requests("XREADGROUP")))
 
+    def test_only_a_later_close_of_the_client_waits_for_the_report_of_a_late_handler(self) -> None:
+        self.set_constant("receiver._RETURN_AT_EXIT", 20)
+        self.link.always("XACK", after(lambda: time.sleep(0.1), 1))
+        start = time.monotonic()
+        self.close_client()
+        self.assertLess(time.monotonic() - start, 20)
+        self.may_end.set()
+        self.jobs.close()
+        self.assertEqual(["done"], self.outcomes)
+
+    def test_later_close_waits_only_briefly_for_a_handler_and_for_the_cluster(self) -> None:
+        self.set_constant("receiver._REPORT_AT_EXIT", 0.05)
+        self.link.always("XACK", OUTAGE)
+        self.close_client()
+        self.jobs.close()
+        self.may_end.set()
+        self.link.wait_for("XACK")
+        self.jobs.close()
+        self.assertEqual([], self.outcomes)
+        self.link.always("XACK", 1)
+
+    def test_follow_ups_of_a_canceled_handler_are_announced_once_and_outlast_an_outage(self) -> None:
+        self.set_constant("worker.CLOSING_END", 0)
+        self.set_constant("receiver.LAST_RESULTS", 20)
+        self.link.always("MULTI", OUTAGE)
+        self.then = lambda job: job.follow_up("mail", FIELDS)
+        worker = self.start()
+        worker._ledger.cancel_all()
+        self.may_end.set()
+        self.link.wait_for("MULTI")
+        self.jobs.close()
+        self.assertEqual(["done"], self.outcomes)
+        self.link.always("MULTI", [1, "2-0"])
+        self.assert_ends(worker)
+        self.assertEqual(["done"], self.outcomes)
+
     def test_throw_gives_the_job_back(self) -> None:
         self.then = lambda job: 1 / 0
         worker = self.close_client()
@@ -225,5 +262,10 @@ class ClosedTest(StubbornTest):
         until(lambda: self.runs)
         self.jobs.close()
         self.link.wait_for_more("XCLAIM mail:dead", 3)
-        self.may_end.set()
+        self.set_constant("receiver._RETURN_AT_EXIT", 20)
+        self.link.always("XACK", after(lambda: time.sleep(0.1), 1))
+        with self.assertLogs("quorumlog") as logs:
+            self.may_end.set()
+            self.jobs.close()
+        self.assertRegex(logs.output[0], "dead job 7-0 of 'mail' has ended, and the job counts as done")
         self.link.wait_for("XACK mail:dead on-dead:workers 1-0")

@@ -186,15 +186,22 @@ class Jobs:
 
         It returns at most five seconds after the workers' longest grace period, or after the default one if it has no
         worker. In a handler, it does not wait. A handler that still runs keeps its job; see `Worker.close`.
+
+        It also waits briefly for the reports of handlers that have outlasted an earlier closing, so call it last before
+        `os._exit`.
         """
         workers = list(self._workers)
         grace_period = max((worker._grace_period for worker in workers), default=DEFAULT_GRACE_PERIOD)
-        deadline = time.monotonic() + grace_period + CLOSING_END
+        closed_earlier = [worker for worker in workers if worker._ended.is_set()]
+        start = time.monotonic()
+        deadline = start + grace_period + CLOSING_END
         for worker in workers:
             worker.stop()
         if runs_handlers.get():
             threading.Thread(target=contextvars.Context().run, args=[self.close], daemon=False).start()
             return
+        for worker in closed_earlier:
+            worker._await_last_reports(start)
         for worker in workers:
             worker.close()
         self._poller.close()

@@ -41,6 +41,11 @@ class _SendChain(Protocol):
     def send(self, queue: str, fields: Fields, action: Callable[[dict[str, bytes]], None]) -> None: ...
 
 
+def shown_type(name: str) -> str:
+    """Returns the start of a type for a message, because a sender can choose any length."""
+    return name[:200]
+
+
 def check_handler(handler: object) -> None:
     if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError("a handler must not be a generator, because calling one runs nothing; remove its yield")

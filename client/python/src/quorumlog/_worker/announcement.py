@@ -5,7 +5,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 
-from .._values.job import JobResult, Outcome
+from .._values.job import JobResult, Outcome, shown_type
 from .._values.log import log
 from .._values.reasons import describe
 from .confirmation import Answer, Confirmation
@@ -88,7 +88,7 @@ class Announcement:
     def _log_failure(self) -> None:
         self._logs_failure = False
         job, error = self._result.job, self._result.error
-        subject = repr(job) if job.type is None else f"the '{job.type}' {job}"
+        subject = repr(job) if job.type is None else f"the '{shown_type(job.type)}' {job}"
         # If the report had no effect, the number may be that of another worker's attempt.
         if self.confirmation.attempt and self.confirmation.answer != "lost":
             subject = f"attempt {self.confirmation.attempt} of {subject}"

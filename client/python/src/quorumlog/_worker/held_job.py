@@ -1,6 +1,7 @@
 """A job that a worker has received and not finished with. docs/internals/job-libraries.md explains its states."""
 
 import math
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
@@ -60,6 +61,7 @@ class HeldJob:
     cancellation: Cancellation | None = None
     hung_at: float = 0  # When the handler began to hang, or the job was delivered again after that.
     is_overdue: bool = False  # Whether the worker has failed the run while its handler hung.
+    announce_unconfirmed: Callable[[], None] | None = None  # It is set while the run's follow-ups are unconfirmed.
 
     @property
     def needs_cluster(self) -> bool:

@@ -259,6 +259,7 @@ class Ledger:
         """
         with self._changed:
             self._deferred_bytes.pop(job, None)
+            job.announce_unconfirmed = None
             if confirmation is not None and job in self._active:
                 self._confirmations_with_slot.add(confirmation)
             self._active.discard(job)
@@ -272,6 +273,11 @@ class Ledger:
             else:
                 self._complete(job)
             self._start_ready_jobs()
+
+    def await_announcement(self, confirmation: Confirmation) -> None:
+        """Adds a confirmation that has no report, and for which `on_announced` must follow."""
+        with self._changed:
+            self._confirmations.add(confirmation)
 
     def on_announced(self, confirmation: Confirmation) -> None:
         """The run has logged its end, and called on_result."""
@@ -342,9 +348,6 @@ class Ledger:
             if self._is_abandoned:
                 confirmation.settle("lost")
         self._changed.notify_all()
-
-    def has_reports(self) -> bool:
-        return bool(self.select(lambda job: bool(job.reports)))
 
     def reports(self) -> list[PendingReport]:
         """Returns the reports that may be sent now."""

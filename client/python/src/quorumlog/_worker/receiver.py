@@ -37,6 +37,10 @@ def _is_late_handler(job: HeldJob) -> bool:
     return job.state in IN_HANDLER and job.needs_cluster
 
 
+def _is_unconfirmed(job: HeldJob) -> bool:
+    return bool(job.reports) or job.announce_unconfirmed is not None
+
+
 class Receiver:
     def __init__(
         self,
@@ -64,6 +68,7 @@ class Receiver:
         self._renewer = Renewer(self.link, ledger, self.policies)
         self.watchdog = Watchdog(ledger, self.policies, longest_hang)
         self._has_closed = False
+        self._late_pid: int | None = None  # It is set while late runs are served. A forked child lacks the threads.
 
     def __repr__(self) -> str:
         return f"the worker of {self.policies.queues}"
@@ -116,13 +121,13 @@ class Receiver:
             self.ledger.close()
 
     def finish(self, deadline: float) -> None:
-        """After the last read, waits for the reports and deletes the consumers, until a monotonic time.
+        """After the last read, waits for reports and follow-ups, and deletes the consumers, until a monotonic time.
 
         If a canceled run has not ended, the other loops continue, and `serve_late_runs` must follow.
         """
         ledger = self.ledger
         has_late_runs = ledger.select(lambda job: job.state in ACTIVE and job.cancellation is not None)
-        if ledger.wait(lambda: not ledger.has_reports(), deadline - time.monotonic()):
+        if ledger.wait(lambda: not ledger.select(_is_unconfirmed), deadline - time.monotonic()):
             self._delete_consumers_until(deadline)
         else:
             log.warning("%s closes without an answer from the cluster, so its last jobs may run again", self)
@@ -130,10 +135,19 @@ class Receiver:
         ledger.end_closing()
         if has_late_runs and ledger.needs_cluster():
             self.link.keep_connections(self)
-            atexit.register(self._before_exit, os.getpid())
+            self._late_pid = os.getpid()
+            atexit.register(self._before_exit)
         else:
             self._end()
-        ledger.wait(ledger.are_all_announced, LAST_RESULTS)
+        for job in ledger.select(_is_unconfirmed):
+            if announce := job.announce_unconfirmed:
+                announce()
+        ledger.wait(self._are_all_announced, LAST_RESULTS)
+
+    def _are_all_announced(self) -> bool:
+        """A run whose follow-ups have just been answered calls on_result without a confirmation."""
+        announcing = self.ledger.select(lambda job: job.state in ("finishing", "deferred") and not _is_unconfirmed(job))
+        return self.ledger.are_all_announced() and not announcing
 
     def serve_late_runs(self) -> None:
         """Returns once no job needs a renewal or a report any longer."""
@@ -148,18 +162,24 @@ class Receiver:
         self._end()
         self.link.release_connections(self)
         ledger.wait(ledger.are_all_announced, _LAST_REPORTS)
+        self._late_pid = None
         atexit.unregister(self._before_exit)
 
-    def _before_exit(self, pid: int) -> None:
+    def _before_exit(self) -> None:
+        self.await_last_reports(time.monotonic())
+
+    def await_last_reports(self, start: float) -> None:
+        """Waits briefly for the reports of late handlers that have ended. The limits count from a monotonic time."""
         ledger = self.ledger
 
         def is_idle() -> bool:
             unreported = ledger.select(lambda job: job.state not in IN_HANDLER or bool(job.reports))
             return ledger.are_all_announced() and not unreported
 
-        if pid == os.getpid():  # A forked child lacks the threads.
-            ledger.wait(lambda: not ledger.select(_is_late_handler), _RETURN_AT_EXIT)
-            ledger.wait(is_idle, _REPORT_AT_EXIT)
+        if self._late_pid == os.getpid():
+            return_end = start + _RETURN_AT_EXIT
+            ledger.wait(lambda: not ledger.select(_is_late_handler), return_end - time.monotonic())
+            ledger.wait(is_idle, return_end + _REPORT_AT_EXIT - time.monotonic())
 
     def _end(self) -> None:
         self.ledger.abandon()

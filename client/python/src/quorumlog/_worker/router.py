@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol, TypeVar, overload
 
 from .._connection.link import T
-from .._values.job import DeadJob, Handler, Job, check_handler
+from .._values.job import DeadJob, Handler, Job, check_handler, shown_type
 from .._values.job_type import JobType
 from .handler_options import HandlerOptions, RetryOption, TimeLimitOption
 
@@ -96,5 +96,5 @@ class JobRouter:
         if isinstance(job, DeadJob):
             return None
         job._is_unhandled = True
-        subject = "jobs without a type" if job.type is None else f"the job type {job.type!r}"
+        subject = "jobs without a type" if job.type is None else f"the job type {shown_type(job.type)!r}"
         raise LookupError(f"this worker has no handler for {subject}")

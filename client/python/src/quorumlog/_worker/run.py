@@ -1,7 +1,10 @@
 """Calls the handler for one job, and decides what the worker reports."""
 
+import threading
 import time
 from collections.abc import Callable
+from contextvars import copy_context
+from functools import partial
 
 from .._connection.link import back_off, despite_closing
 from .._values.errors import JobsError, has_code, is_retriable
@@ -33,7 +36,8 @@ class JobRun:
         self._cancellation: Cancellation | None = None
         self._is_overdue = False  # Whether the handler has ended after the worker had failed its job.
         self._duration = 0.0
-        self._may_be_stored = False  # Whether a transaction with its follow-ups got no reply.
+        self._may_be_stored = False  # Whether a transaction with its follow-ups is in flight, or was not refused.
+        self._announced = threading.Lock()  # The run's thread or the end of closing takes it, and never releases it.
         self._answer: Answer = "confirmed"  # That of a run without a report.
 
     def run(self, dispatcher: Dispatcher) -> JobsError | None:
@@ -83,10 +87,12 @@ class JobRun:
         """Passes the report to the ledger. It returns the announcement if that must wait for the cluster's answer."""
         announcement = None
         try:
-            if self._report is not None and self._error is not None:
+            if self._report is None:
+                self._held.announce_unconfirmed = None  # A slow on_result must not look like an outage.
+            elif self._error is not None:
                 self._report = self._decide(self._report)
                 self._on_decided(self._report, self._error)
-            announcement = self._announcement()
+            announcement = self._announcement(self._outcome, self._error)
             if announcement and self._report is None:
                 announcement.make(self._answer)
                 announcement = None
@@ -96,13 +102,22 @@ class JobRun:
             self._receiver.ledger.end_run(self._held, self._report, announcement.confirmation if announcement else None)
         return announcement
 
-    def _announcement(self) -> Announcement | None:
+    def _announcement(self, outcome: Outcome, error: BaseException | None) -> Announcement | None:
         """Without one, nobody waits for the report, which can then share a command with others."""
-        listener = None if self._is_overdue else self._listener
-        if listener is None and self._cancellation is None and not is_failure(self._outcome):
+        is_first = self._announced.acquire(blocking=False)
+        listener = self._listener if is_first and not self._is_overdue else None
+        logs_fate = is_first and self._cancellation is not None
+        if listener is None and not logs_fate and not is_failure(outcome):
             return None
-        result = JobResult(self.job, self._outcome, self._duration, self._error)
-        return Announcement(self._receiver, result, listener, self._cancellation is not None)
+        return Announcement(self._receiver, JobResult(self.job, outcome, self._duration, error), listener, logs_fate)
+
+    def _announce_unconfirmed(self) -> None:
+        """Closing ends before the cluster has confirmed the follow-ups. While the receiver lasts, they are repeated."""
+        is_repeated = self._held.state == "finishing" and not self._receiver.ended.is_set()
+        if announcement := self._announcement("done", None):
+            announcement.confirmation.settle("unknown" if self._may_be_stored or is_repeated else "lost")
+            self._receiver.ledger.await_announcement(announcement.confirmation)
+            announcement.make_later()
 
     def fail_as_hung(self) -> None:
         """Fails the job's delivery, from another thread than the handler's. Only the first failure is announced."""
@@ -133,6 +148,7 @@ class JobRun:
 
     def _finish_with_follow_ups(self) -> JobsError | None:
         """Retries through an outage. If the cluster works, but the follow-ups must wait, it returns the refusal."""
+        self._held.announce_unconfirmed = partial(copy_context().run, self._announce_unconfirmed)
         outages = self._receiver.outages
         failures = 0
         try:
@@ -171,15 +187,19 @@ class JobRun:
         policy = self._receiver.policies.by_queue[held.queue]
         acknowledgment = self._completion.completion(policy, held.consumer, [held.id])
         additions = [job.command() for job in follow_ups]
+        may_be_stored_earlier = self._may_be_stored
         is_sent = False
         try:
             for job in follow_ups:
                 self._receiver.setup.declare_if_lazy(job.queue)
+            self._may_be_stored = True
+            if self._receiver.ended.is_set():  # The run may have been announced as lost.
+                raise JobsError("the worker has closed", kind="unavailable")
             is_sent = True
             self._receiver.link.transaction([acknowledgment, *additions])
         except JobsError as error:
+            self._may_be_stored = may_be_stored_earlier or (is_sent and has_code(error, "UNCERTAIN"))
             if is_retriable(error):
-                self._may_be_stored |= is_sent and has_code(error, "UNCERTAIN")
                 raise
             if has_code(error, "CONFLICT"):
                 self._end_without_reply()

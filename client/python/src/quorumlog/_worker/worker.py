@@ -225,6 +225,11 @@ class Worker:
     def __exit__(self, *error: object) -> None:
         self.close()
 
+    def _await_last_reports(self, start: float) -> None:
+        self._receiver.await_last_reports(start)
+        if self._dead_job_worker:
+            self._dead_job_worker._await_last_reports(start)
+
     def _is_closing(self) -> bool:
         return self._is_stopping or self._ledger.is_closing
 
