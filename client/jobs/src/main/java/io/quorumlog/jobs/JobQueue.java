@@ -216,8 +216,11 @@ public final class JobQueue {
      * After a {@link JobsException}, the job may or may not be canceled.
      */
     public Cancellation cancel(final String key) {
-        final Cancellation result =
-                jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : jobs.backend.cancel(name, key));
+        return jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : cancelByKey(key));
+    }
+
+    private Cancellation cancelByKey(final String key) {
+        final Cancellation result = jobs.backend.cancel(name, key);
         if (result != Cancellation.CANCELED) {
             jobs.warnings.onNothingCanceled(name, key);
         }

@@ -2,6 +2,8 @@ package io.quorumlog.jobs;
 
 import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.util.List;
@@ -23,6 +25,19 @@ final class IdAsKeyTest extends TrackedScriptedTest {
         assertEquals(Cancellation.UNKNOWN, mail.cancel(ISSUED));
         final String byId = "XJOBCANCEL mail " + ISSUED;
         assertEquals(List.of(byId, byId), link.requests(".*CANCEL"));
+    }
+
+    @Test
+    void onlyAnIdThatNamesNoJobGetsAWarning() {
+        link.always("XJOBGET", List.of(UNKNOWN));
+        link.always(
+                "XJOBGET mail " + ISSUED, List.of(List.of("state", "done", "position", "queue:1-0", "serial", SERIAL)));
+        link.always("XJOBCANCEL", List.of(0, "done"));
+        link.always("XCANCEL", 0);
+        assertEquals(Cancellation.NOT_FOUND, mail.cancel(ISSUED));
+        assertFalse(jobs.warnings.hasWarnedOfId.get());
+        assertEquals(Cancellation.NOT_FOUND, mail.cancel(SERIAL + ":other"));
+        assertTrue(jobs.warnings.hasWarnedOfId.get());
     }
 
     @Test
