@@ -24,7 +24,8 @@ final class LateHandlers {
     private final Receiver receiver;
     private final Ledger ledger;
     private final Set<HeldJob> jobs;
-    private final Thread exitHook = Threads.create("exit", /* isDaemon= */ false, this::awaitLastReports);
+    private final Thread exitHook =
+            Threads.create("exit", /* isDaemon= */ false, () -> awaitLastReports(new GracePeriod(RETURN_TIME)));
 
     /** Notes the handlers that are running now, and the canceled ones that have ended too late for closing to await their reports. */
     LateHandlers(final Receiver receiver) {
@@ -70,12 +71,12 @@ final class LateHandlers {
     }
 
     static void awaitLastReportsOfProcess() {
-        OF_PROCESS.forEach(LateHandlers::awaitLastReports);
+        final GracePeriod period = new GracePeriod(RETURN_TIME);
+        OF_PROCESS.forEach(late -> late.awaitLastReports(period));
     }
 
     /** Waits briefly for the reports of the handlers that have ended, but not for those that still run. */
-    private void awaitLastReports() {
-        final GracePeriod period = new GracePeriod(RETURN_TIME);
+    private void awaitLastReports(final GracePeriod period) {
         period.await(receiver::hasEnded, Duration.ZERO);
         period.await(() -> jobs.isEmpty() || !isReporting(), EXIT_DELAY);
     }

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,6 +170,44 @@ final class StuckHandlersTest extends RetryingTest {
         assertReport("FAIL " + HUNG);
         until(() -> !outcomes.isEmpty() && !mayWorkerSend());
         assertEquals(1, link.requests("XGROUP DELCONSUMER").size());
+    }
+
+    @Tag("slow")
+    @Test
+    void awaitLastReportsWaitsForAReportButNotForAHandler() {
+        link.always("XACK", (Supplier<Object>) () -> {
+            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+            return 1;
+        });
+        startStuck(worker());
+        jobs.close();
+        Jobs.awaitLastReports();
+        assertEquals(List.of(), outcomes);
+        rest.complete(job -> {});
+        link.await("XACK");
+        Jobs.awaitLastReports();
+        assertEquals(List.of(Outcome.DONE), outcomes);
+    }
+
+    @Tag("slow")
+    @Test
+    void inAnOutageAllWorkersShareTheTimeOfAwaitLastReports() {
+        link.always("XACK", ScriptedLink.LOST_REPLY);
+        for (int count = 1; count <= 4; count++) {
+            final int started = count;
+            link.deliver("1-0");
+            worker().start(this::stick);
+            until(() -> starts.get() == started);
+        }
+        jobs.close();
+        rest.complete(job -> {});
+        link.await("XACK");
+        final long startNs = System.nanoTime();
+        Jobs.awaitLastReports();
+        final Duration waited = Link.since(startNs);
+        link.always("XACK", 1);
+        until(() -> !mayWorkerSend());
+        assertTrue(waited.toSeconds() >= 2 && waited.toSeconds() < 8, waited::toString);
     }
 
     private boolean mayWorkerSend() {
