@@ -114,6 +114,9 @@ final class HeldJob {
     /** Makes the run fail its job. Call it without the ledger's lock. */
     volatile Runnable failAsHung = () -> {};
 
+    /** Announces the run without the cluster's answer. It is null unless the run is storing its follow-ups. */
+    volatile @Nullable Runnable announceUnconfirmed;
+
     HeldJob(final Id id, final Map<String, byte[]> fields, final String consumer) {
         this(id, id.id(), fields, consumer);
     }

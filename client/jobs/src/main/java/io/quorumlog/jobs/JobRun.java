@@ -35,6 +35,12 @@ sealed class JobRun permits DeadJobRun {
     /** Whether a transaction with its follow-ups got no reply, and no later one has succeeded. */
     private boolean mayBeStored;
 
+    /** Whether its follow-ups are stored, may be stored, or are in flight. Closing reads it from another thread. */
+    private volatile boolean countsAsStored;
+
+    /** What closing has announced in the run's place. This object's lock guards it. */
+    private Confirmation.@Nullable Answer answerAtClosing;
+
     /** Until the outcome is known, it is a failure, in case the JVM runs out of memory. */
     private @Nullable Report report = Report.FAIL;
 
@@ -120,8 +126,7 @@ sealed class JobRun permits DeadJobRun {
         final Ledger ledger = receiver.ledger;
         final Announcement announcement;
         try {
-            final JobResult result = new JobResult(job, outcome, duration, Optional.ofNullable(error));
-            announcement = new Announcement(result, isOverdue ? null : listener, cancellation != null);
+            announcement = takeAnnouncement(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
             if (report == null) {
                 announcement.make(mayBeStored ? Confirmation.Answer.UNKNOWN : Confirmation.Answer.CONFIRMED);
             }
@@ -136,6 +141,27 @@ sealed class JobRun permits DeadJobRun {
         } else {
             ledger.endRun(held, report, null);
         }
+    }
+
+    /** The run and the end of closing can both ask, and only the first calls the listener. */
+    private synchronized Announcement takeAnnouncement(final JobResult result) {
+        held.announceUnconfirmed = null;
+        final boolean isFirst = answerAtClosing == null;
+        return new Announcement(result, isFirst && !isOverdue ? listener : null, isFirst && cancellation != null);
+    }
+
+    /** Closing has ended, and the run's own thread may wait for the cluster for much longer. */
+    private synchronized void announceUnconfirmed() {
+        if (held.announceUnconfirmed == null) {
+            return;
+        }
+        final Announcement announcement =
+                takeAnnouncement(new JobResult(job, Outcome.DONE, duration, Optional.empty()));
+        answerAtClosing = countsAsStored ? Confirmation.Answer.UNKNOWN : Confirmation.Answer.LOST;
+        announcement.confirmation.settle(answerAtClosing);
+        receiver.ledger.onAnnouncing(announcement.confirmation);
+        HandlerThreads.create(() -> announcement.makeWhenAnswered(receiver.ledger))
+                .start();
     }
 
     /** Fails the job's delivery from another thread, while the handler hangs. Only the run's first failure is announced. */
@@ -186,6 +212,7 @@ sealed class JobRun permits DeadJobRun {
     private boolean finishWithFollowUps(final DeferredRuns deferredRuns) {
         outcome = Outcome.LOST;
         report = null;
+        held.announceUnconfirmed = this::announceUnconfirmed;
         try {
             for (int failures = 0; !receiver.hasEnded(); failures++) {
                 try {
@@ -228,6 +255,12 @@ sealed class JobRun permits DeadJobRun {
         client.link().runForWorker(this::sendTransaction);
     }
 
+    /** Returns false if the run was announced as lost, because its follow-ups must then not be stored. */
+    private synchronized boolean beginTransaction() {
+        countsAsStored = answerAtClosing != Confirmation.Answer.LOST;
+        return countsAsStored;
+    }
+
     private void sendTransaction() {
         final List<NewJob> followUps = job.followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
@@ -236,6 +269,9 @@ sealed class JobRun permits DeadJobRun {
         boolean isSent = false;
         try {
             followUps.forEach(next -> client.setup().declareIfLazy(next.queue()));
+            if (!beginTransaction()) {
+                return;
+            }
             isSent = true;
             client.link().transaction(commands);
             outcome = Outcome.DONE;
@@ -244,6 +280,7 @@ sealed class JobRun permits DeadJobRun {
         } catch (JobsException e) {
             if (e.isRetriable()) {
                 mayBeStored |= isSent && e.isUncertain();
+                countsAsStored = mayBeStored;
                 throw e;
             }
             if (e.hasCode("CONFLICT") || e.kind() == JobsException.Kind.CLOSED) {

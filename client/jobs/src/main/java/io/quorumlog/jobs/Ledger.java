@@ -323,6 +323,11 @@ final class Ledger {
         notifyAll();
     }
 
+    /** A run without a report announces its outcome in another thread, and {@link #onAnnounced} must follow. */
+    synchronized void onAnnouncing(final Confirmation confirmation) {
+        confirmations.add(confirmation);
+    }
+
     /** The run has logged its end, and called the listener. */
     synchronized void onAnnounced(final Confirmation confirmation) {
         confirmations.remove(confirmation);

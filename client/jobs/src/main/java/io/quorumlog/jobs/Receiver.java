@@ -125,12 +125,15 @@ final class Receiver {
             Log.warn(this + " closes without an answer from the cluster, so its last jobs may run again" + reason);
         }
         isClosed = true;
+        for (final HeldJob job : ledger.select(HeldJob::needsCluster)) {
+            Optional.ofNullable(job.announceUnconfirmed).ifPresent(Runnable::run);
+        }
         ledger.endClosing();
     }
 
-    /** Returns whether the last read has ended, and all reports are confirmed. */
+    /** Returns whether the last read has ended, and all reports and follow-ups are confirmed. */
     boolean isIdle() {
-        return !reader.isAlive() && !ledger.any(HeldJob::hasReports);
+        return !reader.isAlive() && !ledger.any(job -> job.hasReports() || job.announceUnconfirmed != null);
     }
 
     /** Deletes those that no job needs, and waits for that at most until closing ends. */
