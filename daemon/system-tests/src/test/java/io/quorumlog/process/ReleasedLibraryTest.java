@@ -79,8 +79,8 @@ final class ReleasedLibraryTest {
         offer.add(type + " extends " + type.getSuperclass());
         Arrays.stream(type.getInterfaces()).forEach(each -> offer.add(type + " implements " + each));
         if (type.isSealed() && Modifier.isAbstract(type.getModifiers())) {
-            // A switch over them names all. Their order is the compiler's. A switch over a concrete class must also name that class, and
-            // so covers a new subclass.
+            // A switch over them names all. Their order is the compiler's. A switch over a concrete class must also
+            // name that class, and so covers a new subclass.
             final List<Class<?>> permitted = new ArrayList<>(List.of(type.getPermittedSubclasses()));
             permitted.sort(Comparator.comparing(Class::getName));
             offer.add(type + " permits " + permitted);
