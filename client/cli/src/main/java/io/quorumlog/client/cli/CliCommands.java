@@ -127,26 +127,8 @@ public final class CliCommands {
             command("level").runs(ClusterCommands::level),
             command("compaction").runs(ClusterCommands::compaction),
             command("backup").options("--full", "--stale", "--verify").runs(CliCommands::needsShell),
-            command("import")
-                    .options(
-                            "--state",
-                            "--match",
-                            "--prefix",
-                            "--finish",
-                            "--trust-source",
-                            "--skip-existing",
-                            "--tracked")
-                    .runs(CliCommands::needsShell),
-            command("export")
-                    .options(
-                            "--state",
-                            "--match",
-                            "--prefix",
-                            "--finish",
-                            "--trust-source",
-                            "--skip-existing",
-                            "--tracked")
-                    .runs(CliCommands::needsShell),
+            copyCommand("import"),
+            copyCommand("export"),
             command("erase").options(Confirmation.YES).runs(CliCommands::needsShell),
             command(OutboxCommand.NAME).runs(CliCommands::needsShell),
             command(UserCommand.NAME).runs(CliCommands::needsShell),
@@ -201,6 +183,13 @@ public final class CliCommands {
     @SuppressWarnings("DoNotCallSuggester") // A row calls it.
     private static void needsMulti(Session session, List<byte[]> words, ReplyPrinter printer) {
         throw new CommandFailure(Words.command(words) + " without multi");
+    }
+
+    /** Import and export differ only in their direction. */
+    private static CliCommand copyCommand(String name) {
+        return command(name)
+                .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing", "--tracked")
+                .runs(CliCommands::needsShell);
     }
 
     @SuppressWarnings("DoNotCallSuggester") // A row calls it.
