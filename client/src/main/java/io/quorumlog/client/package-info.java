@@ -1,7 +1,8 @@
 /**
  * The Java client library. {@link io.quorumlog.client.QuorumLogClient} discovers the leader, follows it through
  * failovers, and appends each entry exactly once. {@link io.quorumlog.client.LogTail} reads the log
- * as it grows.
+ * as it grows. {@link io.quorumlog.client.Replica} replicates a state machine, and {@link io.quorumlog.client.Election}
+ * runs work in one process at a time.
  *
  * <p>Java caches successful DNS lookups for 30 seconds and failed ones for 10 seconds. If your nodes keep their host
  * names but change addresses, as containers do, set the security properties {@code networkaddress.cache.ttl} and
