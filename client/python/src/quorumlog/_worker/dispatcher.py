@@ -7,6 +7,7 @@ from .._retry_policy import RetryPolicy
 from .._setup.setup import Policy
 from .._values.job import AttemptOptions, Handler, Job
 from .._values.log import log
+from .gil_timer import GIL_TIMER
 from .handler_options import HandlerOptions
 from .router import JobRouter
 
@@ -52,7 +53,10 @@ class Dispatcher:
         job._queue_attempts = policy.attempts
         job._on_route = partial(self._on_route, policy)
         self._choose(job, policy, [self._defaults] if route is None else [route.options, self._defaults])
-        self._wrapped(job)
+        try:
+            self._wrapped(job)
+        finally:
+            GIL_TIMER.on_handler_end(job)
 
     def _on_route(self, policy: Policy, job: Job, options: AttemptOptions) -> None:
         """A router inside another handler shows its route only when the job reaches it."""
@@ -74,3 +78,5 @@ class Dispatcher:
                 raise ValueError(f"could not get the retry policy or the time limit of {source.owner}") from error
         job._retry = retry or job._retry
         job._time_limit = time_limit or job._time_limit
+        if not job._has_ended:  # A thread that the handler has left behind may still call a router.
+            GIL_TIMER.on_time_limit(job)

@@ -7,6 +7,7 @@ import threading
 import time
 import weakref
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from contextvars import copy_context
 from functools import partial
 from queue import SimpleQueue
@@ -21,6 +22,7 @@ from .dead_letter_groups import DeadLetterGroups
 from .deferred_runs import DeferredRuns
 from .dispatcher import Dispatcher
 from .event_loop import HandlerCaller, running_loop
+from .gil_timer import GIL_TIMER
 from .held_job import ACTIVE, HeldJob
 from .ledger import Ledger
 from .progress_reporter import ProgressReporter
@@ -33,6 +35,7 @@ from .worker_options import WorkerOptions
 DEFAULT_GRACE_PERIOD = 20
 CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
 _STOP_AT_CLOSING = 2  # Before that, it waits so many seconds for the handlers that it has canceled.
+_STUCK_GIL = 5  # With fail_when_hung, the GIL may be stuck for so many seconds more than the grace period.
 
 
 class Worker:
@@ -150,9 +153,10 @@ class Worker:
         previous = {number: signal.signal(number, on_signal) for number in numbers}
         try:
             self._precedes_exit = True
-            self.start(handler)
-            while not self._ended.wait(0.2):
-                pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
+            with self._gil_timer():
+                self.start(handler)
+                while not self._ended.wait(0.2):
+                    pass  # Another thread may have received the signal, whose handler runs only when this one wakes.
         finally:
             self.close()
             for number, action in previous.items():
@@ -161,6 +165,11 @@ class Worker:
         if failure is not None:
             kind = failure.kind if isinstance(failure, JobsError) else "other"
             raise JobsError(f"{self._receiver} has failed: {failure}", kind=kind) from failure
+
+    def _gil_timer(self) -> AbstractContextManager[None]:
+        if not self._options.fails_when_hung:
+            return nullcontext()
+        return GIL_TIMER.enabled(_STUCK_GIL + self._grace_period)
 
     @property
     def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
