@@ -12,7 +12,8 @@ from .._connection.link import Link
 from .._connection.settings import Settings
 from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
-from .._setup.setup import Options, Setup, check_tracking, warn_of_mistakes
+from .._setup.options import Options, check_tracking, warn_of_mistakes
+from .._setup.setup import Setup
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
 from .._values.job import DeadJob, Handler, JobResult, check_handler

@@ -12,11 +12,10 @@ from .._values.errors import ErrorKind, JobsError, has_code
 from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .._values.log import log
 from .key_cancellation import KeyCancellation
+from .options import Options, backoff_mistake, check_options, log_difference, setting_text, with_defaults
 from .read_ahead import ReadAhead
 
 REFRESH = 60
-DEFAULT_TIMEOUT_MS = 30_000
-DEFAULT_BACKOFF_MS = 600_000
 LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
 _TRACKING_LEVEL = 11
@@ -27,9 +26,6 @@ _OUTSIDE_POLICY = ("rate", "rate-ms", *_OF_STREAM)
 OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
-
-# The values that were given, under the names that the cluster reports them with.
-Options = Mapping[str, str | int]
 
 
 @dataclass(frozen=True)
@@ -67,38 +63,11 @@ def unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
         raise
 
 
-def _text(value: bytes | int) -> str:
-    return value.decode(errors="replace") if isinstance(value, bytes) else str(value)
-
-
 def _check_purpose(queue: str, config: dict[str, Any]) -> None:
-    found = [_text(config.get(name, b"")) for name in ("schedule-field", "schedule-target", "replaceby")]
+    found = [setting_text(config.get(name, b"")) for name in ("schedule-field", "schedule-target", "replaceby")]
     if found not in ([TIME, queue, KEY], ["", "", KEY]):  # An operator may have turned SCHEDULE off for a while.
         stream = scheduled_stream(queue)
         raise JobsError(f"the stream {stream!r} serves another purpose; delete it, or give the queue another name")
-
-
-def check_options(options: Options) -> None:
-    kept = options.get("trimacked", 0)
-    if not str(kept).isdecimal():
-        raise JobsError(f"keep_ended needs a number of jobs, such as 10_000, not {kept!r}")
-    for name, argument in (("maxdeliver", "attempts"), ("maxpending", "max_in_flight"), ("rate", "rate")):
-        if isinstance(options.get(name), float) or str(options.get(name)).startswith("-"):
-            raise JobsError(f"{argument} needs a whole number that is not negative, not {options[name]!r}")
-    if "unordered" in options and ("maxpending" not in options or "orderby" in options):
-        raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
-
-
-def check_tracking(options: Options) -> None:
-    if "jobs-maxage" in options and "tracked" not in options:
-        raise JobsError("keep_results needs tracked=True")
-    if options.get("jobs-maxage") == 0:
-        raise JobsError("keep_results needs a positive duration")
-
-
-def _with_defaults(options: Options) -> Options:
-    timeout = int(options.get("redeliver", DEFAULT_TIMEOUT_MS))
-    return {"redeliver": timeout, "backoff": max(DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
 
 
 def _policy(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
@@ -109,40 +78,20 @@ def _policy(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
         backoff=config.get("backoff", 0) / 1000,
         is_limited="maxpending" in config,
         attempts=int(config["maxdeliver"]),
-        dead_letters=_text(config.get("deadletter", b"")),
+        dead_letters=setting_text(config.get("deadletter", b"")),
     )
 
 
 def declared_policy(queue: str, group: str | None, options: Options) -> Policy:
     """Returns the policy of a new group with these options."""
-    return _policy(queue, group or "workers", {**_with_defaults(options), "deadletter": queue + DEAD_SUFFIX})
-
-
-def _backoff_mistake(queue: str, options: Options) -> str | None:
-    """Explains a backoff that was probably meant as the first delay."""
-    policy = _with_defaults(options)
-    timeout, backoff = int(policy["redeliver"]), int(policy["backoff"])
-    if backoff >= timeout:
-        return None
-    return (
-        f"the queue {queue!r} can't be created with a backoff of {backoff} ms, which is below its timeout of"
-        f" {timeout} ms; backoff is the longest delay, so set the first one in the retry policy of a worker or a route"
-    )
-
-
-def warn_of_mistakes(queue: str, options: Options) -> None:
-    """These are no errors, because such a declaration works if the queue exists."""
-    if mistake := _backoff_mistake(queue, options):
-        log.warning("%s", mistake)
-    if queue.endswith(DEAD_SUFFIX):
-        log.warning("a worker of %r can delete the dead letters that it handles; use the option on_dead instead", queue)
+    return _policy(queue, group or "workers", {**with_defaults(options), "deadletter": queue + DEAD_SUFFIX})
 
 
 def _new_group(queue: str, group: str, options: Options) -> list[Command]:
     check_options(options)
-    if mistake := _backoff_mistake(queue, options):
+    if mistake := backoff_mistake(queue, options):
         raise JobsError(mistake)
-    policy = _with_defaults(options)
+    policy = with_defaults(options)
     words = [word for option in policy.items() if option[0] not in _OUTSIDE_POLICY for word in option]
     commands: list[Command] = [
         ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
@@ -161,13 +110,6 @@ def _new_tracking(queue: str, groups: list[str], options: Options) -> list[Comma
     if "jobs-maxage" in options:
         commands.append(["XCFGSET", outcomes, "MAXAGE", options["jobs-maxage"]])
     return commands
-
-
-def _log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
-    value = _text(actual.get(name, b"off"))
-    if value != str(wanted):
-        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
-        log.warning(message, queue, name, value, wanted)
 
 
 class Setup:
@@ -276,7 +218,7 @@ class Setup:
         if not settings or was_deleted:
             commands.append(["XCFGSET", queue, "TRIMACKED", options.get("trimacked", 0)])
         elif "trimacked" in options:
-            _log_difference(queue, "trimacked", options["trimacked"], settings)
+            log_difference(queue, "trimacked", options["trimacked"], settings)
         if config:
             _check_purpose(queue, config)
         elif config is not None:
@@ -297,9 +239,9 @@ class Setup:
             return []
         if "jobs-group" in settings:
             if groups and len(groups) == 1:
-                _log_difference(queue, "jobs-group", groups[0], settings)
+                log_difference(queue, "jobs-group", groups[0], settings)
             if "jobs-maxage" in options:
-                _log_difference(queue, "jobs-maxage", options["jobs-maxage"], settings)
+                log_difference(queue, "jobs-maxage", options["jobs-maxage"], settings)
             return []
         if self.known_level < _TRACKING_LEVEL:
             raise JobsError(OLD_CLUSTER)
@@ -351,7 +293,7 @@ class Setup:
         return as_map(unless("missing", lambda: self._reads.call("XINFO", "CONFIG", stream)))
 
     def groups(self, queue: str) -> list[str]:
-        return [_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
+        return [setting_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
 
     def _log_differences(self, queue: str, group: str, options: Options) -> None:
         actual = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
@@ -359,4 +301,4 @@ class Setup:
             actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
             if name not in _OF_STREAM:
-                _log_difference(queue, name, wanted, actual)
+                log_difference(queue, name, wanted, actual)

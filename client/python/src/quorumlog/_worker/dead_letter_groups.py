@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._setup.setup import DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS, Policy, Setup, unless
+from .._setup.options import DEFAULT_BACKOFF_MS, DEFAULT_TIMEOUT_MS
+from .._setup.setup import Policy, Setup, unless
 from .._values.errors import JobsError, has_code
 from .._values.fields import DEAD_SUFFIX, Command, as_map, millis
 

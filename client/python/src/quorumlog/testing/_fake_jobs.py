@@ -11,7 +11,7 @@ from typing import Any, get_args
 from .._client.jobs import Jobs
 from .._client.queue import Queue
 from .._connection.link import Link
-from .._setup.setup import Options
+from .._setup.options import Options
 from .._values.errors import ErrorKind, JobsError
 from .._values.fields import Command, Duration, time_text
 from .._values.job import Handler, Job, check_handler

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta, timezone
 
 from .._connection.link import Link
-from .._setup.setup import Options, Policy, check_options, declared_policy
+from .._setup.options import Options, check_options
+from .._setup.setup import Policy, declared_policy
 from .._tracked.remedies import not_tracked
 from .._tracked.submission import NewTrackedJob
 from .._values.errors import ErrorKind, JobsError, send_error
