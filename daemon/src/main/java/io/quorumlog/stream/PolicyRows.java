@@ -12,18 +12,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lists the streams that the policy sweeper must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with TRIMACKED also has {@code 'a' | stream number (8) → messages to keep (8)}.
+ * Lists the streams that the policy sweeper must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with a {@link CountLimit}
+ * also has {@code 'a' | stream number (8) → messages to keep (8) [| flag (1)]}. The flag means KEEPLAST, and needs level 12.
  * The sweeper deletes the rows that are no longer needed.
  */
 public final class PolicyRows {
     /** An ID from before September 2001 is a counter, and not a time. */
     public static final long FIRST_TIME_MS = 1_000_000_000_000L;
 
-    /** TRIMACKED is off. */
-    public static final long KEEPS_ALL = -1;
-
     public static final byte TYPE = RowKind.STREAM_POLICY.type;
     private static final byte TRIM_ACKED_TYPE = RowKind.TRIM_ACKED.type;
+    private static final byte KEEP_LAST_FLAG = 1;
     public static final int KEY_LENGTH = 1 + Long.BYTES;
     public static final int EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + Long.BYTES + MessageEntry.MAX_NAME_LENGTH;
@@ -54,11 +53,14 @@ public final class PolicyRows {
         proposer.put(buffer, KEY_LENGTH, encode(stream, maxAgeMs, buffer));
     }
 
-    /** The selected stream's TRIMACKED, or {@link #KEEPS_ALL}. */
-    public long keptAcknowledged() {
-        return findTrimAcked(stream.number)
-                ? row.buffer().getLong(row.valueOffset(), ByteOrder.LITTLE_ENDIAN)
-                : KEEPS_ALL;
+    /** Of the selected stream. */
+    public CountLimit countLimit() {
+        if (!findTrimAcked(stream.number)) {
+            return CountLimit.NONE;
+        }
+        return new CountLimit(
+                row.valueLength() > Long.BYTES ? CountLimit.Kind.KEEPLAST : CountLimit.Kind.TRIMACKED,
+                row.buffer().getLong(row.valueOffset(), ByteOrder.LITTLE_ENDIAN));
     }
 
     /** Leaves the key in the buffer. */
@@ -68,17 +70,18 @@ public final class PolicyRows {
         return rows.count(TRIM_ACKED_TYPE) > 0 && rows.find(buffer, 0, KEY_LENGTH, row);
     }
 
-    public void putKeptAcknowledged(final long messages) {
+    public void putCountLimit(final CountLimit limit) {
         findTrimAcked(stream.number);
-        buffer.putLong(KEY_LENGTH, messages, ByteOrder.LITTLE_ENDIAN);
-        if (messages == KEEPS_ALL) {
-            proposer.delete(buffer, KEY_LENGTH);
-        } else {
-            proposer.put(buffer, KEY_LENGTH, Long.BYTES);
+        buffer.putLong(KEY_LENGTH, limit.kept(), ByteOrder.LITTLE_ENDIAN);
+        buffer.putByte(KEY_LENGTH + Long.BYTES, KEEP_LAST_FLAG);
+        switch (limit.kind()) {
+            case NONE -> proposer.delete(buffer, KEY_LENGTH);
+            case TRIMACKED -> proposer.put(buffer, KEY_LENGTH, Long.BYTES);
+            case KEEPLAST -> proposer.put(buffer, KEY_LENGTH, Long.BYTES + 1);
         }
     }
 
-    /** Deletes the row with this key, and its stream's TRIMACKED. */
+    /** Deletes the row with this key, and its stream's count limit. */
     public void delete(final DirectBuffer key) {
         if (findTrimAcked(key.getLong(1, ByteOrder.LITTLE_ENDIAN))) {
             proposer.delete(buffer, KEY_LENGTH);

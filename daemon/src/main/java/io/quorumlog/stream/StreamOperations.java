@@ -142,11 +142,12 @@ public final class StreamOperations {
         if (!next.hasIdmpOf(old)) {
             streams.idmp().configure(next.idmpSeconds(), next.idmpMaxIds());
         }
-        if (next.maxAgeMs() != old.maxAgeMs() || next.keptAcknowledged() != old.keptAcknowledged()) {
+        final boolean changesCountLimit = !next.countLimit().equals(old.countLimit());
+        if (next.maxAgeMs() != old.maxAgeMs() || changesCountLimit) {
             streams.policies().put(next.maxAgeMs());
         }
-        if (next.keptAcknowledged() != old.keptAcknowledged()) {
-            streams.policies().putKeptAcknowledged(next.keptAcknowledged());
+        if (changesCountLimit) {
+            streams.policies().putCountLimit(next.countLimit());
         }
         if (owner != null) {
             streams.jobSettings().put(owner.withMaxAge(next.maxAgeMs()));

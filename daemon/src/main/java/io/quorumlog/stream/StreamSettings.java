@@ -7,14 +7,13 @@ import org.jspecify.annotations.Nullable;
  * What XCFGSET sets.
  *
  * @param maxAgeMs 0 if there is no limit
- * @param keptAcknowledged the value of TRIMACKED, or {@link PolicyRows#KEEPS_ALL}
  * @param keyField the value of REPLACEBY, which is suspended without a schedule
  */
 public record StreamSettings(
         int idmpSeconds,
         int idmpMaxIds,
         long maxAgeMs,
-        long keptAcknowledged,
+        CountLimit countLimit,
         @Nullable Schedule schedule,
         @Nullable UnsafeBuffer keyField) {
     /** Those of the selected stream, or the defaults if it does not exist. */
@@ -24,7 +23,7 @@ public record StreamSettings(
                 streams.idmp().seconds(),
                 streams.idmp().maxIds(),
                 streams.policies().maxAgeMs(),
-                streams.policies().keptAcknowledged(),
+                streams.policies().countLimit(),
                 streams.schedules().settings(),
                 streams.schedules().keys().field());
     }

@@ -4,7 +4,6 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.StreamPacker.Progress;
 import io.quorumlog.stream.index.StreamRow;
@@ -191,7 +190,7 @@ public final class Gatherer implements BackgroundTask {
         return streams.row().expiresAtMs() != 0
                 || streams.groups().first()
                 || streams.policies().maxAgeMs() > 0
-                || streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL
+                || streams.policies().countLimit().isOn()
                 || streams.schedules().isOn();
     }
 

@@ -2,6 +2,7 @@ package io.quorumlog.stream.queue;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.CountLimit;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
@@ -25,7 +26,7 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a leader enforce MAXAGE and TRIMACKED, and move dead letters. It visits only the streams in {@link PolicyRows}, a slice per iteration. */
+/** Makes a leader enforce MAXAGE, TRIMACKED and KEEPLAST, and move dead letters. It visits only the streams in {@link PolicyRows}, a slice per iteration. */
 public final class PolicySweeper implements BackgroundTask {
     /** Retention's safeguards against a wrong clock. */
     public interface AgeLimit {
@@ -45,7 +46,7 @@ public final class PolicySweeper implements BackgroundTask {
 
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
-    /** TRIMACKED trims a stream at most once in this time. */
+    /** A count limit trims a stream at most once in this time. */
     private static final long TRIM_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -160,9 +161,12 @@ public final class PolicySweeper implements BackgroundTask {
         }
         final boolean exists = PolicyRows.select(scan.row(), streams);
         final long maxAgeMs = exists ? maxAgeMs() : 0;
-        final long kept = exists ? streams.policies().keptAcknowledged() : PolicyRows.KEEPS_ALL;
-        final long acknowledged = kept == PolicyRows.KEEPS_ALL ? 0 : countAcknowledged(kept);
-        final UnreadMessages unread = acknowledged == 0 ? null : UnreadMessages.among(acknowledged, streams);
+        final CountLimit limit = exists ? streams.policies().countLimit() : CountLimit.NONE;
+        final long acknowledged = limit.isOn() ? countAcknowledged(limit) : 0;
+        // KEEPLAST is meant to delete messages that nobody has read, so it reports no loss.
+        final UnreadMessages unread = acknowledged > 0 && limit.kind() == CountLimit.Kind.TRIMACKED
+                ? UnreadMessages.among(acknowledged, streams)
+                : null;
         final long expired =
                 Math.max(maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0, acknowledged);
         final boolean dropsMaxAge = exists && maxAgeMs != PolicyRows.maxAgeMs(scan.row());
@@ -176,10 +180,7 @@ public final class PolicySweeper implements BackgroundTask {
             trim(expired, unread);
         }
         enter(exists && groups.first());
-        if (group == null
-                && maxAgeMs == 0
-                && kept == PolicyRows.KEEPS_ALL
-                && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
+        if (group == null && maxAgeMs == 0 && !limit.isOn() && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
             streams.policies().delete(scan.key());
         }
         return true;
@@ -208,15 +209,15 @@ public final class PolicySweeper implements BackgroundTask {
         group = has ? new UnsafeBuffer(groups.row().name()) : null;
     }
 
-    /** A stream without groups keeps everything. */
-    private long countAcknowledged(final long kept) {
+    /** Under TRIMACKED, a stream without groups keeps everything. */
+    private long countAcknowledged(final CountLimit limit) {
         if (Math.floorDiv(passNs, TRIM_ROUND_NS) == Math.floorDiv(previousNs, TRIM_ROUND_NS)
-                || streams.row().length <= kept
-                || !groups.first()) {
+                || streams.row().length <= limit.kept()
+                || (limit.kind() == CountLimit.Kind.TRIMACKED && !groups.first())) {
             return 0;
         }
         final Removal removal = new Removal(streams, Removal.Mode.ACKED);
-        removal.trimPrefix(streams.row().length - kept, Long.MAX_VALUE);
+        removal.trimPrefix(streams.row().length - limit.kept(), Long.MAX_VALUE);
         notBeforeNs += PAUSE_NS_PER_STEP * groups.count();
         return removal.messages();
     }

@@ -1,6 +1,6 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.stream.PolicyRows;
+import io.quorumlog.stream.CountLimit;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -73,7 +73,7 @@ public final class WaitingSkip {
         }
         // They lie between finished messages, so TRIMACKED could not tell them from those. Another group may still
         // receive them.
-        if (!isPurge && streams.policies().keptAcknowledged() != PolicyRows.KEEPS_ALL && groups.count() == 1) {
+        if (!isPurge && streams.policies().countLimit().kind() == CountLimit.Kind.TRIMACKED && groups.count() == 1) {
             groups.skipped().countAsUnread(skippedBefore + skipped);
         }
         writer.store();

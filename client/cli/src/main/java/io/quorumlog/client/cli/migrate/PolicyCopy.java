@@ -94,12 +94,15 @@ final class PolicyCopy {
                 : GroupCounts.of(source.server().checked(reply, "XINFO"));
     }
 
-    /** The same for TRIMACKED and SCHEDULE, which start to change the target at once. */
+    /** The same for TRIMACKED, KEEPLAST and SCHEDULE, which start to change the target at once. */
     static List<List<Object>> queueSettings(final RemoteStream source, final String prefix) throws IOException {
         final List<Reply> settings = settings(source);
         final List<List<Object>> commands = new ArrayList<>();
         if (optional(settings, "trimacked") instanceof Reply.Number kept) {
             commands.add(List.of("XCFGSET", prefix + source.key(), "TRIMACKED", kept.value()));
+        }
+        if (optional(settings, "keeplast") instanceof Reply.Number kept) {
+            commands.add(List.of("XCFGSET", prefix + source.key(), "KEEPLAST", kept.value()));
         }
         final Reply timeField = optional(settings, "schedule-field");
         final Reply keyField = optional(settings, "replaceby");

@@ -109,6 +109,7 @@ final class Preflight {
         }
         int level = isScheduled || StreamReplies.optional(settings, "trimacked") != null ? Level.VERSION_0_5 : 0;
         level = StreamReplies.optional(settings, "replaceby") == null ? level : Level.VERSION_0_7;
+        level = StreamReplies.optional(settings, "keeplast") == null ? level : Level.VERSION_0_10;
         for (final String group : settings.isEmpty() ? List.<String>of() : source.groupNames()) {
             final GroupReader.Policy policy =
                     GroupReader.Policy.of(source.server().call("XINFO", "CONFIG", source.key(), group));
