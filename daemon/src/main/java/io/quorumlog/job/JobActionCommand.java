@@ -23,12 +23,20 @@ abstract class JobActionCommand extends JobWriteCommand {
     abstract Step planAction(Request request, Job job, JobQueue queue);
 
     @Override
-    final Step plan(final Request request, final JobQueue queue) {
-        final Job job = Objects.requireNonNull(reference).find(queue);
+    Step plan(final Request request, final JobQueue queue) {
+        final Job job = findJob(queue);
         if (job.isRecurring()) {
-            return decline("recurring");
+            return planForRule(request, job, queue);
         }
         return states.contains(job.state()) ? planAction(request, job, queue) : decline(job.state().text);
+    }
+
+    Step planForRule(final Request request, final Job rule, final JobQueue queue) {
+        return decline("recurring");
+    }
+
+    final Job findJob(final JobQueue queue) {
+        return Objects.requireNonNull(reference).find(queue);
     }
 
     static Step decline(final String reason) {

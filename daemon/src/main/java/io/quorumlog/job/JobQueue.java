@@ -17,6 +17,7 @@ import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.ScheduleCursor;
 import io.quorumlog.stream.queue.ScheduledTime;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -214,6 +215,15 @@ final class JobQueue {
                     : new ScheduleRows.Entry(time.requiringKey(false).ms(), id);
         }
         return new Job(JobState.SCHEDULED, id, 0, null, due);
+    }
+
+    /** Of a recurring job, whose stream it selects. After an import, another message may hold its key, which makes the rule faulty. */
+    ScheduledTime timeOf(final Job rule) {
+        final DirectBuffer fields = fields(rule);
+        final Schedule schedule = Objects.requireNonNull(streams.schedules().settings());
+        final ScheduleKey key = Objects.requireNonNull(rule.due()).key();
+        final boolean holdsKey = key != null && dueOfKey(key, rule.message()) != null;
+        return ScheduledTime.stored(fields, schedule.field()).requiringKey(holdsKey);
     }
 
     /** Queues may share a dead-letter stream. */

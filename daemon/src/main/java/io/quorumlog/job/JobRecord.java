@@ -1,5 +1,6 @@
 package io.quorumlog.job;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
@@ -53,7 +54,7 @@ final class JobRecord {
         }
         final JobRow row = job.row();
         if (row != null) {
-            addTracked(row);
+            addTracked(row, isFull);
         }
         final ScheduleRows.Entry due = job.due();
         if (due != null && !due.isHeld()) {
@@ -67,12 +68,15 @@ final class JobRecord {
         }
     }
 
-    private void addTracked(final JobRow row) {
+    private void addTracked(final JobRow row, final boolean isFull) {
         add("serial").bulk(Long.toString(row.id().serial()));
         add("submitted").integer(row.id().serial() / Job.SERIALS_PER_MS);
         final JobRow.Progress progress = row.progress();
         if (progress != null && job.state() == JobState.RUNNING && progress.attempt() == job.attempts()) {
             add("progress").bulk(progress.text().byteArray());
+        }
+        if (progress != null && isFull && queue.streams.featureLevel() >= Level.VERSION_0_10) {
+            add("last-progress").bulk(progress.text().byteArray());
         }
     }
 

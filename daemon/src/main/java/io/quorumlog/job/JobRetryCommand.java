@@ -1,10 +1,13 @@
 package io.quorumlog.job;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.Lookups;
+import io.quorumlog.command.stream.Replacement;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.JobPlace;
 import io.quorumlog.stream.JobRow;
@@ -13,13 +16,18 @@ import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.DeliveryGate;
+import io.quorumlog.stream.queue.ExtraRun;
 import io.quorumlog.stream.queue.MessageCopy;
+import io.quorumlog.stream.queue.ScheduledTime;
+import java.util.Objects;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /** XJOBRETRY. */
 final class JobRetryCommand extends JobActionCommand {
     private static final Set<JobState> DEFAULT_STATES = Set.of(JobState.SCHEDULED, JobState.RETRYING, JobState.DEAD);
+
+    private boolean runsRule;
 
     JobRetryCommand(final Call call) {
         super(call);
@@ -28,7 +36,40 @@ final class JobRetryCommand extends JobActionCommand {
     @Override
     public void parse(final ArgumentCursor arguments) {
         reference = JobReference.parse(arguments.at(REFERENCE_AT));
+        runsRule = arguments.accept(Keyword.NOW);
         states = JobState.parseAll(arguments, DEFAULT_STATES);
+    }
+
+    @Override
+    Step plan(final Request request, final JobQueue queue) {
+        final String tooLow = runsRule ? call.levelError("NOW", Level.VERSION_0_10) : null;
+        return tooLow == null ? super.plan(request, queue) : refuse(tooLow);
+    }
+
+    @Override
+    Step planForRule(final Request request, final Job rule, final JobQueue queue) {
+        if (!runsRule) {
+            return super.planForRule(request, rule, queue);
+        }
+        if (!states.contains(rule.state())) {
+            return decline(rule.state().text);
+        }
+        final ScheduledTime time = queue.timeOf(rule);
+        if (!streams.schedules().hasReadAll()) {
+            return refuse(Replacement.KEYS_UNKNOWN.text());
+        }
+        if (time.fault() != null) {
+            return refuse("ERR this job can't run, because its time " + time.fault());
+        }
+        final ExtraRun run = new ExtraRun(streams, Objects.requireNonNull(rule.due()), time);
+        final long index = loadMessage(rule, queue);
+        if (run.isSkipped()) {
+            return decline("overlap");
+        }
+        return result -> {
+            final MessageCopy.Obstacle obstacle = run.add(index);
+            return obstacle == null ? confirmChange(request, rule, result) : fail(obstacle, result);
+        };
     }
 
     @Override
@@ -58,11 +99,28 @@ final class JobRetryCommand extends JobActionCommand {
         if (job.state() == JobState.DEAD) {
             copy.withoutLast(DeadLetter.addedFields(fields));
         }
+        final long index = loadMessage(job, queue);
+        return result -> move(request, copy, index, withdrawal, result);
+    }
+
+    /** Returns the log index of a job's message, whose stream is selected. A copy can then be made without the disk. */
+    private long loadMessage(final Job job, final JobQueue queue) {
         final long index = queue.indexOf(job.message());
         if (index <= call.lastIndex() && !streams.reader().prefetchMessage(index)) {
             throw ReadPending.INSTANCE;
         }
-        return result -> move(request, copy, index, withdrawal, result);
+        return index;
+    }
+
+    private static Result fail(final MessageCopy.Obstacle obstacle, final Result result) {
+        return obstacle == MessageCopy.Obstacle.NOT_ACCEPTED
+                ? result.changed(false)
+                : result.error("ERR the job can't move to its queue, because " + obstacle.text);
+    }
+
+    private Result confirmChange(final Request request, final Job job, final Result result) {
+        audit(request, job);
+        return confirm(job, result).changed(true);
     }
 
     private Result move(
@@ -74,21 +132,17 @@ final class JobRetryCommand extends JobActionCommand {
         final Job job = withdrawal.job;
         final MessageCopy.Obstacle obstacle =
                 copy.add(job.message(), index, withdrawal.bytes + JobRows.PUT_LATEST_BYTES);
-        if (obstacle == MessageCopy.Obstacle.NOT_ACCEPTED) {
-            return result.changed(false);
-        }
         if (obstacle != null) {
-            return result.error("ERR the job can't move to its queue, because " + obstacle.text);
+            return fail(obstacle, result);
         }
         final JobRow row = job.row();
         if (row != null && job.state() == JobState.DEAD) {
-            streams.jobs().putLatest(row.queue(), row.id(), copy.pointer(JobPlace.QUEUE));
+            streams.jobs().putLatest(row.movedWithProgressTo(copy.pointer(JobPlace.QUEUE)));
         } else if (row != null) {
             streams.jobs().put(row.movedTo(copy.pointer(JobPlace.QUEUE)));
         }
         withdrawal.apply();
-        audit(request, job);
-        return confirm(job, result).changed(true);
+        return confirmChange(request, job, result);
     }
 
     private Result makeDue(final Request request, final Job job, final JobQueue queue, final Result result) {
@@ -107,7 +161,6 @@ final class JobRetryCommand extends JobActionCommand {
         writer.release(job.message(), streams.groups().nowMs(), job.attempts());
         writer.store();
         call.wakeReaders(request.argumentBytes(1));
-        audit(request, job);
-        return confirm(job, result).changed(true);
+        return confirmChange(request, job, result);
     }
 }

@@ -120,7 +120,7 @@ final class JobTrackCommand extends JobWriteCommand {
             return result.changed(false);
         }
         if (isLatest) {
-            streams.jobs().putLatest(row.queue(), row.id(), row.pointer());
+            streams.jobs().putLatest(row);
         } else {
             streams.jobs().put(row);
         }

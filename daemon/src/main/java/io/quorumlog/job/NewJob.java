@@ -44,7 +44,8 @@ record NewJob(
     /** Why it can't be stored, even if there is room; null if it can. */
     @Nullable
     String error() {
-        if (replacesIn(JobStream.QUEUE) && queue.isShared()) {
+        // A retrying job has run already, so its replacement promises nothing about other groups.
+        if (replaced != null && replaced.job.state() == JobState.READY && queue.isShared()) {
             return "ERR shared: a ready job can't be replaced, because another group of its stream may have run it";
         }
         final Streams streams = queue.streams;
@@ -77,8 +78,8 @@ record NewJob(
         if (time != null) {
             addToSchedule(time, messageId);
         }
-        streams.jobs()
-                .putLatest(queue.settings.number(), id, new JobRow.Pointer(place(), streams.row().number, messageId));
+        final JobRow.Pointer pointer = new JobRow.Pointer(place(), streams.row().number, messageId);
+        streams.jobs().putLatest(new JobRow(queue.settings.number(), id, true, pointer, null));
         if (replaced != null && inSameStream == null) {
             replaced.apply();
         }

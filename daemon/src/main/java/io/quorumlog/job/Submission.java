@@ -18,10 +18,11 @@ final class Submission {
     private static final List<UnsafeBuffer> RESERVED_FIELDS =
             List.of(JobId.KEY_FIELD, JobQueue.TIME_FIELD, DeadLetter.REASON_FIELD);
     private static final String SYNTAX =
-            "ERR syntax error, expected XJOBADD queue key [UNTIL ENDED|STARTED] [REPLACE] [AT time]"
+            "ERR syntax error, expected XJOBADD queue key [UNTIL ENDED|STARTED] [REPLACE [RETRYING]] [AT time]"
                     + " [IDMP producer id] FIELDS [field value ...]";
 
     boolean replaces;
+    boolean replacesRetrying;
     int timeAt;
     int idmpAt;
     int firstField;
@@ -55,6 +56,7 @@ final class Submission {
         }
         if (!replaces && arguments.accept(Keyword.REPLACE)) {
             replaces = true;
+            replacesRetrying = arguments.accept(Keyword.RETRYING);
         } else if (timeAt == 0 && arguments.accept(Keyword.AT, 1)) {
             timeAt = arguments.skip();
         } else if (Keyword.IDMP.isAt(arguments.request(), at) && IdmpOptions.accept(arguments, idmpAt > 0)) {
@@ -77,7 +79,7 @@ final class Submission {
     /** Whether the key's latest job holds the key against this submission. */
     boolean isHeldBy(final Job latest) {
         if (isUntilStarted || replaces) {
-            return latest.state().isUnstarted();
+            return latest.state().isUnstarted() || (replacesRetrying && latest.state() == JobState.RETRYING);
         }
         return latest.state().isUnfinished();
     }

@@ -24,14 +24,27 @@ public record JobRow(
     }
 
     /** What a worker has reported during an attempt. */
-    public record Progress(long attempt, UnsafeBuffer text) {}
+    public record Progress(long attempt, UnsafeBuffer text) {
+        /** The attempt of progress that is left from before the job died. */
+        static final long BEFORE_DEATH = 0;
+    }
 
     public JobRow movedTo(final Pointer target) {
         return new JobRow(queue, id, isLatest, target, null);
     }
 
+    /** Keeps the progress as a checkpoint. The target's attempts count from 1 again, so it must not pass for theirs. */
+    public JobRow movedWithProgressTo(final Pointer target) {
+        final Progress kept = progress == null ? null : new Progress(Progress.BEFORE_DEATH, progress.text());
+        return new JobRow(queue, id, isLatest, target, kept);
+    }
+
     public JobRow with(final Progress newProgress) {
         return new JobRow(queue, id, isLatest, pointer, newProgress);
+    }
+
+    JobRow asLatest() {
+        return new JobRow(queue, id, true, pointer, progress);
     }
 
     JobRow asEarlier() {

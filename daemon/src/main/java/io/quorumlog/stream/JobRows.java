@@ -102,6 +102,37 @@ public final class JobRows {
         return rows.find(buffer, 0, encodeKey(queue, id, false), row) ? decode(row) : null;
     }
 
+    /**
+     * Goes through the earlier jobs of a key, whose order is fixed, but not that of their serials. It skips ended jobs, unless one is the
+     * last of the {@code most} rows that it may visit.
+     *
+     * @param position the key, with the serial of the last row that was visited, or 0
+     * @return null after the key's last row
+     */
+    public @Nullable JobRow nextEarlier(final long queue, final JobId position, final int most) {
+        boolean has = rows.findAfter(buffer, 0, encodeKey(queue, position, false), row);
+        for (int visited = 1; has && hasKeyOfBuffer(row); visited++) {
+            if (visited == most || !placeOf(row).hasEnded()) {
+                return decode(row);
+            }
+            has = rows.next(row);
+        }
+        return null;
+    }
+
+    /** Whether a row has the queue and the job key that were encoded last. */
+    private boolean hasKeyOfBuffer(final Row found) {
+        if (found.keyLength() != EARLIER_KEY_LENGTH || found.buffer().getByte(found.keyOffset()) != TYPE) {
+            return false;
+        }
+        for (int at = 1; at < LATEST_KEY_LENGTH; at += Long.BYTES) {
+            if (found.buffer().getLong(found.keyOffset() + at) != buffer.getLong(at)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** The row that points at exactly this message. Without one, a message is plain, whatever its fields say. */
     public @Nullable JobRow ofMessage(
             final long queue, final long stream, final StreamId message, final DirectBuffer fields) {
@@ -113,14 +144,17 @@ public final class JobRows {
     public static JobRow decode(final Row found) {
         final DirectBuffer bytes = found.buffer();
         final ScheduleKey key = ScheduleKey.read(bytes, found.keyOffset() + PREFIX_LENGTH);
-        final JobPlace place = JobPlace.of(bytes.getByte(found.valueOffset() + PLACE));
         final StreamId message = new StreamId().set(number(found, MS), number(found, SEQUENCE));
         return new JobRow(
                 bytes.getLong(found.keyOffset() + 1, LITTLE_ENDIAN),
                 new JobId(key, number(found, 0)),
                 found.keyLength() == LATEST_KEY_LENGTH,
-                new JobRow.Pointer(place, number(found, STREAM), message),
+                new JobRow.Pointer(placeOf(found), number(found, STREAM), message),
                 decodeProgress(found));
+    }
+
+    private static JobPlace placeOf(final Row found) {
+        return JobPlace.of(found.buffer().getByte(found.valueOffset() + PLACE));
     }
 
     private static JobRow.@Nullable Progress decodeProgress(final Row found) {
@@ -155,16 +189,16 @@ public final class JobRows {
     }
 
     /** Makes a job its key's latest. The previous one stays under its serial, so that its waiters get their own result. */
-    public void putLatest(final long queue, final JobId id, final JobRow.Pointer pointer) {
-        final JobRow own = earlier(queue, id);
+    public void putLatest(final JobRow job) {
+        final JobRow own = earlier(job.queue(), job.id());
         if (own != null) {
             delete(own);
         }
-        final JobRow previous = latest(queue, id.key());
-        if (previous != null && previous.id().serial() != id.serial()) {
+        final JobRow previous = latest(job.queue(), job.id().key());
+        if (previous != null && previous.id().serial() != job.id().serial()) {
             put(previous.asEarlier());
         }
-        put(new JobRow(queue, id, true, pointer, null));
+        put(job.asLatest());
     }
 
     /** Deletes the row of a job for good. */

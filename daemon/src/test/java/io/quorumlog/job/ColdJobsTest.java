@@ -59,6 +59,7 @@ class ColdJobsTest extends TrackedQueueFixture {
         "ready1, XJOBADD q ready1 REPLACE AT +1h FIELDS, scheduled",
         "scheduled1, XJOBADD q scheduled1 REPLACE FIELDS, ready",
         "scheduled1, XJOBADD q scheduled1 REPLACE AT +2h FIELDS, scheduled",
+        "retrying1, XJOBADD q retrying1 REPLACE RETRYING FIELDS, ready",
         "running1, XJOBPROGRESS q g c # half, running",
         "running1, XJOBDONE q g # IFOWNER c RESULT r, done",
         "running1, XNACK q g FATAL IDS 1 #, dead",
@@ -97,6 +98,24 @@ class ColdJobsTest extends TrackedQueueFixture {
         dropCaches();
         runScript(script.replace("#", String.join(";", requests)));
         STATES.forEach(state -> assertEquals(state, state("key:" + state + 1)));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "MULTI;#;EXEC"})
+    void coldPredecessorsAreCanceledAndAColdRuleRuns(final String script) {
+        final String rule = ask("XADD q:later * job-key r job-at every\t300d\tskip-if-waiting");
+        run("XJOBRETRY q scheduled:" + rule + " NOW", READ);
+        for (int i = 0; i < 20; i++) {
+            run("XJOBADD q k REPLACE FIELDS", READ, PAGE_FILLER);
+        }
+        dropCaches();
+        runScript(script.replace("#", "XJOBCANCEL q key:k EARLIER running"));
+        assertEquals(1, pending());
+
+        dropCaches();
+        runScript(script.replace("#", "XJOBRETRY q scheduled:" + rule + " NOW"));
+        assertEquals(2, member.number("XLEN q"));
     }
 
     @ParameterizedTest

@@ -34,9 +34,14 @@ class JobForwardingTest {
         final ParsedReply delivery =
                 ParsedReply.ask(member.client, TrackedQueueFixture.READ).get(0);
         final String id = delivery.at(0).at(1).at(0).at(0).text();
+        for (int i = 0; i < 3; i++) {
+            member.ask("XJOBADD q d REPLACE FIELDS", TrackedQueueFixture.READ);
+        }
+        member.ask("XJOBADD q d REPLACE FIELDS");
         return new String[] {
             "XJOBADD q a FIELDS",
             "XJOBCANCEL q key:b",
+            "XJOBCANCEL q key:d EARLIER ready running",
             "XJOBPROGRESS q g c " + id + " half",
             "XJOBGET q key:a",
             "XJOBDONE q g " + id + " RESULT r",
@@ -50,7 +55,7 @@ class JobForwardingTest {
             "XJOBCANCEL q key:c",
             "EXEC",
             "XJOBCANCEL q key:b",
-            "XJOBLIST q 0 9 " + TrackedQueueFixture.ALL_STATES
+            "XJOBLIST q 0 99 " + TrackedQueueFixture.ALL_STATES
         };
     }
 
@@ -69,7 +74,7 @@ class JobForwardingTest {
         assertEquals(expected, answers(follower, protocol));
 
         cluster.awaitAllFollow();
-        cluster.members.forEach(member -> assertEquals(3, MetricSamples.value(member.replica, "tracked_jobs")));
+        cluster.members.forEach(member -> assertEquals(7, MetricSamples.value(member.replica, "tracked_jobs")));
     }
 
     private static String answers(final Member member, final int protocol) {

@@ -155,6 +155,17 @@ class JobTrackingTest extends SmallTableFixture {
     }
 
     @Test
+    void plainMessageDoesNotReplaceAScheduledJobThatOnlyItsIdNames() {
+        final String job = jobIn("scheduled", "k");
+        final String request = trackRequest(job) + " EARLIER";
+        run("XCFGSET q JOBS OFF", setting("q"), request);
+        assertRefused("ERR", "a tracked one", "XADD q:later * job-at +1h job-key k");
+
+        assertEquals("1 scheduled", ask("XJOBCANCEL q key:k EARLIER"));
+        run("XADD q:later * job-at +1h job-key k", "XADD q:later * job-at +2h job-key k");
+    }
+
+    @Test
     void levelOfTheLastReleaseRefusesIt() {
         final SingleMember old = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.VERSION_0_9);
         assertError(

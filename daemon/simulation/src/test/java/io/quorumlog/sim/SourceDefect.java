@@ -1584,7 +1584,7 @@ enum SourceDefect implements KnownMistake {
                     + " && row.buffer().getByte(row.keyOffset()) == TYPE ? decode(row) : null;"
                     + " if (job.isLatest() && next != null && !next.isLatest() && next.id().key().equals(job.id().key())"
                     + " && proposer.reserve(0, 0, PUT_LATEST_BYTES + FORGET_BYTES)) {"
-                    + " putLatest(next.queue(), next.id(), next.pointer()); }"),
+                    + " putLatest(next); }"),
     EARLIER_JOB_THAT_LOSES_ITS_ROW(
             "71",
             "reusing a key forgets its previous job",

@@ -3,7 +3,9 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
+import io.quorumlog.stream.JobId;
 import io.quorumlog.stream.JobRow;
+import io.quorumlog.stream.JobRows;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleKey;
@@ -50,9 +52,24 @@ public final class Replacement {
             return false;
         }
         final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
-        final JobRow job = streams.find(schedule.target()) ? streams.jobs().latest(streams.row().number, key) : null;
+        final boolean hasTarget = streams.find(schedule.target());
+        final long queue = streams.row().number;
         streams.find(name);
-        return job != null && job.pointer().isAt(streams.row().number, old.id());
+        if (!hasTarget) {
+            return false;
+        }
+        final JobRows jobs = streams.jobs();
+        final long number = streams.row().number;
+        final JobRow latest = jobs.latest(queue, key);
+        if (latest != null && latest.pointer().isAt(number, old.id())) {
+            return true;
+        }
+        // After an import, an earlier job can be scheduled too. Only its message tells its serial.
+        if (jobs.nextEarlier(queue, new JobId(key, 0), 1) == null) {
+            return false;
+        }
+        final long index = streams.tree().find(streams.tree().rankFrom(old.id()));
+        return jobs.ofMessage(queue, number, old.id(), streams.reader().fields(index, old.id())) != null;
     }
 
     /** The error unless the selected stream has SCHEDULE and REPLACEBY; otherwise null. */

@@ -1,8 +1,11 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.text.RuleText.Mode;
+import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.ScheduleRows.LastRun;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.TableRoom;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
@@ -12,11 +15,11 @@ import org.agrona.DirectBuffer;
 final class RunOverlap {
     private final Streams streams;
     private final Groups groups;
-    private final ScheduleSlice slice;
+    private final Runnable onGroupExamined;
 
-    RunOverlap(final Streams streams, final ScheduleSlice slice) {
+    RunOverlap(final Streams streams, final Runnable onGroupExamined) {
         this.streams = streams;
-        this.slice = slice;
+        this.onGroupExamined = onGroupExamined;
         groups = streams.groups();
     }
 
@@ -30,10 +33,18 @@ final class RunOverlap {
                 && streams.tree().contains(last.id());
     }
 
+    /** The rule's rows with a new last run. A rule without a mode keeps that in case it gets one, but does not fill the table for it. */
+    ScheduleRows.Entry afterRun(final ScheduleRows.Entry rule, final MessageCopy run) {
+        final boolean hasRoom = rule.lastRun() != null
+                || (streams.featureLevel() >= Level.VERSION_0_8
+                        && streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE));
+        return hasRoom ? rule.withLastRun(run.asLastRun()) : rule;
+    }
+
     private boolean isOpenInAllGroups(final StreamId run, final Mode mode) {
         groups.updateOutages();
         for (boolean has = groups.first(); has; has = groups.next()) {
-            slice.onGroupExamined();
+            onGroupExamined.run();
             if (!isOpen(run, mode)) {
                 return false;
             }
