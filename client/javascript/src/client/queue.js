@@ -7,7 +7,7 @@
 /** @import {Row} from '../producer/outbox-row.js' */
 /** @import {SubmittedJob} from '../tracked/submission.js' */
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../values/fields.js');
-const {Outbox} = require('../producer/outbox.js');
+const {Outbox} = require('./outbox.js');
 const {BulkActions} = require('../tracked/bulk-actions.js');
 const {JobHandle} = require('../tracked/job-handle.js');
 const {Listing} = require('../tracked/listing.js');

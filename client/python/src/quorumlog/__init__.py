@@ -10,11 +10,11 @@ of seconds. The library logs to the logger "quorumlog".
 """
 
 from ._client.jobs import Jobs
+from ._client.outbox import Outbox
 from ._client.queue import Queue
 from ._counts import JobCounts
 from ._death import Death
 from ._errors import Canceled, JobNotDone, JobRefused, JobsError, Postpone, Reject, Retry, SendError, WaitTimeout
-from ._producer.outbox import Outbox
 from ._retry_policy import RetryPolicy
 from ._tracked.bulk_actions import BulkResult
 from ._tracked.job_handle import JobHandle, JobStatus

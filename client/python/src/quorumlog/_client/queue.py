@@ -10,7 +10,6 @@ from typing import Any, get_args
 from .._connection.link import Link, checked
 from .._counts import JobCounts
 from .._producer.awaitables import awaitable, awaitable_send
-from .._producer.outbox import Outbox
 from .._producer.outbox_row import Row
 from .._producer.producer import Producer
 from .._setup.setup import LEVEL_0_8, Overlap, Setup
@@ -40,6 +39,7 @@ from .._values.middleware import Chain
 from .._values.reference import Reference
 from .counts import read_counts
 from .id_options import refusing_id_options
+from .outbox import Outbox
 
 
 class Queue:

@@ -3,11 +3,11 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
-/** @import {Row, Timing} from './outbox-row.js' */
+/** @import {Row, Timing} from '../producer/outbox-row.js' */
 const {isUtf8} = require('node:buffer');
 const {checkOptions, millis, refuseExtra, required} = require('../values/fields.js');
-const {insertWithCallback, isCallback} = require('./outbox-callback.js');
-const {insertWithClient, isClient, tableIn} = require('./outbox-client.js');
+const {insertWithCallback, isCallback} = require('../producer/outbox-callback.js');
+const {insertWithClient, isClient, tableIn} = require('../producer/outbox-client.js');
 
 const MAX_BYTES = 999_999;
 const MAX_KEY_BYTES = 1024;

@@ -5,11 +5,11 @@ from collections.abc import Callable
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
+from .._producer.outbox_callback import CallbackWriter, is_callback
+from .._producer.outbox_connection import ConnectionWriter, is_connection
+from .._producer.outbox_row import Row
 from .._values.fields import Duration, Fields, millis, time_text
 from .._values.middleware import Chain
-from .outbox_callback import CallbackWriter, is_callback
-from .outbox_connection import ConnectionWriter, is_connection
-from .outbox_row import Row
 
 _MAX_BYTES = 999_999
 _MAX_KEY_BYTES = 1024
