@@ -228,7 +228,7 @@ public final class JobQueue {
     }
 
     /** This is decided before any change, because after a lost reply, a canceled key would seem unused. */
-    private boolean isOnlyAnId(final String text) {
+    boolean isOnlyAnId(final String text) {
         if (!JobReference.isIssuedId(text)) {
             return false;
         }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,16 @@ public final class Outbox {
 
     private static final int MAX_KEY_BYTES = 1024;
 
+    /** Only a submission in format 1 violates this constraint. */
+    private static final String RESERVED_FIELDS = "job_at_and_job_key_are_reserved";
+
+    private static final String NEEDS_FORMAT_2 =
+            "submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back,"
+                    + " upgrade all relays, and run the SQL that the command \"outbox schema --submit\" prints";
+
+    /** Spring would report the constraint's own state as a conflict of the application's data. */
+    private static final String NOT_IN_PREREQUISITE_STATE = "55000";
+
     /** At most one part is set. */
     private record Time(@Nullable Instant instant, @Nullable Long delayMs) {
         static final Time NONE = new Time(null, null);
@@ -35,6 +46,13 @@ public final class Outbox {
 
         static Time after(final Duration delay) {
             return new Time(null, Fields.millis(delay));
+        }
+
+        static Time of(final Submission submission) {
+            if (submission.at != null) {
+                return at(submission.at);
+            }
+            return submission.delay == null || Fields.millis(submission.delay) == 0 ? NONE : after(submission.delay);
         }
 
         @Nullable
@@ -96,7 +114,22 @@ public final class Outbox {
         add(fields, Time.after(delay), checked(key));
     }
 
-    /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
+    /**
+     * Adds a tracked job like {@link JobQueue#submit}, unless another one holds its key when the relay gets to this row. The submission
+     * needs a key, by which {@link JobQueue#job} finds the job later. The outbox needs {@link OutboxAdmin#submitUpgrade}.
+     */
+    public void submit(final Submission submission) throws SQLException {
+        if (submission.key == null) {
+            throw new IllegalArgumentException(
+                    "a submission in the outbox needs a key, because it returns no handle; find the job with job(key)");
+        }
+        addJob(submission.fields, Time.of(submission), encoded -> submission.toJob(queue, encoded));
+    }
+
+    /**
+     * Cancels the scheduled job with this key, unless it is due before the relay gets to this row. After {@link
+     * OutboxAdmin#submitUpgrade}, it also cancels tracked jobs, like {@link JobQueue#cancel}.
+     */
     public void cancel(final String key) throws SQLException {
         insert(null, Time.NONE, checked(key));
         record(key, null);
@@ -125,11 +158,17 @@ public final class Outbox {
     }
 
     private void add(final Map<String, ?> fields, final Time time, final @Nullable String key) throws SQLException {
+        addJob(fields, time, encoded -> new NewJob(queue, encoded, time.asField(), key));
+    }
+
+    private void addJob(final Map<String, ?> fields, final Time time, final Function<Map<String, byte[]>, NewJob> toJob)
+            throws SQLException {
         try {
             jobs.middleware.send(queue, fields, encoded -> {
                 try {
-                    final int rows = insert(OutboxJson.of(encoded), time, key);
-                    record(key, new NewJob(queue, encoded, time.asField(), key));
+                    final NewJob job = toJob.apply(encoded);
+                    final int rows = insertJob(job, time);
+                    record(job.key(), job);
                     return rows;
                 } catch (SQLException e) {
                     throw new InsertException(e);
@@ -137,6 +176,19 @@ public final class Outbox {
             });
         } catch (InsertException e) {
             throw e.error;
+        }
+    }
+
+    private int insertJob(final NewJob job, final Time time) throws SQLException {
+        final String json = OutboxJson.of(job.fields());
+        if (job.mode() == null) {
+            return insert(json, time, job.key());
+        }
+        try {
+            return insert(OutboxJson.withMode(json, job.mode()), time, job.key());
+        } catch (SQLException e) {
+            final boolean hasFormat1 = String.valueOf(e.getMessage()).contains(RESERVED_FIELDS);
+            throw hasFormat1 ? new SQLException(NEEDS_FORMAT_2, NOT_IN_PREREQUISITE_STATE, e) : e;
         }
     }
 

@@ -51,6 +51,33 @@ public final class OutboxAdmin {
         return OutboxSchema.named(schema).qualify(function());
     }
 
+    /**
+     * Returns the SQL that upgrades the tables to format 2, which {@link Outbox#submit} needs. It is safe to repeat, and to run beside
+     * senders and relays. Relays of version 0.9 and older stop at that format.
+     */
+    public static String submitUpgrade() {
+        return submitUpgrade(OutboxSchema.DEFAULT);
+    }
+
+    /** Returns the same upgrade for the tables in this schema. */
+    public static String submitUpgradeIn(final String schema) {
+        return submitUpgrade(OutboxSchema.named(schema));
+    }
+
+    /** One statement is atomic even if the tool that runs it commits after each. */
+    private static String submitUpgrade(final OutboxSchema schema) {
+        final String block = schema.qualify(resource("outbox-submit.sql"))
+                .replace("\\", "\\\\")
+                .replace("'", "''")
+                .replace(";", "\\073");
+        return """
+                -- Upgrades the outbox of quorumlog to format 2, which can submit tracked jobs. Upgrade all relays first.
+                -- It is safe to repeat. Its semicolons are written as \\073, because some tools split scripts at semicolons.
+                DO E'
+                %s';
+                """.formatted(block);
+    }
+
     private static String resource(final String name) {
         try (InputStream in = Objects.requireNonNull(OutboxAdmin.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), UTF_8);

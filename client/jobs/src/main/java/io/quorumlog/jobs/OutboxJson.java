@@ -24,6 +24,12 @@ final class OutboxJson {
         return json;
     }
 
+    /** Adds a submission's mode as a reserved field. Format 2 moves that to the column submit, and format 1 refuses it. */
+    static String withMode(final String json, final Submission.Mode mode) {
+        final String member = quote(Fields.KEY) + ": {\"submit\": " + quote(mode.inOutbox) + "}";
+        return json.equals("{}") ? "{" + member + "}" : "{" + member + ", " + json.substring(1);
+    }
+
     private static String text(final String name, final byte[] value) {
         final String text = new String(value, UTF_8);
         if (!Arrays.equals(text.getBytes(UTF_8), value) || text.contains("\0") || name.contains("\0")) {

@@ -37,8 +37,9 @@ final class OutboxReceipts {
         this.link = link;
     }
 
-    /** Sends all rows with their receipt, or nothing. It throws CONFLICT unless the batch's position is the newest receipt. */
-    OutboxPosition send(final OutboxTables.Batch batch, final Retention retention) {
+    /** Sends all of a batch's commands with its receipt, or nothing. It throws CONFLICT unless the batch's position is the newest receipt. */
+    OutboxPosition send(
+            final OutboxTables.Batch batch, final List<List<Object>> commandsOfRows, final Retention retention) {
         final OutboxPosition from = batch.position();
         final byte[] uids = encode(batch.uids());
         final long totalBytes = from.totalBytes() + uids.length + FRAMING_BYTES;
@@ -51,7 +52,7 @@ final class OutboxReceipts {
         commands.add(receipt);
         // Without XREQUIRE, the receipt would be stored even if a job is refused.
         commands.add(List.of("XREQUIRE", from.stream()));
-        batch.rows().forEach(row -> commands.add(row.command()));
+        commands.addAll(commandsOfRows);
         final String id = Replies.text(link.transaction(commands).get(0));
         return new OutboxPosition(from.stream(), id, totalBytes);
     }

@@ -1,7 +1,5 @@
 package io.quorumlog.jobs;
 
-import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -9,8 +7,4 @@ import java.util.UUID;
  *
  * @param uid unlike the ID, it is not used again after a restore of the database
  */
-record OutboxRow(long id, UUID uid, NewJob job, boolean isCancellation) {
-    List<Object> command() {
-        return isCancellation ? List.of("XCANCEL", job.stream(), Objects.requireNonNull(job.key())) : job.command();
-    }
-}
+record OutboxRow(long id, UUID uid, NewJob job, boolean isCancellation) {}

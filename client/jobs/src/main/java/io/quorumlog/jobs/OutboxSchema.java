@@ -16,7 +16,7 @@ final class OutboxSchema {
     /** PostgreSQL would truncate a longer name, which could then be another schema's. */
     private static final int MAX_BYTES = 63;
 
-    private static final String OBJECT = "quorumlog_(?:outbox_position|outbox|send)";
+    private static final String OBJECT = "quorumlog_(?:outbox_position|outbox|send|submit)";
     private static final Pattern REFERENCE = Pattern.compile("'(" + OBJECT + ")'|\\b" + OBJECT + "\\b");
 
     /** These characters could end a function's body, a comment, or a statement of a script. */
@@ -40,7 +40,7 @@ final class OutboxSchema {
         return new OutboxSchema('"' + name.replace("\"", "\"\"") + '"');
     }
 
-    /** Qualifies the tables and the function, also where a string consists of such a name. */
+    /** Qualifies the tables and the functions, also where a string consists of such a name. */
     String qualify(final String sql) {
         final String schema = quoted;
         if (schema == null) {

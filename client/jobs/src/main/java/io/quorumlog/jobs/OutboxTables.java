@@ -24,20 +24,25 @@ final class OutboxTables {
             LEFT JOIN (SELECT * FROM quorumlog_outbox_position LIMIT 1) state ON true
             """;
 
-    private static final int VERSION = 1;
+    /** It has the column submit, and its cancellations also reach tracked jobs. */
+    private static final int FORMAT_2 = 2;
 
-    /** The position and the rows must come from one snapshot. A batch fits the transaction of a node with little memory. */
+    /**
+     * The position and the rows must come from one snapshot. A batch fits the transaction of a node with little memory. If the table
+     * lacks the column submit, that name refers to the outer query's null, so the statement also works through an upgrade.
+     */
     private static final String READ = """
-            WITH first_rows AS (
-              SELECT o.* FROM quorumlog_outbox o,
-                LATERAL (SELECT CASE WHEN run_at IS NULL AND job_key IS NULL THEN queue
-                                     ELSE queue || ':scheduled' END AS stream) target
-              WHERE <condition> ORDER BY id LIMIT ?),
+            WITH waiting AS NOT MATERIALIZED (
+              SELECT o.*, CASE WHEN o.submit IS NOT NULL OR (run_at IS NULL AND job_key IS NULL) THEN queue
+                               ELSE queue || ':scheduled' END AS stream
+              FROM (SELECT NULL::text AS submit) format_1,
+                LATERAL (SELECT id, uid, queue, fields, run_at, job_key, cancel, submit, bytes, error FROM quorumlog_outbox) o),
+            first_rows AS (SELECT * FROM waiting o WHERE <condition> ORDER BY id LIMIT ?),
             batch AS (
-              SELECT id, uid, queue, fields, run_at, job_key, cancel, row_number() OVER in_order AS number,
+              SELECT id, uid, queue, fields, run_at, job_key, cancel, submit, row_number() OVER in_order AS number,
                 sum(coalesce(bytes, 0) + octet_length(concat(queue, job_key)) + 100) OVER in_order AS batch_bytes
               FROM first_rows WINDOW in_order AS (ORDER BY id))
-            SELECT hides_rows, version, receipts, position, total_bytes, id, uid, queue, job_key, cancel,
+            SELECT hides_rows, version, receipts, position, total_bytes, id, uid, queue, job_key, cancel, submit,
               run_at IS NOT NULL AS has_time,
               ceil(extract(epoch FROM greatest(run_at, 'epoch')) * 1000)::bigint AS time_ms,
               ARRAY(SELECT ARRAY[key, value] FROM jsonb_each_text(fields) WHERE value IS NOT NULL) AS fields
@@ -45,18 +50,24 @@ final class OutboxTables {
             ORDER BY id
             """.replace("<state>", STATE);
 
+    private static final String EARLIER_WITH_KEY = """
+            SELECT FROM waiting earlier
+            WHERE earlier.queue = o.queue AND earlier.job_key = o.job_key AND earlier.id < o.id AND earlier.error IS NULL
+            """;
+
     /** With CASE, the planner expects many matches whatever its statistics say, and so reads in the order of the index. */
     private static final String READ_SENDABLE = READ.replace("<condition>", """
             CASE WHEN error IS NOT NULL THEN false
-                 WHEN stream <> ALL (?::text[]) THEN true
-                 WHEN NOT cancel OR stream = ANY (?::text[]) THEN false
-                 ELSE NOT EXISTS (SELECT FROM quorumlog_outbox earlier
-                                  WHERE earlier.queue = o.queue AND earlier.job_key = o.job_key
-                                    AND earlier.id < o.id AND earlier.error IS NULL) END
-            """);
+                 WHEN <is held> THEN false
+                 WHEN job_key IS NULL OR (queue <> ALL (?::text[]) AND queue || ':scheduled' <> ALL (?::text[])) THEN true
+                 ELSE NOT EXISTS (<earlier> AND <is held>) END
+            """)
+            .replace("<earlier>", EARLIER_WITH_KEY)
+            .replace("<is held>", "stream = ANY (?::text[]) AND (NOT cancel OR stream = ANY (?::text[]))");
 
-    private static final String READ_STREAM =
-            READ.replace("<condition>", "CASE WHEN error IS NOT NULL THEN false ELSE stream = ? END");
+    private static final String READ_STREAM = READ.replace("<condition>", """
+            CASE WHEN error IS NOT NULL OR stream <> ? THEN false ELSE NOT EXISTS (<earlier>) END
+            """).replace("<earlier>", EARLIER_WITH_KEY);
 
     /** With NOT EXISTS, the planner would expect an early match, and scan the whole backlog. */
     private static final String MOVE = """
@@ -67,10 +78,10 @@ final class OutboxTables {
 
     private static final String REPORT = """
             UPDATE quorumlog_outbox_position SET relay_seen_at = now(), problem = ?, held = jsonb_object(?::text[], ?::text[])
-            WHERE version = ?
+            WHERE version <= ?
             """;
 
-    record Batch(OutboxPosition position, List<OutboxRow> rows) {
+    record Batch(OutboxPosition position, boolean cancelsTrackedJobs, List<OutboxRow> rows) {
         List<UUID> uids() {
             return rows.stream().map(OutboxRow::uid).toList();
         }
@@ -92,9 +103,9 @@ final class OutboxTables {
         if (stream == null) {
             return Optional.empty();
         }
-        if (state.getInt("version") != VERSION) {
+        if (state.getInt("version") > FORMAT_2) {
             throw new JobsException("the outbox's tables have format " + state.getInt("version")
-                    + ", but this version of quorumlog supports only format " + VERSION + "; upgrade it");
+                    + ", but this version of quorumlog supports only formats up to " + FORMAT_2 + "; upgrade it");
         }
         return Optional.of(new OutboxPosition(stream, state.getString("position"), state.getLong("total_bytes")));
     }
@@ -110,11 +121,15 @@ final class OutboxTables {
         return findPosition().orElseThrow(() -> new JobsException(NO_POSITION));
     }
 
-    /** A cancellation passes the held rows of other keys, because it may free the room that they wait for. */
+    /**
+     * A cancellation passes the held rows of other keys, because it may free the room that they wait for. No row passes a held one with
+     * its own key, even in the queue's other stream.
+     */
     Batch readSendable(final OutboxHolds holds, final int maxRows) {
         final Object held = array(holds.streams());
-        final Object refusingCancellations = array(holds.streamsRefusingCancellations());
-        return database.query(READ_SENDABLE, OutboxTables::batchOf, held, refusingCancellations, maxRows);
+        final Object refusing = array(holds.streamsRefusingCancellations());
+        return database.query(
+                READ_SENDABLE, OutboxTables::batchOf, held, refusing, held, held, held, refusing, maxRows);
     }
 
     Batch readFirstOf(final String stream) {
@@ -124,16 +139,19 @@ final class OutboxTables {
     private static Batch batchOf(final ResultSet result) throws SQLException {
         result.next();
         final OutboxPosition position = positionOf(result).orElseThrow(() -> new JobsException(NO_POSITION));
+        final boolean cancelsTrackedJobs = result.getInt("version") >= FORMAT_2;
         final List<OutboxRow> rows = new ArrayList<>();
         for (boolean hasRow = result.getString("uid") != null; hasRow; hasRow = result.next()) {
             rows.add(rowOf(result));
         }
-        return new Batch(position, rows);
+        return new Batch(position, cancelsTrackedJobs, rows);
     }
 
     private static OutboxRow rowOf(final ResultSet row) throws SQLException {
         final Map<String, byte[]> fields = Fields.encode(OutboxDatabase.pairs(row, "fields"));
-        final NewJob job = new NewJob(row.getString("queue"), fields, timeOf(row), row.getString("job_key"));
+        final String submit = row.getString("submit");
+        final Submission.Mode mode = submit == null ? null : Submission.Mode.ofOutbox(submit);
+        final NewJob job = new NewJob(row.getString("queue"), fields, timeOf(row), row.getString("job_key"), mode);
         return new OutboxRow(row.getLong("id"), UUID.fromString(row.getString("uid")), job, row.getBoolean("cancel"));
     }
 
@@ -141,7 +159,9 @@ final class OutboxTables {
         if (row.getBoolean("has_time")) {
             return Fields.time(Instant.ofEpochMilli(row.getLong("time_ms")));
         }
-        return row.getString("job_key") == null ? null : Fields.time(Duration.ZERO);
+        // Only a schedule knows the keys of plain jobs.
+        final boolean needsSchedule = row.getString("job_key") != null && row.getString("submit") == null;
+        return needsSchedule ? Fields.time(Duration.ZERO) : null;
     }
 
     /** Deletes the rows of the receipts between two positions, and then moves the position, unless another relay has done so. */
@@ -163,7 +183,7 @@ final class OutboxTables {
     }
 
     void report(final @Nullable String problem, final Map<String, String> held) {
-        database.update(REPORT, problem, array(held.keySet()), array(held.values()), VERSION);
+        database.update(REPORT, problem, array(held.keySet()), array(held.values()), FORMAT_2);
     }
 
     private static Object array(final Collection<?> values) {

@@ -21,7 +21,8 @@ final class OutboxTransfer {
 
     /** The refusals that concern one row, and not its stream. */
     private static final Pattern BAD_ROW = Pattern.compile("(EXECABORT (Transaction discarded because of: )?)?"
-            + "(TOOBIG |ERR this key belongs to a recurring |ERR this 'xadd' request of "
+            + "(TOOBIG |ERR this key belongs to a |ERR this '(xadd|xjobadd)' request of "
+            + "|ERR shared: |ERR the field '.*' is reserved |ERR the time of AT "
             + "|the (payloads|log entries) of a transaction are limited )");
 
     private enum Result {
@@ -31,6 +32,7 @@ final class OutboxTransfer {
     }
 
     private final QueueSetup setup;
+    private final OutboxCommands commands;
     private final OutboxReceipts receipts;
     private final OutboxTables tables;
     private final OutboxHolds holds;
@@ -42,6 +44,7 @@ final class OutboxTransfer {
 
     OutboxTransfer(final Jobs jobs, final OutboxTables tables, final OutboxHolds holds, final Retention retention) {
         setup = jobs.setup;
+        commands = new OutboxCommands(jobs);
         receipts = new OutboxReceipts(jobs.link);
         this.tables = tables;
         this.holds = holds;
@@ -73,13 +76,14 @@ final class OutboxTransfer {
     }
 
     private Result send(final Batch candidates) {
-        final Batch batch = new Batch(candidates.position(), withUsableStreams(candidates.rows()));
+        final Batch batch =
+                new Batch(candidates.position(), candidates.cancelsTrackedJobs(), withUsableStreams(candidates.rows()));
         if (batch.rows().isEmpty()) {
             return Result.REFUSED;
         }
         final OutboxPosition receipt;
         try {
-            receipt = receipts.send(batch, retention);
+            receipt = receipts.send(batch, commands.of(batch), retention);
         } catch (JobsException e) {
             if (e.hasCode("CONFLICT")) {
                 isStandby = true;
@@ -101,7 +105,7 @@ final class OutboxTransfer {
         final List<OutboxRow> usable = new ArrayList<>();
         final Set<String> refused = new HashSet<>();
         for (final OutboxRow row : rows) {
-            if (refused.contains(row.job().stream())) {
+            if (isAfterRefusal(row.job(), refused)) {
                 continue;
             }
             try {
@@ -118,6 +122,14 @@ final class OutboxTransfer {
         return usable;
     }
 
+    /** The rows of one key may be for both streams of a queue. The next read tells which of them may pass. */
+    private static boolean isAfterRefusal(final NewJob job, final Set<String> refused) {
+        if (job.key() == null) {
+            return refused.contains(job.stream());
+        }
+        return refused.contains(job.queue()) || refused.contains(NewJob.scheduledStream(job.queue()));
+    }
+
     private boolean isForQueue(final NewJob job) {
         if (OutboxReceipts.STREAM_NAME.matcher(job.queue()).matches()) {
             return false;
@@ -125,7 +137,7 @@ final class OutboxTransfer {
         if (setup.checked(job.queue(), false).isSchedule()) {
             return false;
         }
-        if (job.time() != null) {
+        if (job.isSentToSchedule()) {
             setup.checked(job.queue(), true);
         }
         return true;
@@ -143,7 +155,7 @@ final class OutboxTransfer {
             fail(row, reason);
             return;
         }
-        hold(row, reason);
+        hold(row, String.valueOf(row.job().explain(error).getMessage()));
         if (error.kind() == JobsException.Kind.FULL && reason.contains("disk is nearly full")) {
             receipts.trim(batch.position(), new Retention(retention.age(), retention.bytes() / FULL_DISK_DIVISOR));
         }

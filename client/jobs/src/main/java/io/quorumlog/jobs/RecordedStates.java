@@ -43,6 +43,21 @@ final class RecordedStates {
         byId.remove(job.id());
     }
 
+    /** Adds, replaces or cancels a tracked job. Returns an action that undoes that, unless the job has changed again by then. */
+    Runnable undoable(final JobReference reference, final Runnable change) {
+        final Optional<RecordedJob> before = find(reference);
+        final Optional<RecordedJob> wasWaiting = before.filter(waiting.jobs::contains);
+        change.run();
+        final Optional<RecordedJob> after = find(reference);
+        return () -> {
+            if (!after.equals(before) && find(reference).equals(after)) {
+                after.ifPresent(this::remove);
+                wasWaiting.ifPresent(this::add);
+                before.ifPresent(job -> latestIdByKey.put(job.key().orElseThrow(), job.id()));
+            }
+        };
+    }
+
     /** Replaces a job with its outcome or dead letter under a new number, and returns the record for the caller to complete. */
     JobRecord end(final RecordedJob job, final JobState state, final long number, final Instant now) {
         final RecordedJob moved = job.moved(number, now);

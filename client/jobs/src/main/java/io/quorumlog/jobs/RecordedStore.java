@@ -44,6 +44,26 @@ final class RecordedStore implements JobStore {
         return all.stream().map(this::submitOne).toList();
     }
 
+    /** Submits an outbox's row, and returns the action that undoes it. A row that would be held or fail adds no job. */
+    Runnable submitRow(final NewJob job) {
+        final String key = Objects.requireNonNull(job.key());
+        if (!recorder.isTracked(queue) || isPlainKey(key)) {
+            return () -> {};
+        }
+        return jobs().undoable(JobReference.ofKey(key), () -> submitOne(job));
+    }
+
+    /** Does the same for a cancellation, whose key may be a job's ID. */
+    Runnable cancelRow(final String key) {
+        if (!JobReference.isKey(key)) {
+            return () -> {};
+        }
+        final JobReference byKey = JobReference.ofKey(key);
+        final boolean isUnusedKey = jobs().find(byKey).isEmpty() && !isPlainKey(key);
+        final JobReference reference = isUnusedKey ? byKey.keyAsId().orElse(byKey) : byKey;
+        return jobs().undoable(reference, () -> changeOne(Action.CANCEL, reference, Action.CANCEL.defaultStates()));
+    }
+
     private void checkKey(final NewJob job) {
         final boolean isDuplicate =
                 job.mode() != Submission.Mode.REPLACE && holder(job).isPresent();

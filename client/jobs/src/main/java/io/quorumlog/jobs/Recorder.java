@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -124,17 +125,38 @@ final class Recorder implements Backend {
      * @param job null for a cancellation
      */
     synchronized Runnable recordRow(final String queue, final @Nullable String key, final @Nullable NewJob job) {
-        final RecordedJob recorded = job == null ? null : numbered(job);
+        final Runnable undo;
+        if (job == null) {
+            undo = recordCancellation(queue, Objects.requireNonNull(key));
+        } else if (job.isTracked()) {
+            undo = store(queue).submitRow(job);
+        } else {
+            undo = recordPlainRow(queue, key, numbered(job));
+        }
+        return () -> {
+            synchronized (this) {
+                undo.run();
+            }
+        };
+    }
+
+    private Runnable recordCancellation(final String queue, final String key) {
+        final Runnable undoTracked = store(queue).cancelRow(key);
+        final Runnable undoPlain = recordPlainRow(queue, key, null);
+        return () -> {
+            undoPlain.run();
+            undoTracked.run();
+        };
+    }
+
+    private Runnable recordPlainRow(
+            final String queue, final @Nullable String key, final @Nullable RecordedJob recorded) {
         final RecordedQueue contents = contents(queue);
         if (recorded != null && contents.refuses(recorded, now())) {
             return () -> {};
         }
         final RecordedQueue.Change change = contents.replace(key, recorded, now());
-        return () -> {
-            synchronized (this) {
-                contents.undo(change);
-            }
-        };
+        return () -> contents.undo(change);
     }
 
     private RecordedJob numbered(final NewJob job) {

@@ -8,23 +8,45 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A tracked job for {@link JobQueue#submit}. Each method returns a changed copy. */
+/** A tracked job for {@link JobQueue#submit} or {@link Outbox#submit}. Each method returns a changed copy. */
 public final class Submission {
     /** What a submission does if its key has a job. */
     enum Mode {
-        UNTIL_ENDED,
-        UNTIL_STARTED,
-        REPLACE
+        UNTIL_ENDED("ended"),
+        UNTIL_STARTED("started"),
+        REPLACE("replace");
+
+        /** The value of the outbox's column submit. */
+        final String inOutbox;
+
+        Mode(final String inOutbox) {
+            this.inOutbox = inOutbox;
+        }
+
+        static Mode ofOutbox(final String value) {
+            return Stream.of(values())
+                    .filter(mode -> mode.inOutbox.equals(value))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     final Map<String, ?> fields;
-    private @Nullable String key;
+
+    @Nullable
+    String key;
+
+    @Nullable
+    Duration delay;
+
+    @Nullable
+    Instant at;
+
     private @Nullable Until until;
     private boolean replaces;
-    private @Nullable Duration delay;
-    private @Nullable Instant at;
 
     private Submission(final Map<String, ?> fields) {
         this.fields = fields;

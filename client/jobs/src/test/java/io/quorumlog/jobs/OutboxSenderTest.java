@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,9 @@ final class OutboxSenderTest {
             () -> outbox.sendAt(TIME, FIELDS),
             () -> outbox.schedule("k", Duration.ofSeconds(90), FIELDS),
             () -> outbox.schedule("k", TIME, FIELDS),
+            () -> outbox.submit(Submission.of(Map.of()).key("k").delay(Duration.ZERO)),
+            () -> outbox.submit(submission("k", "ada").until(Until.STARTED).delay(Duration.ofSeconds(90))),
+            () -> outbox.submit(submission("k", "ada").replace().at(TIME)),
             () -> outbox.cancel("k"));
 
     private final TestJobs test = new TestJobs();
@@ -47,6 +51,10 @@ final class OutboxSenderTest {
     private final List<String> rows = new ArrayList<>();
     private boolean commitsAutomatically;
     private @Nullable SQLException failure;
+
+    private static Submission submission(final String key, final String to) {
+        return Submission.of(Map.of("to", to)).key(key);
+    }
 
     private <T> T recording(final Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
@@ -95,6 +103,9 @@ final class OutboxSenderTest {
                 mail | {"to": "ada"} | 2040-01-01T00:00:00Z | null | null | false
                 mail | {"to": "ada"} | null | 90000 | k | false
                 mail | {"to": "ada"} | 2040-01-01T00:00:00Z | null | k | false
+                mail | {"job-key": {"submit": "ended"}} | null | null | k | false
+                mail | {"job-key": {"submit": "started"}, "to": "ada"} | null | 90000 | k | false
+                mail | {"job-key": {"submit": "replace"}, "to": "ada"} | 2040-01-01T00:00:00Z | null | k | false
                 mail | null | null | null | k | true
                 """;
         assertEquals(expected.lines().toList(), rows);
@@ -186,6 +197,39 @@ final class OutboxSenderTest {
     }
 
     @Test
+    void testClientRecordsNoSubmissionThatTheClusterWouldRefuse() throws SQLException {
+        testOutbox.submit(submission("a", "untracked"));
+        test.jobs().declare("mail", QueueOptions.defaults().tracked());
+        testQueue.schedule("b", TIME, Map.of("to", "plain"));
+        testOutbox.submit(submission("b", "refused"));
+        assertEquals(List.of("plain"), recorded());
+    }
+
+    @Test
+    void testClientSubmitsCancelsAndUndoesTrackedJobs() throws Exception {
+        test.jobs().declare("mail", QueueOptions.defaults().tracked());
+        testQueue.submit(submission("a", "done"));
+        test.drain("mail", job -> {});
+        final JobHandle original = testQueue.submit(submission("b", "original"));
+        testOutbox.onRecorded(undoActions::add);
+        testOutbox.submit(submission("a", "new"));
+        testOutbox.submit(submission("b", "duplicate"));
+        assertEquals(List.of("original", "new"), recorded());
+        testOutbox.submit(submission("b", "replacement").replace().at(TIME));
+        assertEquals(List.of("new", "replacement"), recorded());
+        testOutbox.cancel("a");
+        testOutbox.cancel(original.id());
+        assertEquals(List.of(), recorded());
+        assertEquals(JobState.CANCELED, original.status().state());
+
+        Collections.reverse(undoActions);
+        undoActions.forEach(Runnable::run);
+        assertEquals(List.of("original"), recorded());
+        assertEquals(JobState.READY, testQueue.job("b").status().state());
+        assertEquals(JobState.DONE, testQueue.job("a").status().state());
+    }
+
+    @Test
     void undoingRestoresNothingThatWasCanceledOrClearedSince() throws SQLException {
         testOutbox.onRecorded(undoActions::add);
         for (final Runnable removal : List.<Runnable>of(() -> testQueue.cancel("k"), test::clear)) {
@@ -202,6 +246,7 @@ final class OutboxSenderTest {
         assertThrows(IllegalArgumentException.class, () -> outbox.send(Map.of("to", "\0")));
         assertThrows(IllegalArgumentException.class, () -> outbox.send(Map.of("to", "x".repeat(1_000_000))));
         assertThrows(IllegalArgumentException.class, () -> outbox.cancel("k".repeat(1025)));
+        assertThrows(IllegalArgumentException.class, () -> outbox.submit(Submission.of(FIELDS)));
         assertEquals(List.of(), rows);
     }
 }

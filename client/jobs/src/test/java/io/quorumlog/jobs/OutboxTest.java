@@ -56,7 +56,7 @@ final class OutboxTest {
     @Test
     void schemaHasNothingThatADriverTakesForAPlaceholder() {
         for (final String placeholder : List.of("%", "?")) {
-            assertEquals(-1, OutboxAdmin.schema().indexOf(placeholder), placeholder);
+            assertEquals(-1, (OutboxAdmin.schema() + OutboxAdmin.submitUpgrade()).indexOf(placeholder), placeholder);
         }
     }
 

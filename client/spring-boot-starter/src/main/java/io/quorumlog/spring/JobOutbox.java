@@ -3,6 +3,7 @@ package io.quorumlog.spring;
 import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.Outbox;
+import io.quorumlog.jobs.Submission;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,7 +81,12 @@ public final class JobOutbox {
         run(queue, outbox -> outbox.schedule(key, delay, fields));
     }
 
-    /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
+    /** Adds a tracked job, unless another one holds its key. See {@link Outbox#submit}. */
+    public void submit(final String queue, final Submission submission) {
+        run(queue, outbox -> outbox.submit(submission));
+    }
+
+    /** Cancels the job with this key, unless it is too late when the relay gets to this row. See {@link Outbox#cancel}. */
     public void cancel(final String queue, final String key) {
         run(queue, outbox -> outbox.cancel(key));
     }

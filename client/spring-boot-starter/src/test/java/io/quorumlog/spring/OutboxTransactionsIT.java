@@ -14,6 +14,8 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxRelay;
+import io.quorumlog.jobs.QueueOptions;
+import io.quorumlog.jobs.Submission;
 import io.quorumlog.jobs.TestJobs;
 import io.quorumlog.processes.PostgresServer;
 import io.quorumlog.spring.JpaShop.Account;
@@ -89,7 +91,7 @@ final class OutboxTransactionsIT {
     @BeforeAll
     static void start() throws IOException {
         postgres = new PostgresServer();
-        postgres.sql(JpaShop.TABLE + OutboxAdmin.schema());
+        postgres.sql(JpaShop.TABLE + OutboxAdmin.schema() + OutboxAdmin.submitUpgrade());
         context = new AnnotationConfigApplicationContext(Database.class, JpaShop.class);
     }
 
@@ -191,6 +193,20 @@ final class OutboxTransactionsIT {
             assertEquals(List.of("replacement", "direct"), recorded());
         });
         assertEquals(List.of("a", "b", "direct"), recorded());
+    }
+
+    @Test
+    void aRollbackUndoesSubmissions() {
+        test.jobs().declare("mail", QueueOptions.defaults().tracked());
+        final Submission ada = Submission.of(Map.of("to", "ada")).key("a");
+        assertRefused(() -> outbox.submit("mail", ada));
+        commit(jpa, () -> outbox.submit("mail", ada));
+        rollBack(jpa, () -> {
+            outbox.cancel("mail", "a");
+            outbox.submit("mail", Submission.of(Map.of("to", "bob")).key("a"));
+            assertEquals(List.of("bob"), recorded());
+        });
+        assertJobs("ada");
     }
 
     @Test

@@ -73,6 +73,9 @@ final class OutboxDatabaseIT extends OutboxFixture {
         closeLater(() -> sql("DROP SCHEMA " + quoted + " CASCADE"));
         sql(OutboxAdmin.schemaIn(name));
         sql(OutboxAdmin.functionIn(name));
+        sql(OutboxAdmin.submitUpgradeIn(name));
+        assertEquals("2", sql("SELECT version FROM " + quoted + ".quorumlog_outbox_position"));
+        assertEquals("", sql("SELECT to_regproc('public.quorumlog_submit')"));
         sql(insertion("mail", "tenant").replace("INTO ", "INTO " + quoted + "."));
         insert("mail", "public");
         assertContains("relay: '" + name + "']", admin.status().warnings());

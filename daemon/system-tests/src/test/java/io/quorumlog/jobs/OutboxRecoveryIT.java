@@ -165,13 +165,13 @@ final class OutboxRecoveryIT extends OutboxFixture {
 
     @Test
     void newerFormatIsLeftAlone() {
-        sql("UPDATE quorumlog_outbox_position SET version = 2");
+        sql("UPDATE quorumlog_outbox_position SET version = 3");
         relayOneByOne("a");
         assertJobs("mail");
-        assertContains("format 2", relay.problem());
+        assertContains("format 3", relay.problem());
         assertEquals("", sql("SELECT relay_seen_at FROM quorumlog_outbox_position"));
-        assertContains("format 2", assertThrows(JobsException.class, admin::retry));
-        assertContains("format 2", assertThrows(JobsException.class, () -> admin.resume(relayJobs, () -> true)));
+        assertContains("format 3", assertThrows(JobsException.class, admin::retry));
+        assertContains("format 3", assertThrows(JobsException.class, () -> admin.resume(relayJobs, () -> true)));
     }
 
     @Test

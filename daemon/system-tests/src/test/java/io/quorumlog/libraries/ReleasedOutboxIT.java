@@ -68,7 +68,7 @@ final class ReleasedOutboxIT extends Scenarios {
     void noJobIsLostOrDoubledWhenTheOtherVersionTakesOver() throws IOException {
         final int rowsPerRound = 6 * queues().size();
         release.startNodes(node);
-        createReleasedTables();
+        runSqlOf(release.version());
         queues().forEach(this::declare);
         final Driver releasedRelay = startRelay(release.version());
         sendRound(Installation.released(release));
@@ -86,12 +86,55 @@ final class ReleasedOutboxIT extends Scenarios {
 
         interrupt(currentRelay, Installation.upgraded(release));
         awaitRows(1 + 2 * rowsPerRound);
-        startRelay(release.version());
+        final Driver lastRelay = startRelay(release.version());
         awaitRows(1);
         assertEachJobCameOnce();
         assertEquals(List.of("held"), values("late", "to"));
         assertFinds("is not a queue", postgres.sql("SELECT error FROM quorumlog_outbox"));
         assertOnlyTheRowWithATrackedKeyFails();
+        assertOnlyTheCurrentRelayServesFormat2(lastRelay);
+    }
+
+    private void assertOnlyTheCurrentRelayServesFormat2(final Driver releasedRelay) throws IOException {
+        runSqlOf(Version.TODAY, "--submit");
+        submit("new", "ended", "first");
+        sendRound(Installation.released(release));
+        awaitEquals(true, () -> releasedRelay.logged("have format 2") > 0);
+        awaitRows(2 + 1 + 6 * queues().size());
+        startRelay(Version.TODAY);
+        awaitRows(2);
+        assertEachJobCameOnce();
+        assertEquals("ready", state("new"));
+    }
+
+    /** A release's node lacks the options of later feature levels, and that of 0.8 has no tracked jobs. */
+    @Test
+    void submissionsUseWhatTheReleasedNodeSupports() throws IOException {
+        release.startNodes(node);
+        runSqlOf(release.version());
+        runSqlOf(Version.TODAY, "--submit");
+        declare(queue);
+        if (release != Release.V0_8) {
+            track();
+        }
+        submit("kept", "ended", "replaced");
+        submit("kept", "replace", "last");
+        submit("gone", "started", "canceled");
+        postgres.sql("INSERT INTO quorumlog_outbox (queue, job_key, cancel) VALUES ('" + queue + "', 'gone', true)");
+        startRelay(Version.TODAY);
+        if (release == Release.V0_8) {
+            awaitEquals("t", () -> postgres.sql("SELECT held::text ~ 'level 11' FROM quorumlog_outbox_position"));
+            awaitRows(4);
+        } else {
+            awaitRows(0);
+            assertEquals(List.of("last"), values(queue, "to"));
+        }
+    }
+
+    private void submit(final String key, final String mode, final String to) {
+        postgres.sql("""
+                INSERT INTO quorumlog_outbox (queue, job_key, submit, fields) VALUES ('%s', '%s', '%s', '{"to": "%s"}')
+                """.formatted(queue, key, mode, to));
     }
 
     /** The released relay knows this refusal by its first words, and would otherwise hold all later rows of the schedule. */
@@ -110,9 +153,10 @@ final class ReleasedOutboxIT extends Scenarios {
         assertEquals("scheduled", state("taken"));
     }
 
-    private void createReleasedTables() throws IOException {
-        final Process cli =
-                release.version().script("client", List.of("outbox", "schema")).start();
+    private void runSqlOf(final Version version, final String... options) throws IOException {
+        final List<String> words = new ArrayList<>(List.of("outbox", "schema"));
+        words.addAll(List.of(options));
+        final Process cli = version.script("client", words).start();
         postgres.sql(new String(cli.getInputStream().readAllBytes(), UTF_8));
     }
 

@@ -7,6 +7,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.processes.NodeProcess;
 import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class OutboxProcessesIT {
         cluster.startAll();
         postgres.sql(outbox("schema").output());
         try (Jobs jobs = Jobs.connect(cluster.servers())) {
-            jobs.declare("mail");
+            jobs.declare("mail", QueueOptions.defaults().tracked());
         }
     }
 
@@ -110,7 +111,7 @@ final class OutboxProcessesIT {
             final List<String> names = new ArrayList<>();
             for (final Reply message : elements(client.command("XRANGE", "mail", "-", "+"))) {
                 final List<Reply> fields = elements(elements(message).get(1));
-                names.add(((Reply.Bulk) fields.get(1)).text());
+                names.add(((Reply.Bulk) fields.get(fields.size() - 1)).text());
             }
             return names;
         }
@@ -195,6 +196,7 @@ final class OutboxProcessesIT {
     void committedJobsComeOnceAndInOrderThroughFaults() throws Exception {
         start(three);
         postgres.sql("CREATE TABLE orders (id serial, name text)");
+        postgres.sql(outbox("schema", "--submit").output());
         startRelay();
         startRelay();
         final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
@@ -275,14 +277,16 @@ final class OutboxProcessesIT {
         });
     }
 
-    /** The table of orders records which commits have succeeded, also when the reply was lost. */
+    /** The table of orders records which commits have succeeded, also when the reply was lost. Writer 0 submits its jobs. */
     private Void write(final int writer) throws InterruptedException {
         int number = 0;
         while (isWriting.get()) {
             try (Connection connection = DriverManager.getConnection(postgres.jdbcUrl("postgres", "postgres"));
                     PreparedStatement insert = connection.prepareStatement("""
                             WITH saved AS (INSERT INTO orders (name) VALUES (?) RETURNING name)
-                            INSERT INTO quorumlog_outbox (queue, fields) SELECT 'mail', to_jsonb(saved) FROM saved
+                            INSERT INTO quorumlog_outbox (queue, fields, job_key, submit)
+                            SELECT 'mail', to_jsonb(saved), CASE WHEN tracks THEN name END, CASE WHEN tracks THEN 'replace' END
+                            FROM saved, LATERAL (SELECT name LIKE '0-%' AS tracks) writer
                             """)) {
                 connection.setAutoCommit(false);
                 while (isWriting.get()) {

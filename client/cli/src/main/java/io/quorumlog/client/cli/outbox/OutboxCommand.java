@@ -38,13 +38,14 @@ public record OutboxCommand(
     private static final String MAX_AGE = "--max-age";
     private static final String JSON = "--json";
     private static final String FUNCTION = "--function";
+    private static final String SUBMIT = "--submit";
 
     /** Returns the exit status. */
     public int run(final List<String> words) throws Options.Ends {
         final String subcommand = words.size() < 2 ? "" : words.get(1).toLowerCase(Locale.ROOT);
         try {
             return switch (subcommand) {
-                case "schema" -> schema(OutboxArguments.parse(words, List.of(FUNCTION), List.of()));
+                case "schema" -> schema(OutboxArguments.parse(words, List.of(FUNCTION, SUBMIT), List.of()));
                 case "run" -> relay(OutboxArguments.parse(words, List.of(), List.of(RECEIPTS_AGE, RECEIPTS_SIZE)));
                 case "status" -> status(OutboxArguments.parse(words, List.of(JSON), List.of(MAX_AGE)));
                 case "retry" -> retry(OutboxArguments.parse(words, List.of(), List.of()));
@@ -60,7 +61,12 @@ public record OutboxCommand(
 
     private int schema(final OutboxArguments arguments) {
         final Optional<String> schema = arguments.schema(environment);
-        if (arguments.has(FUNCTION)) {
+        if (arguments.has(FUNCTION) && arguments.has(SUBMIT)) {
+            throw new IllegalArgumentException(FUNCTION + " and " + SUBMIT + " print different SQL; run one at a time");
+        }
+        if (arguments.has(SUBMIT)) {
+            output.text(schema.map(OutboxAdmin::submitUpgradeIn).orElseGet(OutboxAdmin::submitUpgrade));
+        } else if (arguments.has(FUNCTION)) {
             output.text(schema.map(OutboxAdmin::functionIn).orElseGet(OutboxAdmin::function));
         } else {
             output.text(schema.map(OutboxAdmin::schemaIn).orElseGet(OutboxAdmin::schema));
