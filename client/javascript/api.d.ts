@@ -462,7 +462,15 @@ export interface Outbox {
     sendAt<F extends object>(time: Date, fields: FieldsOf<F>): Promise<void>;
     /** Adds a job at a time or after a delay, and replaces the job with this key if that still waits. */
     schedule<F extends object>(key: string, when: Date | number, fields: FieldsOf<F>): Promise<void>;
-    /** Cancels the scheduled job with this key, unless it is due before the relay gets to this row. */
+    /**
+     * Adds a tracked job like {@link Queue.submit}, unless another one holds its key when the relay gets to this row.
+     * The outbox needs the upgrade that the command `outbox schema --submit` prints.
+     */
+    submit<F extends object>(fields: FieldsOf<F>, options: SubmitOptions & {key: string}): Promise<void>;
+    /**
+     * Cancels the scheduled job with this key, unless it is due before the relay gets to this row. After the upgrade
+     * for `submit`, it also cancels tracked jobs, like {@link Queue.cancel}.
+     */
     cancel(key: string): Promise<void>;
 }
 

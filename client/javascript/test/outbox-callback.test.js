@@ -94,6 +94,26 @@ test("the test client schedules, replaces, cancels and drains the outbox's jobs"
     assert.equal(await jobs.drain(mail, () => {}, new Date(Date.now() + 2 * HOUR)), 2);
 });
 
+test("the test client submits and cancels the outbox's tracked jobs", async () => {
+    const {jobs, mail, outbox, recipients} = open();
+    await outbox.submit({to: 'untracked'}, {key: 'a'});
+    await jobs.declare('mail', {tracked: true});
+    await mail.schedule('plain', HOUR, {to: 'plain'});
+    await outbox.submit({to: 'refused'}, {key: 'plain'});
+    await outbox.submit({to: 'first'}, {key: 'a'});
+    await outbox.submit({to: 'duplicate'}, {key: 'a', until: 'started'});
+    await outbox.submit({to: 'replaced'}, {key: 'b'});
+    await outbox.submit({to: 'later'}, {key: 'b', replace: true, delay: HOUR});
+    assert.deepEqual(recipients(), ['plain', 'first', 'later']);
+
+    const statuses = () => Promise.all(['a', 'b'].map(key => mail.job(key).status()));
+    const states = async () => (await statuses()).map(status => status.state);
+    assert.deepEqual(await states(), ['ready', 'scheduled']);
+    await outbox.cancel('a');
+    await outbox.cancel(String((await statuses())[1].id));
+    assert.deepEqual(await states(), ['canceled', 'canceled']);
+});
+
 test("what only the cluster would refuse does not fail the test client's outbox", async () => {
     const {jobs, mail, outbox, recipients} = open();
     await mail.repeat('key', {every: HOUR}, {to: 'recurring'});

@@ -11,6 +11,9 @@ const FIELDS = {to: 'ada'};
 const JSON_TEXT = '{"to": "ada"}';
 const TIME = '2040-01-01T00:00:00.000Z';
 
+/** @param {string} mode */
+const submitted = mode => `{"job-key":{"submit":"${mode}"},"to":"ada"}`;
+
 /** @type {[(outbox: api.Outbox) => Promise<void>, unknown[]][]} */
 const CALLS = [
     [outbox => outbox.send(FIELDS), ['mail', JSON_TEXT, null, null, null, false]],
@@ -18,6 +21,15 @@ const CALLS = [
     [outbox => outbox.sendAt(new Date(TIME), FIELDS), ['mail', JSON_TEXT, TIME, null, null, false]],
     [outbox => outbox.schedule('k', 90_000, FIELDS), ['mail', JSON_TEXT, null, 90_000, 'k', false]],
     [outbox => outbox.schedule('k', new Date(TIME), FIELDS), ['mail', JSON_TEXT, TIME, null, 'k', false]],
+    [outbox => outbox.submit(FIELDS, {key: 'k', delay: 0}), ['mail', submitted('ended'), null, null, 'k', false]],
+    [
+        outbox => outbox.submit(FIELDS, {key: 'k', until: 'started', delay: 90_000}),
+        ['mail', submitted('started'), null, 90_000, 'k', false],
+    ],
+    [
+        outbox => outbox.submit(FIELDS, {key: 'k', replace: true, at: new Date(TIME)}),
+        ['mail', submitted('replace'), TIME, null, 'k', false],
+    ],
     [outbox => outbox.cancel('k'), ['mail', null, null, null, 'k', true]],
 ];
 
@@ -97,6 +109,8 @@ test('an invalid job does not reach the database', async t => {
     await assert.rejects(outbox.send({to: '\0'}), /NUL/);
     await assert.rejects(outbox.send({to: 'x'.repeat(1_000_000)}), /million bytes/);
     await assert.rejects(outbox.cancel('k'.repeat(1025)), /1,024 bytes/);
+    await assert.rejects(outbox.submit(FIELDS, Object({delay: 1})), /needs a key/);
+    await assert.rejects(outbox.submit({'dead-letter-reason': ''}, {key: 'k'}), /reserved/);
     assert.equal(client.queries, 0);
 });
 

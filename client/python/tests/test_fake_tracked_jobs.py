@@ -111,11 +111,34 @@ class FakeTrackedJobsTest(unittest.TestCase):
         ):
             asyncio.run(send())
 
-    def test_outbox_can_only_remove_a_scheduled_job(self) -> None:
+    def test_outbox_submits_in_each_mode(self) -> None:
+        outbox = self.mail.outbox(Django(autocommit=False))
+        outbox.submit({"to": "first"}, key="a")
+        outbox.submit({"to": "duplicate"}, key="a", until="started")
+        outbox.submit({"to": "replaced"}, key="b")
+        outbox.submit({"to": "later"}, key="b", replace=True, delay=60)
+        self.assertEqual([{"to": "first"}, {"to": "later"}], [each.fields for each in self.jobs.recorded(self.mail)])
+        self.assertEqual(["ready", "scheduled"], [self.mail.job(key).status().state for key in "ab"])
+
+        def submit_again(job: Job) -> None:
+            if job.text("to") == "first":
+                outbox.submit({"to": "duplicate"}, key="a")
+                outbox.submit({"to": "second"}, key="a", until="started")
+
+        self.assertEqual(2, self.jobs.drain(self.mail, submit_again))
+        self.assertEqual("second", self.mail.job("a").status().job.text("to"))
+
+    def test_outbox_records_no_submission_that_the_cluster_would_refuse(self) -> None:
+        self.mail.schedule("plain", 60, FIELDS)
+        for queue in (self.mail, self.jobs.queue("untracked")):
+            queue.outbox(Django(autocommit=False)).submit(FIELDS, key="plain")
+        self.assertEqual([1, 0], [len(self.jobs.recorded(queue)) for queue in ("mail", "untracked")])
+
+    def test_outbox_cancels_by_key_or_id_but_does_not_schedule_a_tracked_key(self) -> None:
         outbox = self.mail.outbox(Django(autocommit=False))
         handles = [self.mail.submit(FIELDS, key="a"), self.mail.submit(FIELDS, key="b", delay=60)]
         outbox.schedule("b", 60, FIELDS)
         self.assertEqual("scheduled", handles[1].status().state)
         outbox.cancel("a")
-        outbox.cancel("b")
-        self.assertEqual(["ready", "unknown"], [handle.status().state for handle in handles])
+        outbox.cancel(handles[1].id)
+        self.assertEqual(["canceled", "canceled"], [handle.status().state for handle in handles])

@@ -81,6 +81,19 @@ class OutboxTest(ScriptedTest):
                     self.call(connection, method, *arguments)
                     self.assertEqual([row], connection.rows)
 
+    def test_a_submission_has_its_mode_in_a_reserved_field(self) -> None:
+        cases: list[tuple[dict[str, Any], str, list[object]]] = [
+            ({"delay": 0}, "ended", [None, None]),
+            ({"until": "started", "delay": 90}, "started", [None, 90_000]),
+            ({"replace": True, "at": TIME}, "replace", [TIME, None]),
+        ]
+        for options, mode, time in cases:
+            blocking, awaited = Psycopg(autocommit=False), AsyncPsycopg(autocommit=False)
+            self.mail.outbox(blocking).submit(FIELDS, key="k", **options)
+            asyncio.run(self.mail.outbox(awaited).asubmit(FIELDS, key="k", **options))
+            row = ["mail", f'{{"job-key": {{"submit": "{mode}"}}, "to": "ada"}}', *time, "k", False]
+            self.assertEqual([row, row], blocking.rows + awaited.rows)
+
     def test_each_call_refuses_automatic_commits(self) -> None:
         for kind in (Django, Psycopg, AsyncPsycopg):
             for method, arguments, _ in CALLS:
@@ -112,6 +125,8 @@ class OutboxTest(ScriptedTest):
         self.assertRaises(ValueError, outbox.send, {"to": "\0"})
         self.assertRaises(ValueError, outbox.send, {"to": "x" * 1_000_000})
         self.assertRaises(ValueError, outbox.cancel, "k" * 1025)
+        self.assertRaisesRegex(ValueError, "needs a key", outbox.submit, FIELDS, key=None)
+        self.assertRaisesRegex(ValueError, "reserved", outbox.submit, {"dead-letter-reason": ""}, key="k")
         self.assertEqual([], connection.rows)
 
     def test_the_database_decides_if_the_driver_cannot_tell(self) -> None:

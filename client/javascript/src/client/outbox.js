@@ -5,16 +5,24 @@
 /** @import * as api from '../../api.js' */
 /** @import {Row, Timing} from '../producer/outbox-row.js' */
 const {isUtf8} = require('node:buffer');
-const {checkOptions, millis, refuseExtra, required} = require('../values/fields.js');
+const {checkOptions, KEY, millis, refuseExtra, required} = require('../values/fields.js');
+const {withCauses} = require('../values/reasons.js');
 const {insertWithCallback, isCallback} = require('../producer/outbox-callback.js');
 const {insertWithClient, isClient, tableIn} = require('../producer/outbox-client.js');
+const {Submission} = require('../tracked/submission.js');
 
 const MAX_BYTES = 999_999;
 const MAX_KEY_BYTES = 1024;
 const WRONG_TARGET =
     'the outbox needs a PostgreSQL client of node-postgres or a callback, and no pool or ORM; pass the client that ' +
     "ran BEGIN, or query in the ORM's transaction, as in outbox(job => tx.query('SELECT quorumlog_send($1)', [job]))";
-const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, and schedule for a key';
+const NO_OPTIONS = 'a job has no options, so use sendIn for a delay, and schedule or submit for a key';
+const NO_KEY = 'a submission in the outbox needs a key, because it returns no handle; find the job with job(key)';
+/** Only a submission in format 1 violates this constraint. */
+const RESERVED_FIELDS = 'job_at_and_job_key_are_reserved';
+const NEEDS_FORMAT_2 =
+    'submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back, ' +
+    'upgrade all relays, and run the SQL that the command "outbox schema --submit" prints';
 
 /** @implements {api.Outbox} */
 class Outbox {
@@ -29,7 +37,7 @@ class Outbox {
      * @param {import('../values/middleware.js').MiddlewareChain} middleware
      * @param {api.PostgresClient | api.OutboxCallback} target
      * @param {api.OutboxOptions} options
-     * @param {(row: Row) => void} onInserted
+     * @param {(row: Row) => Promise<void> | undefined} onInserted
      */
     constructor(queue, middleware, target, options, onInserted) {
         checkOptions(options, 'schema');
@@ -66,6 +74,21 @@ class Outbox {
         await this.#add(fields, {...timingOf(when), key: checkedKey(key)}, extra);
     }
 
+    /** @param {api.Fields} fields @param {api.SubmitOptions} options @param {unknown[]} extra */
+    async submit(fields, options = {}, ...extra) {
+        refuseExtra(extra, 'submit takes the fields and one object of options');
+        const submission = new Submission(options);
+        if (options.key === undefined) {
+            throw new TypeError(NO_KEY);
+        }
+        const when = submission.time === undefined ? undefined : (options.at ?? options.delay);
+        const timing = {...(when === undefined ? {} : timingOf(when)), key: submission.key};
+        await this.#middleware.send(this.#queue, fields, encoded => {
+            const json = withMode(toJson(submission.job(this.#queue, encoded).fields), submission);
+            return this.#insert(json, timing).catch(explainFormat1);
+        });
+    }
+
     /** @param {string} key */
     async cancel(key) {
         await this.#insert(null, {key: checkedKey(key)});
@@ -87,7 +110,7 @@ class Outbox {
         } else {
             throw new TypeError(WRONG_TARGET);
         }
-        this.#onInserted(row);
+        await this.#onInserted(row);
     }
 }
 
@@ -123,6 +146,22 @@ function toJson(fields) {
         );
     }
     return json;
+}
+
+/**
+ * Adds the mode as a reserved field. Format 2 moves that to the column submit, and format 1 refuses it.
+ * @param {string} json
+ * @param {Submission} submission
+ */
+function withMode(json, {replaces, isUntilStarted}) {
+    const until = isUntilStarted ? 'started' : 'ended';
+    return JSON.stringify({[KEY]: {submit: replaces ? 'replace' : until}, ...JSON.parse(json)});
+}
+
+/** @param {unknown} error */
+function explainFormat1(error) {
+    const hasFormat1 = withCauses(error).some(each => String(Object(each).message).includes(RESERVED_FIELDS));
+    throw hasFormat1 ? new Error(NEEDS_FORMAT_2, {cause: error}) : error;
 }
 
 /** @param {string} name @param {Buffer} bytes */

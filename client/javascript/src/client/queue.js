@@ -26,7 +26,7 @@ const {Submission} = require('../tracked/submission.js');
  * @property {(queue: string) => import('../tracked/job-store.js').JobStore} store
  * @property {(queue: string, group: string | undefined, isPaused: boolean) => Promise<void>} setPaused
  * @property {(queue: string, group?: string) => Promise<boolean>} isPaused
- * @property {(row: Row) => void} [recordRow] gets each row that an outbox has inserted
+ * @property {(row: Row) => Promise<void>} [recordRow] gets each row that an outbox has inserted
  */
 
 const OVERLAPS = ['allow', 'skip-if-waiting', 'skip-if-unfinished'];

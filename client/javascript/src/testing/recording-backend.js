@@ -12,6 +12,7 @@ const {encode, KEY, required, TIME} = require('../values/fields.js');
 const {Job} = require('../values/job.js');
 const {JobHandle} = require('../tracked/job-handle.js');
 const {isJobId} = require('../tracked/job-store.js');
+const {Submission} = require('../tracked/submission.js');
 const {MemoryStore} = require('./memory-store.js');
 const {declaredPolicy} = require('../setup/queue-options.js');
 
@@ -141,19 +142,24 @@ class RecordingBackend {
      * Does what a relay would. The outbox needs no cluster, so neither closing nor failNextSend affects it.
      * @param {Row} row
      */
-    recordRow({queue, json, time, delayMs, key}) {
+    async recordRow({queue, json, time, delayMs, key}) {
         if (json === null) {
-            this.#remove(queue, required(key));
+            await this.cancel(queue, required(key));
             return;
         }
-        // A row with a recurring or tracked job's key fails in the relay, and its sender sees no error.
-        const old = key === undefined ? undefined : this.findScheduled(queue, key);
-        if (old?.rule || old?.jobId) {
-            return;
-        }
+        const {[KEY]: mode, ...fields} = JSON.parse(json);
         const afterDelay = delayMs === undefined ? undefined : this.now() + delayMs;
         const dueAt = time === undefined ? afterDelay : Date.parse(time);
-        this.#put({queue, fields: encode(JSON.parse(json)), key}, {dueAt});
+        // If the relay holds a row or marks it as failed, its sender sees no error.
+        const old = key === undefined ? undefined : this.findScheduled(queue, key);
+        if (mode === undefined) {
+            if (!old?.rule && !old?.jobId) {
+                this.#put({queue, fields: encode(fields), key}, {dueAt});
+            }
+        } else if (this.store(queue).isTracked && (!old || old.jobId)) {
+            const options = mode.submit === 'replace' ? {key, replace: true} : {key, until: mode.submit};
+            this.store(queue).submit(new Submission(options).job(queue, encode(fields)), dueAt);
+        }
     }
 
     /** @param {NewJob} job @param {{dueAt?: number, rule?: string}} timing */

@@ -1,19 +1,22 @@
 """Sends jobs as part of the application's PostgreSQL transaction."""
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
 from .._producer.outbox_callback import CallbackWriter, is_callback
 from .._producer.outbox_connection import ConnectionWriter, is_connection
 from .._producer.outbox_row import Row
-from .._values.fields import Duration, Fields, millis, time_text
+from .._tracked.submission import Submission, Until
+from .._values.fields import KEY, Duration, Fields, millis, time_text
 from .._values.middleware import Chain
 
 _MAX_BYTES = 999_999
 _MAX_KEY_BYTES = 1024
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_RESERVED_FIELDS = "job_at_and_job_key_are_reserved"  # Only a submission in format 1 violates this constraint.
 
 
 class _Timing(NamedTuple):
@@ -54,8 +57,30 @@ class Outbox:
         """Adds a job at a time or after a delay, and replaces the job with this key if that still waits."""
         self._add(fields, _timing(when, _checked_key(key)))
 
+    def submit(
+        self,
+        fields: Fields,
+        *,
+        key: str,
+        until: Until | None = None,
+        replace: bool = False,
+        delay: Duration | None = None,
+        at: datetime | None = None,
+    ) -> None:
+        """Adds a tracked job like `Queue.submit`, unless another one holds its key when the relay gets to this row.
+
+        `Queue.job` finds the job later. The outbox needs the upgrade that the command `outbox schema --submit` prints.
+        """
+        submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
+        timing = _timing_of(submission)
+        with _explaining_format_1():
+            self._chain.send(self._queue, fields, lambda encoded: self._insert(self._json(submission, encoded), timing))
+
     def cancel(self, key: str) -> None:
-        """Cancels the scheduled job with this key, unless it is due before the relay gets to this row."""
+        """Cancels the scheduled job with this key, unless it is due before the relay gets to this row.
+
+        After the upgrade for `submit`, it also cancels tracked jobs, like `Queue.cancel`.
+        """
         self._insert(None, _Timing(key=_checked_key(key)))
 
     async def asend(self, fields: Fields) -> None:
@@ -70,6 +95,22 @@ class Outbox:
     async def aschedule(self, key: str, when: datetime | Duration, fields: Fields) -> None:
         await self._aadd(fields, _timing(when, _checked_key(key)))
 
+    async def asubmit(
+        self,
+        fields: Fields,
+        *,
+        key: str,
+        until: Until | None = None,
+        replace: bool = False,
+        delay: Duration | None = None,
+        at: datetime | None = None,
+    ) -> None:
+        submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
+        timing = _timing_of(submission)
+        text = self._chain.send(self._queue, fields, lambda encoded: self._json(submission, encoded))
+        with _explaining_format_1():
+            await self._ainsert(text, timing)
+
     async def acancel(self, key: str) -> None:
         await self._ainsert(None, _Timing(key=_checked_key(key)))
 
@@ -79,6 +120,12 @@ class Outbox:
     async def _aadd(self, fields: Fields, timing: _Timing) -> None:
         # A thread could insert the row after a canceled caller has left its transaction, so none is used.
         await self._ainsert(self._chain.send(self._queue, fields, _to_json), timing)
+
+    def _json(self, submission: Submission, encoded: dict[str, bytes]) -> str:
+        """Adds the mode as a reserved field. Format 2 moves that to the column submit, and format 1 refuses it."""
+        job = submission._new_job(self._queue, encoded)
+        mode = {"submit": "replace" if job.replace else job.until}
+        return json.dumps({KEY: mode, **json.loads(_to_json(encoded))}, ensure_ascii=False)
 
     def _insert(self, text: str | None, timing: _Timing) -> None:
         row = self._row(text, timing)
@@ -106,6 +153,27 @@ def _timing(when: datetime | Duration, key: str | None = None) -> _Timing:
     if isinstance(when, datetime):
         return _Timing(time=_checked_time(when), key=key)
     return _Timing(delay_ms=millis(when), key=key)
+
+
+def _timing_of(submission: Submission) -> _Timing:
+    if submission.key is None:
+        raise ValueError("a submission in the outbox needs a key, because it returns no handle")
+    if submission.at is not None:
+        return _timing(submission.at, submission.key)
+    return _Timing(delay_ms=millis(submission.delay or 0) or None, key=submission.key)
+
+
+@contextmanager
+def _explaining_format_1() -> Iterator[None]:
+    try:
+        yield
+    except Exception as error:
+        if _RESERVED_FIELDS not in str(error):
+            raise
+        raise RuntimeError(
+            "submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back, "
+            'upgrade all relays, and run the SQL that the command "outbox schema --submit" prints'
+        ) from error
 
 
 def _checked_time(time: datetime) -> datetime:

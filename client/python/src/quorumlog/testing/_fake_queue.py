@@ -5,6 +5,7 @@ import math
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import timedelta
+from typing import Any
 
 from .._client.jobs import Jobs
 from .._client.queue import Queue
@@ -13,13 +14,24 @@ from .._producer.outbox_row import Row
 from .._setup.setup import Overlap
 from .._tracked.job_record import CANCELABLE, JobState
 from .._tracked.job_store import CHANGED
+from .._tracked.submission import NewTrackedJob, Until
 from .._values.errors import JobsError
-from .._values.fields import NewJob, as_text, encode, time_text
+from .._values.fields import KEY, NewJob, as_text, encode, time_text
 from .._values.job import ScheduledJob
 from .._values.reference import Reference
 from ._memory_store import MemoryStore
 from ._recorder import Recorder
 from ._recording import RecordedJob, is_scheduled
+
+
+def _job_of(row: Row, fields: dict[str, Any]) -> NewJob:
+    when = row.run_at if row.delay_ms is None else timedelta(milliseconds=row.delay_ms)
+    time = None if when is None else time_text(when)
+    if KEY not in fields or row.job_key is None:
+        return NewJob(row.queue, encode(fields), time, row.job_key)
+    mode = fields.pop(KEY)["submit"]
+    until: Until = "ended" if mode == "ended" else "started"
+    return NewTrackedJob(row.queue, encode(fields), time, row.job_key, until, replace=mode == "replace")
 
 
 class FakeQueue(Queue):
@@ -64,16 +76,16 @@ class FakeQueue(Queue):
         return self._recorder.send(jobs, deduplication_id)
 
     def _record_row(self, row: Row) -> None:
-        if row.fields is not None:
-            when = row.run_at if row.delay_ms is None else timedelta(milliseconds=row.delay_ms)
-            time = None if when is None else time_text(when)
-            # A row with a recurring or tracked job's key fails in the relay, and its sender sees no error.
-            with self._recorder.lock, suppress(JobsError):
-                job = NewJob(self.name, encode(json.loads(row.fields)), time, row.job_key)
+        # If the relay holds a row or marks it as failed, its sender sees no error.
+        with self._recorder.lock, suppress(JobsError):
+            if row.fields is not None:
+                job = _job_of(row, json.loads(row.fields))
+                if isinstance(job, NewTrackedJob):
+                    self._recorder.require_tracked(self.name)
                 self._recorder.recording(self.name).check_key(job, self._recorder.now())
                 self._recorder.record([job])
-        elif row.job_key is not None:
-            self._unschedule(row.job_key)
+            elif row.job_key is not None:
+                self._cancel(row.job_key)
 
     def _sends_need_thread(self) -> bool:
         return True

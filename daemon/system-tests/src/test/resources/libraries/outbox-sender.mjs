@@ -65,6 +65,17 @@ await outbox.schedule('canceled', 3_600_000, {});
 await outbox.cancel('canceled');
 await client.query('COMMIT');
 
+const options = {key: 'k', replace: true, at: time};
+const upgraded =
+    kind === 'pg-callback'
+        ? mail.outbox(job => client.query('SELECT upgraded.quorumlog_send($1)', [job]))
+        : mail.outbox(client, {schema: 'upgraded'});
+await client.query('BEGIN');
+await rejects(outbox.submit({}, options), /outbox schema --submit/);
+await client.query('ROLLBACK; BEGIN');
+await upgraded.submit({to: 'ada'}, options);
+await client.query('COMMIT');
+
 client.release();
 await pool.end();
 await jobs.close();

@@ -36,6 +36,7 @@ FIELDS = {
     "number": 1e21,
     "flag": True,
 }
+OPTIONS = {"key": "k", "replace": True, "at": TIME}
 refuses = unittest.TestCase().assertRaisesRegex
 
 
@@ -54,6 +55,13 @@ def send_all(outbox):
     outbox.cancel("canceled")
 
 
+def submit(begin, outbox, upgraded):
+    with refuses(RuntimeError, "outbox schema --submit"), begin():
+        outbox.submit({}, **OPTIONS)
+    with begin():
+        upgraded.submit({"to": "ada"}, **OPTIONS)
+
+
 def use_psycopg(mail):
     refuses(TypeError, "no pool", mail.outbox(ConnectionPool(URL, open=False)).send, {})
     refuses(TypeError, "PostgreSQL", mail.outbox(sqlite3.connect(":memory:")).send, {})
@@ -64,6 +72,7 @@ def use_psycopg(mail):
         refuses(RuntimeError, "commits automatically", mail.outbox(connection).send, {})
         with connection.transaction():
             send_all(mail.outbox(connection))
+        submit(connection.transaction, mail.outbox(connection), mail.outbox(connection, schema="upgraded"))
 
 
 def use_callback(mail):
@@ -72,6 +81,8 @@ def use_callback(mail):
         outbox.send({"a": "x" * 999_975})
         connection.rollback()
         send_all(outbox)
+        upgraded = mail.outbox(lambda job: connection.execute("SELECT upgraded.quorumlog_send(%s)", [job]))
+        submit(connection.transaction, outbox, upgraded)
 
 
 def use_django(mail):
@@ -86,6 +97,7 @@ def use_django(mail):
         with transaction.atomic():
             outbox.send({"to": "nobody"})
             transaction.set_rollback(True)
+    submit(transaction.atomic, outbox, mail.outbox(db.connection, schema="upgraded"))
 
 
 async def use_async_psycopg(mail):
@@ -106,6 +118,11 @@ async def use_async_psycopg(mail):
             await outbox.aschedule("kept", TIME, {"to": "keyed"})
             await outbox.aschedule("canceled", 3600, {})
             await outbox.acancel("canceled")
+        with refuses(RuntimeError, "outbox schema --submit"):
+            async with connection.transaction():
+                await outbox.asubmit({}, **OPTIONS)
+        async with connection.transaction():
+            await mail.outbox(connection, schema="upgraded").asubmit({"to": "ada"}, **OPTIONS)
 
 
 with Jobs(middleware=[Tenant()]) as jobs:

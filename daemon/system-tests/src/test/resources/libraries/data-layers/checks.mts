@@ -17,21 +17,23 @@ const owner = new pg.Pool({connectionString: process.argv[3], allowExitOnIdle: t
 const jobs = new TestJobs();
 
 export const url = process.argv[2];
-export const mail = jobs.queue('mail');
+export const mail = await jobs.declare('mail', {tracked: true});
 
-/** Commits one row, with the layer's name. */
+/** Commits one plain job and one submission, with the layer's name. */
 export async function check<Handle>(name: string, layer: Layer<Handle>) {
     console.log(name);
     await rejects(layer.outbox(layer.pool).send({to: 'the pool'}), /needs a transaction/);
     await checkMissingFunction(layer);
+    await checkFormat1(layer);
     await layer.transaction(async tx => {
         await rejects(layer.outbox(layer.pool).send({to: 'the pool'}), /needs a transaction/);
         await rejects(mail.outbox(tx as OutboxCallback).send({}), /as in outbox\(job =>/);
         await rejects(mail.outbox(async job => layer.withoutRows(tx, job)).send({}), /return the rows/);
         await layer.outbox(tx).send({to: name, text: TEXT});
+        await layer.outbox(tx).submit({text: TEXT}, {key: name});
     });
     const recorded = jobs.recorded(mail).map(job => job.fields);
-    deepEqual(recorded, [{to: name, text: TEXT}]);
+    deepEqual(recorded, [{to: name, text: TEXT}, {text: TEXT}]);
 
     const rollBack = async (tx: Handle) => {
         await layer.outbox(tx).send({to: 'a rollback'});
@@ -39,6 +41,13 @@ export async function check<Handle>(name: string, layer: Layer<Handle>) {
     };
     await rejects(async () => layer.transaction(rollBack), /out of stock/);
     jobs.clear();
+}
+
+/** Without its trigger, the table refuses a submission as that of format 1 does. */
+async function checkFormat1<Handle>(layer: Layer<Handle>) {
+    await owner.query('ALTER TABLE quorumlog_outbox DISABLE TRIGGER submit');
+    await rejects(async () => layer.transaction(tx => layer.outbox(tx).submit({}, {key: 'k'})), /schema --submit/);
+    await owner.query('ALTER TABLE quorumlog_outbox ENABLE TRIGGER submit');
 }
 
 async function checkMissingFunction<Handle>(layer: Layer<Handle>) {

@@ -1,4 +1,4 @@
-"""Sends through each data layer with the manual's line, and commits one row with the layer's name.
+"""Sends through each data layer with the manual's line, and commits a job and a submission with the layer's name.
 
 The arguments are the database's URLs for the application and for its owner.
 """
@@ -33,10 +33,23 @@ def missing_function() -> Iterator[None]:
         owner.execute("ALTER FUNCTION hidden RENAME TO quorumlog_send")
 
 
+@contextmanager
+def format_1() -> Iterator[None]:
+    """Without its trigger, the table refuses a submission as that of format 1 does."""
+    with closing(psycopg2.connect(OWNER_URL)) as connection, connection.cursor() as owner:
+        connection.autocommit = True
+        owner.execute("ALTER TABLE quorumlog_outbox DISABLE TRIGGER submit")
+        with refuses(RuntimeError, "outbox schema --submit"):
+            yield
+        owner.execute("ALTER TABLE quorumlog_outbox ENABLE TRIGGER submit")
+
+
 def use_sqlalchemy() -> None:
     def send(session: Session, to: str) -> None:
         fields = {"to": to, "text": TEXT}
-        mail.outbox(lambda job: session.scalar(select(func.quorumlog_send(job)))).send(fields)
+        outbox = mail.outbox(lambda job: session.scalar(select(func.quorumlog_send(job))))
+        outbox.send(fields)
+        outbox.submit(fields, key=to)
 
     engine = create_engine(URL.replace("postgresql:", "postgresql+psycopg2:"))
     sessions = sessionmaker(engine)
@@ -44,6 +57,8 @@ def use_sqlalchemy() -> None:
         refuses(RuntimeError, "needs a transaction", send, session, "autocommit")
     with missing_function(), sessions.begin() as session:
         send(session, "no function")
+    with format_1(), sessions.begin() as session:
+        send(session, "format 1")
     with sessions() as session:
         send(session, "a rollback")
         mail.outbox(lambda job: session.execute(select(func.quorumlog_send(job)))).send({})
@@ -64,7 +79,9 @@ def use_sqlalchemy() -> None:
 async def use_async_sqlalchemy() -> None:
     async def send(session: AsyncSession, to: str) -> None:
         fields = {"to": to, "text": TEXT}
-        await mail.outbox(lambda job: session.scalar(select(func.quorumlog_send(job)))).asend(fields)
+        outbox = mail.outbox(lambda job: session.scalar(select(func.quorumlog_send(job))))
+        await outbox.asend(fields)
+        await outbox.asubmit(fields, key=to)
 
     engine = create_async_engine(URL.replace("postgresql:", "postgresql+asyncpg:"))
     sessions = async_sessionmaker(engine)
@@ -74,6 +91,9 @@ async def use_async_sqlalchemy() -> None:
     with missing_function():
         async with sessions.begin() as session:
             await send(session, "no function")
+    with format_1():
+        async with sessions.begin() as session:
+            await send(session, "format 1")
     async with sessions() as session:
         # The session begins its transaction with its own first statement, which its bare connection does not know.
         bare = await (await session.connection()).get_raw_connection()
@@ -91,13 +111,18 @@ async def use_async_sqlalchemy() -> None:
 
 async def send_with_asyncpg(connection: asyncpg.Connection, to: str) -> None:
     fields = {"to": to, "text": TEXT}
-    await mail.outbox(lambda job: connection.fetchval("SELECT quorumlog_send($1)", job)).asend(fields)
+    outbox = mail.outbox(lambda job: connection.fetchval("SELECT quorumlog_send($1)", job))
+    await outbox.asend(fields)
+    await outbox.asubmit(fields, key=to)
 
 
 async def use_asyncpg() -> None:
     async with asyncpg.create_pool(URL, min_size=2) as pool, pool.acquire() as connection:
         with missing_function():
             await send_with_asyncpg(connection, "no function")
+        with format_1():
+            async with connection.transaction():
+                await send_with_asyncpg(connection, "format 1")
         with refuses(RuntimeError, "needs a transaction"):
             await send_with_asyncpg(pool, "the pool")
         with refuses(LookupError, "out of stock"):
@@ -118,6 +143,7 @@ async def use_asyncpg() -> None:
 def use_psycopg2() -> None:
     with closing(psycopg2.connect(URL)) as connection, connection.cursor() as cursor:
         mail.outbox(connection).send({"to": "psycopg2", "text": TEXT})
+        mail.outbox(connection).submit({"text": TEXT}, key="psycopg2")
         mail.outbox(connection, schema='Tenant "%s"').send({"to": "the option"})
         cursor.execute("COMMIT")
         refuses(RuntimeError, "commits automatically", mail.outbox(connection).send, {"to": "no transaction"})

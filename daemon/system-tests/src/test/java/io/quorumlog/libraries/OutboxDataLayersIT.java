@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +47,8 @@ final class OutboxDataLayersIT {
         for (final String schema : List.of("public", TENANT)) {
             postgres.sql("SET search_path = " + schema + ";\n" + OutboxAdmin.schema() + grant);
         }
+        // The tenant keeps format 1. Creating the function again must not undo the upgrade.
+        postgres.sql(OutboxAdmin.submitUpgrade() + OutboxAdmin.function());
     }
 
     @BeforeEach
@@ -72,7 +75,7 @@ final class OutboxDataLayersIT {
         run(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", compiler));
         send(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", "layers/layers.mts"));
 
-        assertRows("public", "Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
+        assertLayers(installation, "Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
         assertRows(TENANT, "the option");
     }
 
@@ -84,7 +87,7 @@ final class OutboxDataLayersIT {
         Files.copy(programs.resolve("layers.py"), directory.resolve("layers.py"));
         send(directory, Language.PYTHON.installed(installation, "python-layers/bin/python", "layers.py"));
 
-        assertRows("public", "SQLAlchemy", "async SQLAlchemy", "asyncpg", "psycopg2");
+        assertLayers(installation, "SQLAlchemy", "async SQLAlchemy", "asyncpg", "psycopg2");
         assertRows(TENANT, "the function", "the option");
     }
 
@@ -118,6 +121,15 @@ final class OutboxDataLayersIT {
         program.command().addAll(List.of(postgres.url().replace("postgres@", "app@"), postgres.url()));
         run(directory, program);
         assertEquals(TEXT, postgres.sql("SELECT DISTINCT fields ->> 'text' FROM quorumlog_outbox"));
+    }
+
+    /** Only the current programs also submit, with the layer's name as the key. */
+    private void assertLayers(final Installation installation, final String... layers) {
+        final String keys = postgres.sql("DELETE FROM quorumlog_outbox WHERE submit = 'ended' RETURNING job_key");
+        assertEquals(
+                installation == Installation.CURRENT ? Set.of(layers) : Set.of(),
+                Set.copyOf(keys.lines().toList()));
+        assertRows("public", layers);
     }
 
     private static void run(final Path directory, final ProcessBuilder program) {

@@ -61,6 +61,8 @@ final class OutboxSendersIT {
         CLUSTER.startAll();
         postgres = new PostgresServer();
         postgres.sql(OutboxAdmin.schema());
+        postgres.sql(
+                "CREATE SCHEMA upgraded;" + OutboxAdmin.schemaIn("upgraded") + OutboxAdmin.submitUpgradeIn("upgraded"));
         SOURCE.setUrl(postgres.jdbcUrl("postgres", "postgres"));
         final Middleware tenant = new Middleware() {
             @Override
@@ -147,6 +149,10 @@ final class OutboxSendersIT {
             assertEquals(0, process.awaitExit(), process::output);
         }
         relayAndCheck(mail);
+        assertEquals(
+                "k|replace|t|{\"to\": \"ada\", \"tenant\": \"t\"}",
+                postgres.sql(
+                        "DELETE FROM upgraded.quorumlog_outbox RETURNING job_key, submit, run_at > now(), fields"));
     }
 
     private static void relayAndCheck(final JobQueue mail) {
