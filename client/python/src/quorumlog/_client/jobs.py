@@ -135,6 +135,8 @@ class Jobs:
         self,
         *queues: Queue,
         concurrency: int = 1,
+        processes: bool = False,
+        max_jobs_per_child: int | None = None,
         rotate: bool = False,
         retry: RetryOption = None,
         time_limit: TimeLimitOption = None,
@@ -147,6 +149,10 @@ class Jobs:
 
         A handler is canceled after the time limit, and when closing has waited for the grace period. If it ignores
         its time limit, the job fails with a TimeoutError, just before it would time out.
+
+        With `processes`, each slot runs its handlers and the middleware in a child process, so both must be importable.
+        A canceled handler then gets the exception Canceled, and is killed five seconds later. A crash fails only its
+        own job. `max_jobs_per_child` replaces a child after so many jobs. The other functions run in this process.
 
         `on_result` hears of each run's end, once the cluster has answered the report. It is called in the handler's
         thread, unless the handler hangs, or the report or the follow-ups had to wait for room in the cluster.
@@ -164,6 +170,7 @@ class Jobs:
         """
         if not queues or not 1 <= concurrency <= 10_000:
             raise ValueError("a worker needs a queue, and a concurrency from 1 to 10,000")
+        _check_processes(processes, max_jobs_per_child)
         if on_dead is not None and not callable(on_dead):
             raise TypeError(f"on_dead needs a function or a JobRouter, not {type(on_dead)}")
         check_handler(on_dead)
@@ -172,6 +179,8 @@ class Jobs:
             grace_period=max(0, seconds(grace_period)),
             rotates=rotate,
             concurrency=concurrency,
+            uses_processes=processes,
+            max_jobs_per_child=max_jobs_per_child,
             fails_when_hung=fail_when_hung,
             listener=on_result,
             on_dead=cast(Handler | None, on_dead),
@@ -228,3 +237,14 @@ class Jobs:
 
     def __exit__(self, *error: object) -> None:
         self.close()
+
+
+def _check_processes(processes: bool, max_jobs_per_child: int | None) -> None:
+    if not isinstance(processes, bool):
+        raise TypeError(f"processes must be True or False, not {processes!r}; concurrency sets their number")
+    if max_jobs_per_child is None:
+        return
+    if not processes:
+        raise ValueError("max_jobs_per_child needs processes=True")
+    if not isinstance(max_jobs_per_child, int) or max_jobs_per_child < 1:
+        raise ValueError(f"max_jobs_per_child must be a positive whole number, but is {max_jobs_per_child!r}")

@@ -145,7 +145,7 @@ class Job:
 
     async def aattempt(self) -> int:
         """Like `attempt`, but it does not block the event loop."""
-        return await in_own_thread(self._attempt)
+        return await in_own_thread(self.attempt)
 
     def is_last_attempt(self) -> bool:
         """Asks the cluster whether a failure now would be final, by the retry policy or by the queue's attempts."""

@@ -1,6 +1,7 @@
 """Chooses an attempt's retry policy and time limit, and then calls the middleware and the handler."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from functools import partial
 
 from .._retry_policy import RetryPolicy
@@ -10,6 +11,16 @@ from .._values.log import log
 from .gil_timer import GIL_TIMER
 from .handler_options import HandlerOptions
 from .router import JobRouter
+
+
+@contextmanager
+def asking(job: Job, source: AttemptOptions) -> Iterator[None]:
+    """If the function for an option raises, the job does not fit this worker."""
+    try:
+        yield
+    except Exception as error:
+        job._is_unhandled = True
+        raise ValueError(f"could not get the retry policy or the time limit of {source.owner}") from error
 
 
 class Dispatcher:
@@ -69,13 +80,10 @@ class Dispatcher:
         retry = None
         time_limit = None
         for source in sources:
-            try:
+            with asking(job, source):
                 time_limit = time_limit or source.time_limit_of(job)
                 if retry is None and (retry := source.retry_of(job)):
                     self._check_ceiling(policy, source.owner, retry)
-            except Exception as error:
-                job._is_unhandled = True
-                raise ValueError(f"could not get the retry policy or the time limit of {source.owner}") from error
         job._retry = retry or job._retry
         job._time_limit = time_limit or job._time_limit
         if not job._has_ended:  # A thread that the handler has left behind may still call a router.

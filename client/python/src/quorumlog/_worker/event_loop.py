@@ -15,6 +15,7 @@ _LOOP_CHECK = 1  # A loop does not announce that it closes, so a waiting thread 
 
 # All workers share a loop, because their handlers may share a client whose connections belong to one.
 _loops_by_pid: dict[int, asyncio.AbstractEventLoop] = {}
+_callers_loops_by_pid: dict[int, "CallersLoop"] = {}
 
 
 def running_loop() -> asyncio.AbstractEventLoop | None:
@@ -62,8 +63,9 @@ class HandlerCaller:
         returned = self._handler(job)
         if returned is None or not inspect.isawaitable(returned):
             return returned
-        task = _HandlerTask(job, returned, self._loop or _shared_loop())
-        if not task.run():
+        if callers_loop := _callers_loops_by_pid.get(os.getpid()):
+            task = callers_loop.run(job, returned)
+        elif not (task := _HandlerTask(job, returned, self._loop or _shared_loop())).run():
             self._on_loop_closed()
             job.canceled.set()
             raise Postpone(0)
@@ -120,3 +122,50 @@ class _HandlerTask:
         if self._cancelable is not None:
             self._cancelable.cancel()
             self._cancelable = None
+
+
+class CallersLoop:
+    """Replaces the shared loop in a worker's child. It runs in the handler's own thread, which signals interrupt."""
+
+    def __init__(self) -> None:
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._task: _HandlerTask | None = None
+        _callers_loops_by_pid[os.getpid()] = self
+
+    def run(self, job: Job, awaitable: Awaitable[object]) -> _HandlerTask:
+        if self._loop is None:
+            self._loop = asyncio.new_event_loop()
+        self._task = task = _HandlerTask(job, awaitable, self._loop)
+        try:
+            _run_until_done(self._loop.create_task(task._run_in_scope()))
+        finally:
+            self._task = None
+        return task
+
+    def run_until_readable(self, fd: int) -> None:
+        """Lets the tasks that handlers have left continue between jobs."""
+        if self._loop is not None:
+            readable = self._loop.create_future()
+            self._loop.add_reader(fd, readable.cancel)  # Unlike set_result, this may be called repeatedly.
+            _run_until_done(readable)
+            self._loop.remove_reader(fd)
+
+    def allows_interruption(self) -> bool:
+        """Whether a signal handler should raise. An async handler is canceled instead, unless it blocks the loop."""
+        task = self._task
+        if task is None:
+            return True
+        running = asyncio.current_task(self._loop)
+        if running is None or task._cancelable is None:
+            return False
+        if running is task._cancelable:
+            task._cancelable = None  # A cancellation would interrupt its cleanup.
+        return True
+
+
+def _run_until_done(future: asyncio.Future[None]) -> None:
+    loop = future.get_loop()
+    future.add_done_callback(lambda _: loop.stop())
+    while not future.done():
+        with contextlib.suppress(SystemExit, KeyboardInterrupt):
+            loop.run_forever()

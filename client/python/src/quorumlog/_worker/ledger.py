@@ -55,6 +55,7 @@ class Ledger:
     ) -> None:
         """The starter makes another thread run a job."""
         self.slots = slots
+        self.stop_time = _STOP_TIME
         self.is_closing = False
         self.retired: dict[str, float] = {}  # The names under which it no longer reads, and since when.
         self._starter = starter
@@ -309,7 +310,7 @@ class Ledger:
                 if excess >= 0:
                     self._cancel(job, "time-limit")
                     self._release_permit(job)
-                if job.state == "canceled" and excess > _STOP_TIME:
+                if job.state == "canceled" and excess > self.stop_time:
                     job.state = "hung"
                     job.hung_at = now
                     log.warning("the handler of %s ignores its time limit, so the job fails unless it ends soon", job)

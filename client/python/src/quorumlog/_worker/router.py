@@ -98,3 +98,7 @@ class JobRouter:
         job._is_unhandled = True
         subject = "jobs without a type" if job.type is None else f"the job type {shown_type(job.type)!r}"
         raise LookupError(f"this worker has no handler for {subject}")
+
+
+def route_names(handler: Handler) -> list[str]:
+    return [route.options.owner for route in handler._all_routes()] if isinstance(handler, JobRouter) else []

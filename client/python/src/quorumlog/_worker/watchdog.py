@@ -50,7 +50,7 @@ class Watchdog:
             self._ledger.expire(lambda job: self._policies.by_queue[job.queue].expiry(job.attempt))
 
     def _check_slots(self, longest_hang: float) -> None:
-        if len(self._ledger.in_state("hung")) < self._ledger.slots or self._ledger.is_closing:
+        if len(self._ledger.in_state("hung")) < max(1, self._ledger.slots) or self._ledger.is_closing:
             self._usable_at = time.monotonic()
         elif time.monotonic() - self._usable_at >= longest_hang:
             self.has_given_up = True

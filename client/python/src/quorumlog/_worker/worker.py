@@ -1,8 +1,9 @@
-"""Runs handlers in threads, and closes in order."""
+"""Runs handlers in threads or in child processes, and closes in order."""
 
 import asyncio
 import os
 import signal
+import sys
 import threading
 import time
 import weakref
@@ -11,12 +12,13 @@ from contextlib import AbstractContextManager, nullcontext
 from contextvars import copy_context
 from functools import partial
 from queue import SimpleQueue
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from .._setup.setup import Policy, unless
 from .._values.errors import JobsError
 from .._values.job import Handler, Job, check_handler
 from .._values.own_thread import in_own_thread
+from .children import main_module
 from .dead_job_run import DeadJobRun
 from .dead_letter_groups import DeadLetterGroups
 from .deferred_runs import DeferredRuns
@@ -30,11 +32,15 @@ from .receiver import LAST_RESULTS, Receiver
 from .run import JobRun
 from .source_queue import SourceQueue
 from .threads import runs_handlers, spawn
-from .worker_options import WorkerOptions
+from .worker_options import ChildLoader, WorkerOptions
+
+if TYPE_CHECKING:
+    from .children.pool import ChildPool
 
 DEFAULT_GRACE_PERIOD = 20
 CLOSING_END = 4.5  # Closing ends so many seconds after the grace period.
 _STOP_AT_CLOSING = 2  # Before that, it waits so many seconds for the handlers that it has canceled.
+_KILL_TIME = 1  # It then kills their child processes, and waits so many seconds for their end.
 _STUCK_GIL = 5  # With fail_when_hung, the GIL may be stuck for so many seconds more than the grace period.
 
 
@@ -73,6 +79,8 @@ class Worker:
         self._precedes_exit = False  # Whether `run` has started it, after which a process usually exits.
         self._chain = queues[0]._chain
         self._loop: asyncio.AbstractEventLoop | None = None
+        self._children: ChildPool | None = None
+        self._child_loader: ChildLoader | None = None  # With it, a child builds its own handler and middleware.
 
     def start(self, handler: Callable[[Job], object]) -> "Worker":
         """Starts it in daemon threads. Close it before the program ends, or its running jobs time out."""
@@ -91,17 +99,35 @@ class Worker:
 
     def _start(self, handler: Handler, loop: asyncio.AbstractEventLoop | None) -> None:
         check_handler(handler)
+        main_module.before_worker_start()
         if self._pid is not None:
             raise RuntimeError("a worker can be started only once")
         self._loop = loop
         self._dispatcher = self._new_dispatcher(handler, self._options)
         if self._options.fails_when_hung:
             self._dispatcher.require_time_limit()
-        self._launch()
+        try:
+            self._launch()
+        except BaseException:
+            if self._children:
+                self._children.close(0)
+                self._children.join(_KILL_TIME)
+            raise
 
     def _new_dispatcher(self, handler: Handler, options: WorkerOptions) -> Dispatcher:
+        if options.uses_processes:
+            self._children = self._new_pool(handler)
+            return Dispatcher(handler, options.handler_options, self._children.call)
         caller = HandlerCaller(handler, self._loop, self._on_loop_closed)
         return Dispatcher(handler, options.handler_options, partial(self._chain.run, handler=caller.call))
+
+    def _new_pool(self, handler: Handler) -> "ChildPool":
+        if os.name != "posix" or getattr(sys, "frozen", False):
+            raise ValueError("processes=True works neither on Windows nor in a frozen executable; use threads")
+        from .children.pool import ChildPool, child_setup  # It needs modules that Windows lacks.
+
+        setup = child_setup(handler, self._chain, self._child_loader)
+        return ChildPool(setup, self._options, self._ledger, self._is_closing)
 
     def _before_first_read(self, policies: list[Policy]) -> None:
         for policy in policies:
@@ -122,9 +148,11 @@ class Worker:
             worker.stop()
 
     def _launch(self) -> None:
+        if self._children:
+            self._children.start()
         self._receiver.start()
         self._pid = os.getpid()
-        for _ in range(self._ledger.slots):
+        for _ in range(self._options.concurrency):
             spawn("job", self._serve)
         spawn("follow-ups", self._serve_deferred_runs)
         self._receiver.start_loop("progress", self._progress.step)
@@ -167,7 +195,7 @@ class Worker:
             raise JobsError(f"{self._receiver} has failed: {failure}", kind=kind) from failure
 
     def _gil_timer(self) -> AbstractContextManager[None]:
-        if not self._options.fails_when_hung:
+        if not self._options.fails_when_hung or self._options.uses_processes:
             return nullcontext()
         return GIL_TIMER.enabled(_STUCK_GIL + self._grace_period)
 
@@ -175,7 +203,8 @@ class Worker:
     def state(self) -> Literal["running", "waiting", "unhealthy", "failed", "stopped"]:
         """The state, for a health check.
 
-        It waits during an outage or while follow-ups must wait, and is unhealthy if a handler ignores its time limit.
+        It waits during an outage, while follow-ups must wait, or while a child process can't start. It is unhealthy if
+        a handler ignores its time limit.
         """
         if self._receiver.failure is not None:
             return "failed"
@@ -192,6 +221,7 @@ class Worker:
         if failure is not None:
             return str(failure)
         own = self._receiver.outages.cause() or self._deferred_runs.problem
+        own = own or (self._children.problem if self._children else None)
         return own or (self._dead_job_worker.problem if self._dead_job_worker else None)
 
     def stop(self) -> None:
@@ -254,12 +284,14 @@ class Worker:
         return run.job
 
     def _fail_as_hung(self, held: HeldJob) -> None:
-        if run := self._runs_by_job.get(held):
+        """A child's job is reported only once its process has ended, so that two attempts never overlap."""
+        if self._children is None and (run := self._runs_by_job.get(held)):
             run.fail_as_hung()
 
     def _serve(self) -> None:
         runs_handlers.set(True)
-        self._chain.prepare_thread()
+        if self._children is None:
+            self._chain.prepare_thread()
         for run in iter(self._runs.get, None):
             refusal = copy_context().run(run.run, self._dispatcher)
             if refusal is not None:
@@ -287,7 +319,10 @@ class Worker:
         grace_end = time.monotonic() + self._grace_period
         ledger.wait(self._have_runs_ended, self._grace_period)
         ledger.cancel_all()
-        ledger.wait(self._have_runs_ended, _STOP_AT_CLOSING)
+        if self._children:
+            self._children.close(_STOP_AT_CLOSING)
+            self._children.join(_STOP_AT_CLOSING + _KILL_TIME)
+        ledger.wait(self._have_runs_ended, _KILL_TIME if self._children else _STOP_AT_CLOSING)
         if self._precedes_exit or self._receiver.watchdog.has_given_up:
             for held in ledger.hung_too_long(lambda job: 0):  # After the exit, these jobs would count as crashed.
                 self._fail_as_hung(held)

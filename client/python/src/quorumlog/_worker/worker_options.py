@@ -4,7 +4,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from .._values.job import Handler, JobResult
+from .._values.middleware import Chain
 from .handler_options import HandlerOptions
+
+ChildLoader = Callable[[], tuple[Handler, Chain]]
 
 _DEFAULT_DEAD_TIME_LIMIT = 300
 # The permit allows one call at a time. The other slots are for calls that ignore their time limit.
@@ -17,6 +20,8 @@ class WorkerOptions:
     grace_period: float
     rotates: bool
     concurrency: int = 1
+    uses_processes: bool = False
+    max_jobs_per_child: int | None = None
     fails_when_hung: bool = False
     listener: Callable[[JobResult], object] | None = None
     on_dead: Handler | None = None

@@ -45,7 +45,7 @@ class FakeWorker(Worker):
         started: Mapping[str, list["FakeWorker"]],
     ) -> None:
         """When it starts, it adds itself to the list of each of its queues in `started`."""
-        super().__init__(queues, options)
+        super().__init__(queues, replace(options, uses_processes=False))  # A test must see what its handlers do.
         self._recorder = recorder
         self._started = started
 

@@ -1,0 +1,101 @@
+"""What a worker and its child tell each other. A message holds only plain data, so reading one never fails."""
+
+from typing import Literal, NamedTuple
+
+from ..._values.fields import NewJob
+from .copies import Copy
+from .references import Parcel
+
+JobMethod = Literal["attempt", "is_last_attempt"]
+
+
+class LoggerState(NamedTuple):
+    name: str
+    level: int
+    propagates: bool
+    has_handlers: bool
+
+
+# From the parent, to the child's main thread.
+
+
+class Setup(NamedTuple):
+    """A child calls the loader if there is one, and otherwise opens the other two parcels."""
+
+    argv: list[str]
+    main_name: str | None
+    main_path: str | None
+    loggers: list[LoggerState]
+    loader: Parcel | None
+    handler: Parcel | None
+    chain: Parcel | None
+    routes: list[str]
+
+
+class Run(NamedTuple):
+    queue: str
+    id: str
+    fields: dict[str, bytes]
+    key: str | None
+    time: str
+    is_tracked: bool
+
+
+# From the parent, to the child's control thread.
+
+
+class Cancel(NamedTuple):
+    pass
+
+
+class Answer(NamedTuple):
+    number: int
+    value: Copy
+    is_error: bool
+
+
+# From the child.
+
+
+class Ready(NamedTuple):
+    pass
+
+
+class StartFailure(NamedTuple):
+    error: Copy
+
+
+class Started(NamedTuple):
+    """From now on, the child's death costs the job an attempt."""
+
+
+class Route(NamedTuple):
+    """The job has reached a router inside the handler."""
+
+    owner: str
+    retry: Copy
+    time_limit: float | None
+
+
+class Progress(NamedTuple):
+    encoded: bytes
+
+
+class Question(NamedTuple):
+    number: int
+    method: JobMethod
+
+
+class LogRecord(NamedTuple):
+    logger: str
+    attributes: Copy
+
+
+class Ended(NamedTuple):
+    error: Copy | None
+    is_unreadable: bool
+    failure_details: str | None
+    follow_ups: list[NewJob]
+    stored_result: bytes | int | None
+    result: Copy | None
+    progress: Copy | None

@@ -1,0 +1,78 @@
+"""Starts a child in a process group of its own, which also holds the subprocesses of its handlers."""
+
+import os
+import signal
+import socket
+import subprocess
+import sys
+from contextlib import ExitStack, suppress
+
+from .channel import Channel
+from .lifeline import Lifeline
+from .signals import CLOSING_SIGNALS, INTERRUPT
+
+_PROGRAM = (
+    "import sys; _, jobs, control, *sys.path[:] = sys.argv; "
+    f"from {__package__}.main import main; main(int(jobs), int(control))"
+)
+
+
+class ProcessGroup:
+    def __init__(self) -> None:
+        """The calling thread keeps the closing signals blocked. The child inherits that, until it can ignore them."""
+        signal.pthread_sigmask(signal.SIG_BLOCK, CLOSING_SIGNALS)
+        self._has_ended = False
+        with ExitStack() as resources, ExitStack() as childs_ends:
+            self.jobs, jobs_fd = _open_channel(resources, childs_ends)
+            self.control, control_fd = _open_channel(resources, childs_ends)
+            flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
+            self._process = subprocess.Popen(
+                [sys.executable, *flags, "-c", _PROGRAM, str(jobs_fd), str(control_fd), *map(str, sys.path)],
+                stdin=subprocess.DEVNULL,
+                pass_fds=(jobs_fd, control_fd),
+                start_new_session=True,
+            )
+            self.pid = self._process.pid
+            resources.callback(self.end)
+            resources.callback(Lifeline(self.pid).close)
+            self._resources = resources.pop_all()
+
+    def has_exited(self, timeout: float = 0) -> bool:
+        with suppress(subprocess.TimeoutExpired):
+            self._process.wait(timeout)
+        return self._process.returncode is not None
+
+    def interrupt(self) -> None:
+        self._process.send_signal(INTERRUPT)
+
+    def end(self) -> None:
+        """Kills what is left of the group, and waits for the child."""
+        if self._has_ended:
+            return
+        self._has_ended = True
+        with suppress(OSError):
+            os.killpg(self.pid, signal.SIGKILL)
+        self._process.wait()
+        with suppress(ChildProcessError):
+            while True:  # As the first process of a container, this one inherits the child's subprocesses.
+                os.waitpid(-self.pid, 0)
+
+    def close(self) -> None:
+        self._resources.close()
+
+    def describe_exit(self) -> str:
+        status = self._process.returncode
+        if status >= 0:
+            return f"has exited with status {status}"
+        try:
+            return f"was killed by {signal.Signals(-status).name}"
+        except ValueError:
+            return f"was killed by signal {-status}"
+
+
+def _open_channel(resources: ExitStack, childs_ends: ExitStack) -> tuple[Channel, int]:
+    own_end, childs_end = socket.socketpair()
+    childs_ends.enter_context(childs_end)
+    channel = Channel(own_end)
+    resources.callback(channel.close)
+    return channel, childs_end.fileno()
