@@ -141,6 +141,13 @@ export interface QueueOptions {
     rate?: {jobs: number; per: number};
     /** Keeps this many of the newest jobs even if they have ended, so that an operator can find them. Default: 0. */
     keepEnded?: number;
+    /**
+     * Keeps only this many of the newest dead letters, and those that onDead has not finished. By default, all stay. It
+     * needs feature level 12.
+     */
+    keepDead?: number;
+    /** Applies the given timeout, backoff, attempts and keepDead to a queue that exists. It needs the right manage. */
+    update?: boolean;
     /** Enables {@link Queue.submit} and the calls that find jobs, also for an existing queue. It needs level 11. */
     tracked?: boolean;
     /** The longest time for which done and canceled tracked jobs are kept, with their fields. Default: one day. */
@@ -181,6 +188,30 @@ export interface JobCounts {
     dead: number;
 }
 
+/** A worker that the cluster has seen within the last 30 seconds. */
+export interface WorkerInfo {
+    /** It has the form HOST-PID-RANDOM, and is the `worker` of a status or a failed attempt. */
+    name: string;
+    /** How many of this queue's jobs it has. */
+    running: number;
+}
+
+export interface FailedAttempt {
+    /** It counts from 1, and starts again after a dead job is requeued. */
+    attempt: number;
+    worker: string;
+    /** It is missing if the attempt has spanned a failover. */
+    startedAt: Date | undefined;
+    endedAt: Date;
+    /** Whether the worker has reported nothing, as after a crash. The attempt then has no error, class or stack. */
+    timedOut: boolean;
+    error: string | undefined;
+    /** The name of the thrown value's constructor. A worker of 0.9 reports neither this nor a stack. */
+    errorClass: string | undefined;
+    /** The classes and frames of the error and its causes, without their messages. */
+    stack: string | undefined;
+}
+
 export interface WorkerOptions extends HandlerOptions {
     /** How many jobs run at once, by default 1. */
     concurrency?: number;
@@ -205,7 +236,10 @@ export interface WorkerOptions extends HandlerOptions {
 /** A connection to a cluster, which opens on first use. An application needs only one. */
 export class Jobs {
     constructor(options?: ConnectionOptions);
-    /** Creates what a queue lacks. It changes nothing that exists, except to add tracking, and logs a difference. */
+    /**
+     * Creates what a queue lacks. Without the option update, it changes nothing that exists, except to add tracking, and
+     * logs a difference.
+     */
     declare(name: string, options?: QueueOptions & {lazy?: false}): Promise<Queue>;
     /** Returns the queue at once, and not as a promise. This client declares it at the first use of its name. */
     declare(name: string, options: QueueOptions & {lazy: true}): Queue;
@@ -274,7 +308,7 @@ export class TestJobs {
     runWorker(queue: string | Queue, until?: Date): Promise<RecordedAttempt[]>;
     /** Aborts one more attempt in runWorker as soon as it starts, as its time limit would. */
     timeOutNextAttempt(): void;
-    /** Forgets all jobs, pauses, the IDs of sendOnce, and the planned failures. Queues stay tracked. */
+    /** Forgets all jobs, their failures, pauses, the IDs of sendOnce, and the planned failures. Queues stay tracked. */
     clear(): void;
 }
 
@@ -304,8 +338,8 @@ export interface Queue {
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one. It also cancels the
-     * key's latest tracked job, unless that runs or has ended. If no job has this key, and it is a tracked job's ID, it
-     * cancels only that job.
+     * key's tracked jobs that are scheduled, ready or retrying, but below feature level 12 only the latest one. If no
+     * job has this key, and it is a tracked job's ID, it cancels only that job.
      */
     cancel(key: string): Promise<boolean | null>;
     /**
@@ -315,6 +349,13 @@ export interface Queue {
     scheduled(most: number): Promise<ScheduledJob[]>;
     /** Counts the jobs by state. It needs the right to read the queue, its scheduled jobs and its dead letters. */
     counts(): Promise<JobCounts>;
+    /**
+     * Lists the newest 20 failed attempts of the plain or tracked job with this {@link Job.id}, oldest first. They are
+     * kept for up to seven days. It needs feature level 12.
+     */
+    failures(id: string): Promise<FailedAttempt[]>;
+    /** Lists the live workers, sorted by name. */
+    workers(): Promise<WorkerInfo[]>;
     /** Returns a sender whose jobs are added only if the open transaction of this client or callback commits. */
     outbox(target: PostgresClient | OutboxCallback, options?: OutboxOptions): Outbox;
     /** Adds a tracked job, unless another one holds its key. The queue needs the option `tracked`. */
@@ -355,7 +396,10 @@ export interface SubmitOptions {
      * another run, which may then overlap it. Use one mode per key.
      */
     until?: 'ended' | 'started' | undefined;
-    /** Gives the key's scheduled or ready job these fields and this time, and moves it to the back of the queue. */
+    /**
+     * Gives the key's scheduled or ready job these fields and this time, and moves it to the back of the queue. From
+     * feature level 12, it also replaces a retrying job, whose attempts start again.
+     */
     replace?: boolean | undefined;
     delay?: number | undefined;
     at?: Date | undefined;
@@ -378,7 +422,10 @@ export interface JobHandle {
     readonly key: string | undefined;
     /** False for a duplicate or a replacement. It throws unless a submission has returned this handle. */
     readonly added: boolean;
+    /** The key of a recurring job has the status of its rule, which needs the right to read the scheduled jobs. */
     status(): Promise<JobStatus>;
+    /** Like {@link Queue.failures}. */
+    failures(): Promise<FailedAttempt[]>;
     /**
      * Resolves once the job is done, and outlasts outages. It rejects with {@link JobNotDone}, {@link WaitTimeout} or
      * the signal's reason. Neither the timeout nor the signal cancels the job.
@@ -387,14 +434,21 @@ export interface JobHandle {
     /**
      * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. With the state of an
      * ended job, it deletes that. Null means that a reply was lost, so it is unknown whether this call has made the
-     * change. It rejects with {@link JobRefused}, as for a running job unless that state is named.
+     * change. It rejects with {@link JobRefused}, as for a running job unless that state is named. From feature level
+     * 12, a handle from {@link Queue.job} also cancels the key's earlier unfinished jobs in these states.
      */
     cancel(states?: StoredState | readonly StoredState[]): Promise<boolean | null>;
-    /** Makes a scheduled or retrying job due, or requeues a dead one. It answers like {@link cancel}. */
+    /**
+     * Makes a scheduled or retrying job due, or requeues a dead one. It answers like {@link cancel}. From feature level
+     * 12, it adds a run of a recurring job now, and returns false if the rule's overlap skips that.
+     */
     retry(states?: RetriableState | readonly RetriableState[]): Promise<boolean | null>;
 }
 
-/** A job as it was at one moment. As JSON, it has neither the fields nor the result. */
+/**
+ * A job as it was at one moment. As JSON, it has neither the fields nor the result. The optional members need feature
+ * level 12.
+ */
 export interface JobStatus {
     /** A plain job has the ID of its message. */
     readonly id: string | undefined;
@@ -404,8 +458,15 @@ export interface JobStatus {
     readonly type: string | undefined;
     /** How many attempts have started, or 0 if that is unknown. */
     readonly attempts: number;
+    /** The limit of an unfinished job: the queue's, or a lower one that its last failure has reported. */
+    readonly maxAttempts?: number | undefined;
     /** What the running attempt has set, or its text if that is not JSON. */
     readonly progress: unknown;
+    /** The progress that any attempt has stored last. A done or canceled job has none. */
+    readonly lastProgress?: unknown;
+    /** The worker and the start of the latest attempt. The start is missing if that has spanned a failover. */
+    readonly worker?: string | undefined;
+    readonly startedAt?: Date | undefined;
     /** Why a dead or retrying job has failed, if that is known. */
     readonly error: string | undefined;
     readonly submittedAt: Date | undefined;
@@ -544,6 +605,12 @@ export interface Job {
     setResult(value: unknown): void;
     /** Shows up to 256 bytes of JSON in a tracked job's status. The latest value is sent at most once per second. */
     setProgress(value: unknown): void;
+    /**
+     * Asks the cluster for the progress that any attempt of this tracked job has stored last, as a checkpoint. After a
+     * crash, it can be stale, so the handler must tolerate repeated work. It needs feature level 12. In a job from
+     * `Job.of`, it returns what was set last.
+     */
+    lastProgress<T = unknown>(): Promise<T | undefined>;
     /** The result and the progress that were set last, for a test. */
     readonly result: unknown;
     readonly progress: unknown;

@@ -1,4 +1,4 @@
-// Interprets tracked.txt. As a program, it runs all cases against the servers in its argument.
+// Interprets tracked.txt and history.txt. As a program, it runs all cases against the servers in its argument.
 
 'use strict';
 
@@ -25,6 +25,19 @@ const bulkCounts = result => [result.changed, result.refused, result.superseded]
 /** @param {api.JobStatus} status */
 const summaryOf = status => `${valueOf(status.job)}:${status.state}`;
 
+/** @param {api.FailedAttempt[]} failures */
+const errorsOf = failures => failures.map(({attempt, error}) => `${attempt}:${error}`);
+/** @param {Record<string, unknown>} parts */
+const presentIn = parts => Object.keys(parts).filter(name => parts[name]);
+
+const allCases = () => [...sharedCases('tracked.txt'), ...sharedCases('history.txt')];
+
+/** @param {string[]} words such as keep-dead=1 or update @returns {api.QueueOptions} */
+function queueOptionsOf(words) {
+    const pairs = words.map(word => word.replace('keep-dead', 'keepDead').split('='));
+    return Object.fromEntries(pairs.map(([name, value]) => [name, value === undefined || Number(value)]));
+}
+
 /** @template T @param {AsyncIterable<T>} listing */
 async function collect(listing) {
     const all = [];
@@ -45,7 +58,7 @@ function answerOf(error, expected) {
     if (error instanceof JobRefused) {
         return `refused ${error.reason}`;
     }
-    if (error instanceof TypeError && expected === 'invalid') {
+    if ((error instanceof TypeError || error instanceof RangeError) && expected === 'invalid') {
         return expected;
     }
     const [kind, word] = expected.toLowerCase().split(' ');
@@ -65,10 +78,14 @@ class TrackedCase {
     #during = [];
     /** @type {api.Job | undefined} */
     #running;
+    #lastHandledId = '';
 
     /** @type {Record<string, (...words: any[]) => unknown>} */
     #calls = {
-        track: mode => this.#track(mode === 'ordered'),
+        track: mode => this.#track(mode),
+        declare: (...words) => this.#jobs.declare(this.#queue.name, queueOptionsOf(words)).then(() => 'declared'),
+        'handled-failures': () => this.#queue.failures(this.#lastHandledId).then(errorsOf),
+        'failures-of': id => this.#queue.failures(id).then(errorsOf),
         submit: (name, v, ...options) => this.#submit(name, v, options),
         'submit-all': async (...keys) => {
             const handles = await this.#queue.submitAll(keys.map(key => ({fields: fieldsOf(key), key})));
@@ -101,6 +118,15 @@ class TrackedCase {
             const {submittedAt, nextRun, endedAt} = await this.#status(name);
             return [submittedAt && 'submitted', nextRun && 'next-run', endedAt && 'ended'].filter(Boolean);
         },
+        failures: name => this.#handle(name).failures().then(errorsOf),
+        'failure-parts': async name => {
+            const [newest] = (await this.#handle(name).failures()).reverse();
+            const {worker, startedAt: started, endedAt: ended, timedOut, errorClass, stack} = newest;
+            return presentIn({worker, started, ended, 'timed-out': timedOut, class: errorClass, stack});
+        },
+        ran: name => this.#status(name).then(({startedAt, worker}) => presentIn({started: startedAt, worker})),
+        'max-attempts': async name => (await this.#status(name)).maxAttempts,
+        'last-progress': async name => (await this.#status(name)).lastProgress,
         same: async (one, other) => (await this.#status(one)).id === (await this.#status(other)).id,
         wait: async name => (await this.#handle(name).wait(50)).state,
         cancel: (name, ...states) => this.#handle(name).cancel(orDefault(states)),
@@ -110,6 +136,7 @@ class TrackedCase {
         fields: () => Object.keys(this.#job.fields),
         'set-result': n => this.#job.setResult(n === 'huge' ? HUGE : Number(n)),
         'set-progress': n => this.#job.setProgress(Number(n)),
+        checkpoint: () => this.#job.lastProgress(),
         'follow-up': v => this.#job.followUp(this.#queue.name, fieldsOf(v)),
         reject: reason => Promise.reject(new Reject(reason)),
     };
@@ -137,13 +164,13 @@ class TrackedCase {
     /** @param {string} step */
     async #check(step) {
         const [call, expected] = step.split(' -> ');
-        const [name, ...words] = call.split(' ');
+        const [name, ...words] = call.replace(/^eventually /, '').split(' ');
         assert.ok(name in this.#calls, `unknown call: ${step}`);
         const ask = async () =>
             [await this.#calls[name](...words.map(word => this.#expand(word)))].flat().join(' ') || 'none';
         if (expected === undefined) {
             await ask();
-        } else if (name === 'progress' && this.#running) {
+        } else if (call.startsWith('eventually ') || (name === 'progress' && this.#running)) {
             await until(async () => (await ask()) === expected);
         } else {
             const answer = await ask().catch(error => answerOf(error, expected));
@@ -156,11 +183,11 @@ class TrackedCase {
         return word.replace(/longest$/, 'k'.repeat(1024)).replace(/\$(\w+)$/, (_, name) => this.#handle(name).id);
     }
 
-    /** @param {boolean} isOrdered which needs a new queue */
-    async #track(isOrdered) {
-        const name = isOrdered ? `${this.#queue.name}-ordered` : this.#queue.name;
-        const orderBy = isOrdered ? 'job-key' : undefined;
-        this.#queue = await this.#jobs.declare(name, {attempts: 1, tracked: true, orderBy});
+    /** @param {string} [option] which needs a new queue */
+    async #track(option) {
+        const name = option ? `${this.#queue.name}-new` : this.#queue.name;
+        const options = option === 'ordered' ? {orderBy: 'job-key'} : queueOptionsOf(option ? [option] : []);
+        this.#queue = await this.#jobs.declare(name, {attempts: 1, tracked: true, ...options});
     }
 
     get #job() {
@@ -213,6 +240,7 @@ class TrackedCase {
     /** @param {api.Job} job */
     async #runHandler(job) {
         this.#running = job;
+        this.#lastHandledId = job.id;
         try {
             for (const step of this.#during.splice(0)) {
                 await this.#check(step);
@@ -243,7 +271,7 @@ async function main(servers) {
     assert.ok(servers, 'usage: node tracked-cases.js SERVERS');
     const jobs = new Jobs({servers, logger: {info() {}, warn() {}, error: console.error}});
     // The cases run together, because closing a worker takes up to a second.
-    const runs = sharedCases('tracked.txt').map(async ([heading, ...steps]) => {
+    const runs = allCases().map(async ([heading, ...steps]) => {
         try {
             await new TrackedCase(jobs, (queue, handler) => runWorker(jobs, queue, handler)).run(steps);
         } catch (cause) {
@@ -259,5 +287,6 @@ if (require.main === module) {
     void main(process.argv[2]);
 }
 
+exports.allCases = allCases;
 exports.collect = collect;
 exports.TrackedCase = TrackedCase;

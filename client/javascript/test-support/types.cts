@@ -1,6 +1,6 @@
 // What an application's compiler must accept and refuse. This file is checked, and never run.
 
-import {type Fields, Job, JobRouter, Jobs, JobType, type JsonOf, type Queue, TestJobs} from 'quorumlog';
+import {type Fields, Job, JobRouter, Jobs, type JobStatus, JobType, type JsonOf, type Queue, TestJobs} from 'quorumlog';
 
 interface Mail {
     to: string;
@@ -56,6 +56,20 @@ export function acceptedSinceRelease09<T>(parse: (json: unknown) => Row, handler
     const any: JobType<any>[] = [...types, MAIL];
     new JobRouter().on(inferred, row => row.at.getTime()).on<Row>(types[0], row => row.at.getTime());
     new JobRouter().on(new JobType<T>('generic'), handler).on(any[0], handler);
+}
+
+type NewInStatus = 'maxAttempts' | 'lastProgress' | 'worker' | 'startedAt';
+
+export function acceptedAsStatusOfRelease09(fake: Omit<JobStatus, NewInStatus>): JobStatus {
+    return fake;
+}
+
+export async function acceptedForHistory(jobs: Jobs, job: Job): Promise<number> {
+    const queue = await jobs.declare('mail', {keepDead: 100, update: true});
+    const [{endedAt}] = await queue.failures(job.id);
+    const [{running}] = await queue.workers();
+    const checkpoint = await job.lastProgress<{row: number}>();
+    return endedAt.getTime() + running + (checkpoint?.row ?? 0);
 }
 
 export function refused(queue: Queue, nested: Nested) {

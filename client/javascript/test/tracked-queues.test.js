@@ -164,6 +164,8 @@ test('the remedy names the right for the whole call, and not for its first comma
 
 test("only a plain job's ID in place of a key gets a warning, once", async t => {
     const {link, mail, logged} = scripted(t);
+    link.always('LEVEL', [12]);
+    link.always('XJOBCANCEL', [0, 'unknown']);
     link.always('XJOBGET', [['state', 'unknown']]);
     await mail.job(ID).status();
     await mail.job('k').status();

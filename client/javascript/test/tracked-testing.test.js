@@ -4,8 +4,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {inspect} = require('node:util');
 const {Job, JobType, Reject, TestJobs} = require('quorumlog');
-const {sharedCases} = require('../test-support/shared-cases.js');
-const {collect, TrackedCase} = require('../test-support/tracked-cases.js');
+const {allCases, collect, TrackedCase} = require('../test-support/tracked-cases.js');
 
 /** @param {TestJobs} jobs @param {import('quorumlog').Queue} queue @param {import('quorumlog').Handler} handler */
 async function drainAll(jobs, queue, handler) {
@@ -25,7 +24,7 @@ function tracked(...middleware) {
     return {jobs, mail: jobs.declare('mail', {lazy: true, tracked: true})};
 }
 
-for (const [heading, ...steps] of sharedCases('tracked.txt')) {
+for (const [heading, ...steps] of allCases()) {
     test(heading, async () => {
         const jobs = new TestJobs();
         await new TrackedCase(jobs, (queue, handler) => drainAll(jobs, queue, handler)).run(steps);

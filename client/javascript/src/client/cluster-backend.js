@@ -15,17 +15,18 @@ const {JobHandle} = require('../tracked/job-handle.js');
 const {JobPoller} = require('../tracked/job-poller.js');
 const {keyReference} = require('../tracked/job-store.js');
 const {parseMessage} = require('../tracked/records.js');
+const {isRule} = require('../tracked/recurring-jobs.js');
 const {checkedKey, isValidKey} = require('../tracked/submission.js');
 const {callingRun} = require('../worker/job-run.js');
 
 /** A cluster's serials have at least 16 digits, so a key such as 17:mail costs no lookup. */
 const SERIAL = /^\d{16,18}:/;
 
+/** A worker shows itself every ten seconds. */
+const LIVE_WORKER_MS = 30_000;
+
 /** @param {Buffer | undefined} time */
-function ruleOf(time) {
-    const text = String(time);
-    return /^\s*(cron|every)/i.test(text) ? text.replace(/ skip-if-\w+$/, '') : undefined;
-}
+const ruleOf = time => (isRule(time) ? String(time).replace(/ skip-if-\w+$/, '') : undefined);
 
 /** @implements {Backend} */
 class ClusterBackend {
@@ -59,13 +60,30 @@ class ClusterBackend {
     async submit(queue, jobs) {
         this.#setup.noteTracking(queue, Promise.resolve(true));
         const caller = callingRun()?.job;
-        const ids = await this.#producer.send(jobs).catch(error => {
+        const ids = await this.#sendTracked(jobs).catch(error => {
             throw new SendError(explained(error.cause, queue, 'add'), error.added, error.uncertain);
         });
         if (caller?.queue === queue && ids.includes(caller.id)) {
             this.#producer.warnings.onOwnKeySubmitted(caller);
         }
         return ids;
+    }
+
+    /**
+     * If the feature level has fallen, the producer repeats a refused replacement in its older form.
+     * @param {import('../tracked/submission.js').SubmittedJob[]} jobs
+     */
+    async #sendTracked(jobs) {
+        try {
+            return await this.#producer.send(jobs);
+        } catch (error) {
+            const hasNewOption = jobs.some(job => job.submission.replacesRetrying);
+            const isDueToLevel = hasNewOption && (await this.#setup.level.explains(error).catch(() => false));
+            if (!isDueToLevel || error.added.length > 0 || error.uncertain > 0) {
+                throw error;
+            }
+            return this.#producer.send(jobs);
+        }
     }
 
     /** @param {string} queue */
@@ -121,9 +139,7 @@ class ClusterBackend {
         const cancelPlain = ['XCANCEL', scheduledStream(queue), key];
         if (isValidKey(key) && (await this.#setup.isTracked(queue))) {
             try {
-                const cancelTracked = ['XJOBCANCEL', queue, keyReference(key)];
-                const [[tracked], plain] = await this.#link.transaction([cancelTracked, cancelPlain]);
-                return tracked + plain;
+                return await this.#cancelBothKinds(queue, key, cancelPlain);
             } catch (error) {
                 // A right on the schedule is enough for plain jobs.
                 if (!hasCode(error, 'NOGROUP', 'NOPERM') && !isUnsupported(error)) {
@@ -132,6 +148,21 @@ class ClusterBackend {
             }
         }
         return this.#link.call(...cancelPlain);
+    }
+
+    /** @param {string} queue @param {string} key @param {string[]} cancelPlain @returns {Promise<number>} */
+    async #cancelBothKinds(queue, key, cancelPlain) {
+        const options = (await this.#producer.reachesEarlierJobs()) ? ['EARLIER'] : [];
+        try {
+            const cancelTracked = ['XJOBCANCEL', queue, keyReference(key), ...options];
+            const [[tracked], plain] = await this.#link.transaction([cancelTracked, cancelPlain]);
+            return tracked + plain;
+        } catch (error) {
+            if (options.length > 0 && (await this.#setup.level.explains(error))) {
+                return this.#cancelBothKinds(queue, key, cancelPlain);
+            }
+            throw error;
+        }
     }
 
     /** @param {string} queue @param {string | undefined} namedGroup @param {boolean} isPaused */
@@ -182,6 +213,18 @@ class ClusterBackend {
             cursor = String(next);
         } while (cursor !== '0' && found.size < most);
         return [...found.values()];
+    }
+
+    /** @param {string} queue @param {string} [namedGroup] @returns {Promise<api.WorkerInfo[]>} */
+    workers(queue, namedGroup) {
+        return this.#link.retry(async () => {
+            const group = await this.#setup.group(queue, namedGroup);
+            /** @type {unknown[][]} */
+            const consumers = await this.#link.call('XINFO', 'CONSUMERS', queue, group);
+            const live = consumers.map(asMap).filter(({idle}) => idle < LIVE_WORKER_MS);
+            const workers = live.map(({name, pending}) => ({name: String(name), running: pending}));
+            return workers.sort((one, other) => (one.name < other.name ? -1 : 1));
+        });
     }
 
     /** @param {string} queue @param {string} [namedGroup] */

@@ -9,6 +9,7 @@
 const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../values/fields.js');
 const {Outbox} = require('./outbox.js');
 const {BulkActions} = require('../tracked/bulk-actions.js');
+const {checkedJobId} = require('../tracked/history.js');
 const {JobHandle} = require('../tracked/job-handle.js');
 const {Listing} = require('../tracked/listing.js');
 const {Submission} = require('../tracked/submission.js');
@@ -22,6 +23,7 @@ const {Submission} = require('../tracked/submission.js');
  * @property {(queue: string, key: string) => Promise<boolean | null>} cancel
  * @property {(queue: string, most: number) => Promise<api.ScheduledJob[]>} scheduled
  * @property {(queue: string, group?: string) => Promise<api.JobCounts>} counts
+ * @property {(queue: string, group?: string) => Promise<api.WorkerInfo[]>} workers
  * @property {(queue: string, jobs: SubmittedJob[]) => Promise<string[]>} submit
  * @property {(queue: string) => import('../tracked/job-store.js').JobStore} store
  * @property {(queue: string, group: string | undefined, isPaused: boolean) => Promise<void>} setPaused
@@ -223,6 +225,15 @@ class Queue {
 
     counts() {
         return this.#backend.counts(this.name, this.group);
+    }
+
+    /** @param {string} id */
+    async failures(id) {
+        return this.#store.failures(checkedJobId(id), this.group);
+    }
+
+    workers() {
+        return this.#backend.workers(this.name, this.group);
     }
 }
 

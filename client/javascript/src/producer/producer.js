@@ -37,11 +37,13 @@ class Batch {
         this.#start = start;
     }
 
-    /** @param {Link} link @param {Setup} setup */
-    async attempt(link, setup) {
+    /** @param {Producer} producer */
+    async attempt(producer) {
+        const {link, setup} = producer;
         const first = this.#jobs[0];
         if (this.#commands.length === 0) {
             const config = await setup.checked(first.queue, first.time !== undefined);
+            await producer.prepareReplacements(this.#jobs.slice(this.#start, this.#start + config['idmp-maxsize']));
             this.#choose(config);
         }
         const sentAt = performance.now();
@@ -107,6 +109,31 @@ class Producer {
         return ids;
     }
 
+    /** Tells whether replace and cancel can reach a key's job that waits for its retry, and warns otherwise. */
+    async reachesEarlierJobs() {
+        const has12 = await this.setup.level.has12();
+        if (!has12) {
+            this.warnings.onEarlierJobsMissed();
+        }
+        return has12;
+    }
+
+    /**
+     * This is part of a request's attempt, so that it neither reorders the sends nor adds to their timeout.
+     * @param {NewJob[]} jobs
+     */
+    async prepareReplacements(jobs) {
+        if (jobs.some(job => job.submission?.replaces)) {
+            // Without a need to ask, it must not even yield, or a later send would overtake these.
+            const has12 = this.setup.level.knows12 || (await this.reachesEarlierJobs());
+            for (const {submission} of jobs) {
+                if (submission?.replaces) {
+                    submission.replacesRetrying = has12;
+                }
+            }
+        }
+    }
+
     /** @param {NewJob} job @param {string} [deduplicationId] */
     #sendOne(job, deduplicationId) {
         const send = new Send(job, deduplicationId, performance.now() + this.link.settings.timeout);
@@ -167,7 +194,7 @@ class Producer {
             throw this.outage;
         }
         try {
-            const ids = await batch.attempt(this.link, this.setup);
+            const ids = await batch.attempt(this);
             this.outage = undefined;
             return ids;
         } catch (error) {

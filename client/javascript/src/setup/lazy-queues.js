@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import {QueueOptions} from '../../api.js' */
+const {isDeepStrictEqual} = require('node:util');
 
 /** @typedef {(queue: string, options: QueueOptions) => Promise<void>} Declare */
 
@@ -19,13 +20,17 @@ class LazyQueues {
     }
 
     /**
-     * As with an immediate declaration, a group gets the first options, but later ones can add tracking.
+     * As with an immediate declaration, a group gets the first options, but later ones can add tracking or update it.
      * @param {string} queue
      * @param {QueueOptions} options
      */
     add(queue, options) {
         const groups = this.#waiting.get(queue) ?? [];
-        if (!groups.some(each => each.group === options.group && (each.tracked || !options.tracked))) {
+        const earlier = groups.filter(each => each.group === options.group);
+        const isRedundant = options.update
+            ? isDeepStrictEqual(earlier.at(-1), {...options})
+            : earlier.some(each => each.tracked || !options.tracked);
+        if (!isRedundant) {
             groups.push({...options});
         }
         this.#waiting.set(queue, groups);

@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import {QueueOptions} from '../../api.js' */
+const {inspect} = require('node:util');
 const {JobsError} = require('../values/errors.js');
 const {checkOptions, DEAD_SUFFIX, required} = require('../values/fields.js');
 
@@ -58,7 +59,8 @@ function warnOfMistakes(queue, options, log) {
 function checkNames(options) {
     checkOptions(
         options,
-        'group timeout backoff attempts maxInFlight strictOrder orderBy rate keepEnded lazy tracked keepResults',
+        'group timeout backoff attempts maxInFlight strictOrder orderBy rate keepEnded keepDead lazy update tracked' +
+            ' keepResults',
     );
 }
 
@@ -73,6 +75,26 @@ function checkOrder({strictOrder, maxInFlight, orderBy}) {
 function checkKeepEnded({keepEnded = 0}) {
     if (!/^\d+$/.test(String(keepEnded))) {
         throw new RangeError(`keepEnded must be a number of jobs, such as 10000, but is ${keepEnded}`);
+    }
+}
+
+/** @param {QueueOptions} options */
+function checkKeepDead({keepDead = 0}) {
+    if (keepDead < 0) {
+        throw new RangeError(`keepDead must not be negative, but is ${keepDead}`);
+    }
+    if (!/^\d+$/.test(String(keepDead))) {
+        throw new RangeError(`keepDead must be a number of jobs, such as 1000, but is ${inspect(keepDead)}`);
+    }
+}
+
+/** @param {QueueOptions} options */
+function checkUpdate({update = false, timeout, backoff, attempts}) {
+    if (typeof update !== 'boolean') {
+        throw new TypeError(`update must be a boolean, not ${JSON.stringify(update)}`);
+    }
+    if (update) {
+        checkGivenNumbers({timeout, backoff, attempts});
     }
 }
 
@@ -96,6 +118,26 @@ function checkPositive(name, value) {
     }
 }
 
+/** @param {Record<string, unknown>} numbers */
+function checkGivenNumbers(numbers) {
+    for (const [name, value] of Object.entries(numbers)) {
+        if (value !== undefined) {
+            checkPositive(name, value);
+        }
+    }
+}
+
+/**
+ * Checks the options whose mistakes a node would not report for a queue that exists.
+ * @param {QueueOptions} options
+ */
+function checkOwnOptions(options) {
+    checkKeepEnded(options);
+    checkKeepDead(options);
+    checkUpdate(options);
+    checkTracking(options);
+}
+
 /**
  * Finds the mistakes that a node would otherwise report only at the queue's first use.
  * @param {QueueOptions} options
@@ -103,27 +145,21 @@ function checkPositive(name, value) {
 function checkQueueOptions(options) {
     checkNames(options);
     checkOrder(options);
-    checkKeepEnded(options);
-    checkTracking(options);
+    checkOwnOptions(options);
     const {timeout, backoff, attempts, maxInFlight, rate, group, orderBy} = options;
-    const numbers = Object.entries({timeout, backoff, attempts, maxInFlight}).filter(
-        ([, value]) => value !== undefined,
-    );
+    checkGivenNumbers({timeout, backoff, attempts, maxInFlight});
     if (rate) {
-        numbers.push(['rate.jobs', rate.jobs], ['rate.per', rate.per]);
-    }
-    for (const [name, value] of numbers) {
-        checkPositive(name, value);
+        checkPositive('rate.jobs', rate.jobs);
+        checkPositive('rate.per', rate.per);
     }
     [group, orderBy].filter(name => name !== undefined).forEach(required);
 }
 
 exports.backoffMistake = backoffMistake;
-exports.checkKeepEnded = checkKeepEnded;
 exports.checkNames = checkNames;
 exports.checkOrder = checkOrder;
+exports.checkOwnOptions = checkOwnOptions;
 exports.checkQueueOptions = checkQueueOptions;
-exports.checkTracking = checkTracking;
 exports.declaredPolicy = declaredPolicy;
 exports.DEFAULT_BACKOFF_MS = DEFAULT_BACKOFF_MS;
 exports.DEFAULT_GROUP = DEFAULT_GROUP;

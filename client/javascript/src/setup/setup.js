@@ -5,16 +5,11 @@
 /** @import {Command} from '../values/fields.js' */
 /** @import {QueueOptions} from '../../api.js' */
 const {hasCode, JobsError} = require('../values/errors.js');
-const {asMap, KEY, scheduledStream, TIME} = require('../values/fields.js');
+const {asMap, DEAD_SUFFIX, KEY, scheduledStream, TIME} = require('../values/fields.js');
+const {FeatureLevel} = require('./feature-level.js');
 const {LazyQueues} = require('./lazy-queues.js');
-const {
-    backoffMistake,
-    checkKeepEnded,
-    checkOrder,
-    checkTracking,
-    declaredPolicy,
-    DEFAULT_GROUP,
-} = require('./queue-options.js');
+const {backoffMistake, checkOrder, checkOwnOptions, declaredPolicy, DEFAULT_GROUP} = require('./queue-options.js');
+const {asksForChanges, changesLimits, QueueUpdate} = require('./queue-update.js');
 const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('./remedies.js');
 
 /**
@@ -36,11 +31,18 @@ const LEVEL = 9;
 /** Another client may turn tracking on at any time. */
 const TRACKING_REFRESH_MS = 1000;
 const MAX_REMEMBERED = 10_000;
+/** The settings that the option update changes. */
+const UPDATABLE = ['redeliver', 'backoff', 'maxdeliver', 'keeplast'];
 
 /** @param {string} stream @param {string} queue */
 function missing(stream, queue) {
     const remedy = `declare the queue, or run: queue create ${queue} --scheduled`;
     return new JobsError(`the stream '${stream}' does not exist; ${remedy}`, {kind: 'missing'});
+}
+
+/** @param {string} queue @param {string[]} groups */
+function ambiguous(queue, groups) {
+    return new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
 }
 
 /** @template T @param {import('../../api.js').ErrorKind} kind @param {Promise<T>} request */
@@ -92,8 +94,6 @@ function newGroup(queue, group, options) {
 }
 
 class Setup {
-    /** The cluster's feature level as of the last check. */
-    knownLevel = 0;
     lazyQueues = new LazyQueues((queue, options) => this.declare(queue, options));
     #link;
     /**
@@ -107,6 +107,11 @@ class Setup {
     /** @param {import('../connection/link.js').Link} link */
     constructor(link) {
         this.#link = link;
+        this.level = new FeatureLevel(link);
+    }
+
+    get knownLevel() {
+        return this.level.known;
     }
 
     /**
@@ -158,6 +163,12 @@ class Setup {
         return answer;
     }
 
+    /** @param {string} queue @returns {Promise<string | undefined>} */
+    async trackingGroup(queue) {
+        const config = await this.#config(queue);
+        return config?.['jobs-group']?.toString();
+    }
+
     /** @param {string} queue @param {Promise<boolean>} answer */
     noteTracking(queue, answer) {
         if (this.#tracking.size >= MAX_REMEMBERED) {
@@ -178,7 +189,7 @@ class Setup {
             throw new JobsError(`the queue '${queue}' has 0 consumer groups; declare it`, {kind: 'missing'});
         }
         if (groups.length > 1) {
-            throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name one of them`);
+            throw ambiguous(queue, groups);
         }
         return groups[0];
     }
@@ -216,8 +227,7 @@ class Setup {
      * @param {QueueOptions} options
      */
     async declare(queue, options) {
-        checkKeepEnded(options);
-        checkTracking(options);
+        checkOwnOptions(options);
         await this.#createMissing(queue, options);
         this.#tracking.delete(queue);
     }
@@ -225,19 +235,27 @@ class Setup {
     /** @param {string} queue @param {QueueOptions} options */
     async #createMissing(queue, options) {
         await this.#checkLevel();
+        if (options.keepDead !== undefined) {
+            await this.level.require('keepDead');
+        }
         /** @type {Command[]} */
         const commands = [];
+        const update = new QueueUpdate(queue, options);
         const settings = await this.#config(queue);
-        const groups = settings ? await unless('forbidden', this.groups(queue)) : [];
+        const groups = settings ? await this.#visibleGroups(queue, options, update) : [];
         const group = options.group ?? groups?.[0] ?? DEFAULT_GROUP;
         if (groups && !groups.includes(group)) {
             if (options.strictOrder === false) {
                 this.#requireNewLevel('a limit without strict order');
             }
             commands.push(...newGroup(queue, group, options));
+            await this.#planKeepDead(queue, queue + DEAD_SUFFIX, options, update, true);
         } else if (groups && (options.group || groups.length === 1)) {
-            await this.#logDifferences(queue, group, options);
+            await this.#planChanges(queue, group, options, update);
+        } else if (groups && asksForChanges(options)) {
+            throw ambiguous(queue, groups);
         }
+        commands.push(...update.commands);
         const config = await unless('forbidden', this.#config(scheduledStream(queue)));
         // After DEL, a scheduled job creates the stream again, but without its settings.
         const wasDeleted = config && groups?.length === 0 && settings?.trimacked === undefined;
@@ -259,14 +277,85 @@ class Setup {
         try {
             // With XREQUIRE, nothing runs if another process has created the group first.
             await this.#link.transaction([...commands, ['XREQUIRE', queue]]);
-            if (settings && tracking.length > 0) {
-                this.#link.settings.log.info(`the existing queue '${queue}' now tracks jobs`);
-            }
         } catch (error) {
-            if (!hasCode(error, 'BUSYGROUP')) {
-                throw tracking.length > 0 && hasCode(error, 'NOPERM') ? mayNotTrack(queue, error) : error;
+            if (hasCode(error, 'BUSYGROUP')) {
+                await this.#createMissing(queue, options);
+                return;
             }
-            await this.#createMissing(queue, options);
+            if (hasCode(error, 'NOPERM') && tracking.length > 0) {
+                throw mayNotTrack(queue, error);
+            }
+            throw hasCode(error, 'NOPERM') && update.commands.length > 0 ? update.forbidden(error) : error;
+        }
+        if (settings) {
+            const tracked = tracking.length > 0 ? [`the existing queue '${queue}' now tracks jobs`] : [];
+            [...update.changes, ...tracked].forEach(change => this.#link.settings.log.info(change));
+        }
+    }
+
+    /**
+     * Returns nothing if the user may not see them, unless that would skip an update.
+     * @param {string} queue
+     * @param {QueueOptions} options
+     * @param {QueueUpdate} update
+     */
+    async #visibleGroups(queue, options, update) {
+        try {
+            return await this.groups(queue);
+        } catch (error) {
+            if (error.kind !== 'forbidden') {
+                throw error;
+            }
+            if (asksForChanges(options)) {
+                throw update.forbidden(error);
+            }
+            return undefined;
+        }
+    }
+
+    /**
+     * Compares an existing group with its declaration, and logs the differences that stay.
+     * @param {string} queue
+     * @param {string} group
+     * @param {QueueOptions} options
+     * @param {QueueUpdate} update
+     */
+    async #planChanges(queue, group, options, update) {
+        const {timeout, backoff, attempts, maxInFlight, strictOrder, orderBy, rate} = options;
+        const policy = asMap(await this.#link.call('XINFO', 'CONFIG', queue, group));
+        const limits = rate ? asMap(await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL')) : {};
+        if (changesLimits(options)) {
+            update.planPolicy(group, policy);
+        } else {
+            this.#compare(queue, {redeliver: timeout, backoff, maxdeliver: attempts}, policy);
+        }
+        const fixed = {
+            maxpending: maxInFlight,
+            unordered: strictOrder === false ? 1 : undefined,
+            orderby: orderBy,
+            rate: rate?.jobs,
+            'rate-ms': rate?.per,
+        };
+        this.#compare(queue, fixed, {...policy, ...limits});
+        await this.#planKeepDead(queue, policy.deadletter?.toString() || queue + DEAD_SUFFIX, options, update, false);
+    }
+
+    /**
+     * @param {string} queue
+     * @param {string} deadLetters their stream
+     * @param {QueueOptions} options
+     * @param {QueueUpdate} update
+     * @param {boolean} isNewGroup
+     */
+    async #planKeepDead(queue, deadLetters, options, update, isNewGroup) {
+        if (options.keepDead === undefined) {
+            return;
+        }
+        const settings = await unless('forbidden', this.#config(deadLetters));
+        if (options.update || (isNewGroup && settings?.keeplast === undefined)) {
+            update.planKeepDead(deadLetters, settings?.keeplast);
+        } else if (settings !== undefined) {
+            this.#compare(queue, {keeplast: options.keepDead}, settings ?? {});
         }
     }
 
@@ -317,8 +406,7 @@ class Setup {
     }
 
     async #checkLevel() {
-        const [level] = await this.#link.call('LEVEL');
-        this.knownLevel = level;
+        const level = await this.level.read();
         if (level === 1) {
             const remedy = `start all members of a new cluster, or else run: level ${LEVEL}`;
             const message = `jobs need feature level ${LEVEL}, and the cluster has level 1; ${remedy}`;
@@ -346,30 +434,13 @@ class Setup {
         return groups.map(group => String(asMap(group).name));
     }
 
-    /** @param {string} queue @param {string} group @param {QueueOptions} options */
-    async #logDifferences(queue, group, {timeout, backoff, attempts, maxInFlight, strictOrder, orderBy, rate}) {
-        const policy = await this.#link.call('XINFO', 'CONFIG', queue, group);
-        const limits = rate ? await this.#link.call('XINFO', 'WAITING', queue, group, 'FULL') : [];
-        const actual = asMap([...policy, ...limits]);
-        const given = {
-            redeliver: timeout,
-            backoff,
-            maxdeliver: attempts,
-            maxpending: maxInFlight,
-            unordered: strictOrder === false ? 1 : undefined,
-            orderby: orderBy,
-            rate: rate?.jobs,
-            'rate-ms': rate?.per,
-        };
-        this.#compare(queue, given, actual);
-    }
-
     /** @param {string} queue @param {Record<string, unknown>} given @param {Record<string, any>} actual */
     #compare(queue, given, actual) {
         for (const [name, wanted] of Object.entries(given)) {
             if (wanted !== undefined && String(actual[name]) !== String(wanted)) {
                 const difference = `${name}=${actual[name] ?? 'off'}, although it is declared with ${wanted}`;
-                this.#link.settings.log.warn(`the queue '${queue}' keeps ${difference}; change it with queue create`);
+                const remedy = UPDATABLE.includes(name) ? 'queue create, or with the option update' : 'queue create';
+                this.#link.settings.log.warn(`the queue '${queue}' keeps ${difference}; change it with ${remedy}`);
             }
         }
     }

@@ -7,12 +7,19 @@
 const {encodedSize, KEY, TIME, TYPE} = require('../values/fields.js');
 const {MAX_RESULT_BYTES} = require('../worker/completion.js');
 const {contentOf, FIELD_PREFIX} = require('../tracked/records.js');
+const {UNFINISHED} = require('../tracked/states.js');
 
 const SERIALS_PER_MS = 1000;
 const MAX_KEPT_FIELD_BYTES = 64 * 1024;
 
 /** In any other state, a job is in the queue's own stream. @type {Record<string, string | undefined>} */
 const PLACES = {scheduled: 'scheduled', dead: 'dead', done: 'outcome', canceled: 'outcome'};
+
+/**
+ * In a cluster, a recurring job has its rule in place of a time.
+ * @param {Entry} entry
+ */
+const storedOf = ({stored, rule}) => (rule === undefined ? stored : {...stored, [TIME]: Buffer.from(rule)});
 
 /** @param {Entry} entry @returns {Content} */
 function outcomeOf({stored, run}) {
@@ -27,8 +34,14 @@ function outcomeOf({stored, run}) {
     };
 }
 
-/** @param {Entry} entry @param {JobRecord['state']} state @returns {JobRecord} */
-function recordOf(entry, state) {
+/**
+ * @param {Entry} entry
+ * @param {JobRecord['state']} state
+ * @param {number} queueAttempts
+ * @returns {JobRecord}
+ */
+function recordOf(entry, state, queueAttempts) {
+    const hasRun = state !== 'canceled';
     const position = `${PLACES[state] ?? 'queue'}:${entry.id}`;
     return {
         state,
@@ -36,11 +49,15 @@ function recordOf(entry, state) {
         position,
         attempts: entry.attempts ?? 0,
         progress: state === 'running' ? entry.progress : undefined,
+        lastProgress: PLACES[state] === 'outcome' ? undefined : entry.lastProgress,
+        maxAttempts: UNFINISHED.includes(state) ? Math.min(entry.maxAttempts ?? Infinity, queueAttempts) : undefined,
+        worker: hasRun ? entry.worker : undefined,
+        started: hasRun ? entry.startedAt : undefined,
         error: entry.error,
         submitted: entry.jobId ? Math.floor(Number.parseInt(entry.jobId) / SERIALS_PER_MS) : undefined,
         nextRun: state === 'scheduled' ? entry.dueAt : undefined,
         ended: entry.endedAt,
-        content: PLACES[state] === 'outcome' ? outcomeOf(entry) : contentOf(entry.stored),
+        content: PLACES[state] === 'outcome' ? outcomeOf(entry) : contentOf(storedOf(entry)),
     };
 }
 

@@ -9,8 +9,10 @@
 /** @import {Waiter} from '../tracked/waiter.js' */
 const {clientClosed, JobsError} = require('../values/errors.js');
 const {notTracked} = require('../setup/remedies.js');
+const {isMessageId} = require('../tracked/history.js');
 const {isKey, isPosition, keyReference, mayBeId, NO_CURSOR, suffixOf} = require('../tracked/job-store.js');
 const {recordOf, SERIALS_PER_MS} = require('./memory-records.js');
+const {RecordedHistory} = require('./recorded-history.js');
 const {fitsAsProgress} = require('../worker/progress-reporter.js');
 const {UNFINISHED, WAITING} = require('../tracked/states.js');
 
@@ -20,6 +22,7 @@ const {UNFINISHED, WAITING} = require('../tracked/states.js');
  * @property {boolean} isClosed
  * @property {() => number} now
  * @property {() => string} nextId
+ * @property {(queue: string) => {attempts: number}} policy
  * @property {(job: import('../values/fields.js').NewJob, details: Partial<Entry>) => Entry} append
  * @property {(queue: string) => Set<Entry>} entries
  * @property {(queue: string, key: string) => Entry | undefined} findScheduled
@@ -28,6 +31,9 @@ const {UNFINISHED, WAITING} = require('../tracked/states.js');
 
 const LONGEST_WAIT_MS = 900;
 
+/** A rule skips a run while its previous one has one of these states. @type {Record<string, string[]>} */
+const SKIPPING_STATES = {allow: [], 'skip-if-waiting': ['ready'], 'skip-if-unfinished': UNFINISHED};
+
 /** @param {Entry} entry */
 const sequenceOf = entry => Number(entry.id.split('-')[1]);
 
@@ -35,6 +41,8 @@ const sequenceOf = entry => Number(entry.id.split('-')[1]);
 class MemoryStore {
     isTracked = false;
     isOrdered = false;
+    keepDead = Infinity;
+    history = new RecordedHistory();
     #backend;
     /** The running and ended jobs. The backend has those that wait. @type {Set<Entry>} */
     #taken = new Set();
@@ -55,10 +63,14 @@ class MemoryStore {
         return call;
     }
 
-    #checkUsable() {
+    #checkOpen() {
         if (this.#backend.isClosed) {
             throw clientClosed();
         }
+    }
+
+    #checkUsable() {
+        this.#checkOpen();
         if (!this.isTracked) {
             throw notTracked(this.queue);
         }
@@ -139,6 +151,23 @@ class MemoryStore {
         return {cursor: rest.length > count ? String(sequenceOf(rest[count - 1])) : NO_CURSOR, records};
     }
 
+    /** @param {string} reference or the ID of a plain job */
+    async failures(reference) {
+        if (isMessageId(reference)) {
+            this.#checkOpen();
+            return this.history.of(reference);
+        }
+        this.#checkUsable();
+        const entry = this.#find(reference);
+        return entry && entry.state !== 'unknown' ? this.history.of(entry.messageId) : [];
+    }
+
+    /** @param {string} key */
+    async scheduledPosition(key) {
+        const entry = this.#backend.findScheduled(this.queue, key);
+        return entry && this.#describe(entry).position;
+    }
+
     /** @param {string[]} states */
     inStates(...states) {
         return this.#all().filter(entry => states.includes(this.#stateOf(entry)));
@@ -164,7 +193,7 @@ class MemoryStore {
 
     /** @param {Entry} entry */
     #describe(entry) {
-        return recordOf(entry, this.#stateOf(entry));
+        return recordOf(entry, this.#stateOf(entry), this.#backend.policy(this.queue).attempts);
     }
 
     // Waiting.
@@ -211,10 +240,35 @@ class MemoryStore {
         return references.map(reference => this.#change(reference, states, entry => this.#retry(entry)));
     }
 
-    /** @param {string} key */
-    cancelKey(key) {
-        const holder = this.#holder({key, isUntilStarted: true});
-        return holder !== undefined && this.#cancel(holder) === 'changed';
+    /** @param {string} reference @param {string[]} states */
+    async cancelWithEarlier(reference, states) {
+        const verdict = this.#change(reference, states, entry => this.#cancel(entry));
+        const serial = isKey(reference) ? Infinity : Number.parseInt(reference);
+        return verdict !== 'ordered' && this.cancelKey(suffixOf(reference), states, serial) ? 'changed' : verdict;
+    }
+
+    /**
+     * Cancels the key's unfinished jobs below a serial, and tells whether there were any.
+     * @param {string} key
+     */
+    cancelKey(key, states = WAITING, serial = Infinity) {
+        const unfinished = this.inStates(...states.filter(state => UNFINISHED.includes(state)));
+        const own = unfinished.filter(({jobId}) => jobId && suffixOf(jobId) === key && Number.parseInt(jobId) < serial);
+        return own.map(entry => this.#cancel(entry)).includes('changed');
+    }
+
+    /** @param {string} position */
+    async runNow(position) {
+        const rule = this.#find(position);
+        if (!rule) {
+            return 'unknown';
+        }
+        if (SKIPPING_STATES[rule.overlap ?? 'skip-if-waiting'].includes(this.#stateOf(rule.previousRun))) {
+            return 'overlap';
+        }
+        const run = {queue: this.queue, fields: Object.entries(rule.stored), key: rule.key};
+        rule.previousRun = this.#backend.append(run, {dueAt: this.#backend.now()});
+        return 'changed';
     }
 
     /** @param {string} reference @param {string[]} states @param {(entry: Entry) => string} action */
@@ -243,12 +297,13 @@ class MemoryStore {
 
     /** @param {Entry} entry */
     #retry(entry) {
-        const {queue, stored, jobId, key, state} = entry;
+        const {queue, stored, jobId, key, state, lastProgress} = entry;
         if (jobId && state === 'dead' && this.#holder({key: suffixOf(jobId)})) {
             return 'taken';
         }
         this.#move(entry, 'unknown');
-        const moved = this.#backend.append({queue, fields: Object.entries(stored), key}, {jobId});
+        const moved = this.#backend.append({queue, fields: Object.entries(stored), key}, {jobId, lastProgress});
+        this.history.move(entry, moved);
         if (jobId) {
             this.#named.set(jobId, moved).set(keyReference(suffixOf(jobId)), moved);
         }
@@ -256,14 +311,22 @@ class MemoryStore {
         return 'changed';
     }
 
-    /** @param {Entry} entry @param {import('../values/job.js').HandlerContext} context @param {number} attempt */
-    start(entry, context, attempt) {
+    /**
+     * @param {Entry} entry
+     * @param {import('../values/job.js').HandlerContext} context
+     * @param {number} attempt
+     * @param {string} worker
+     */
+    start(entry, context, attempt, worker) {
         entry.attempts = attempt;
+        entry.worker = worker;
+        entry.startedAt = this.#backend.now();
         entry.progress = undefined;
         entry.run = context;
         context.onProgress = text => {
-            if (entry.jobId && fitsAsProgress(text)) {
+            if (entry.jobId && fitsAsProgress(text) && !context.hasEnded) {
                 entry.progress = text;
+                entry.lastProgress = text;
                 this.#notify();
             }
         };
@@ -281,6 +344,14 @@ class MemoryStore {
         this.#notify();
     }
 
+    /** Applies keepDead. */
+    trimDead() {
+        if (this.keepDead !== Infinity) {
+            const newestFirst = this.inStates('dead').reverse();
+            newestFirst.slice(this.keepDead).forEach(entry => this.#move(entry, 'unknown'));
+        }
+    }
+
     /** @param {Entry} entry @param {Entry['state']} state */
     #move(entry, state) {
         entry.state = state;
@@ -295,6 +366,7 @@ class MemoryStore {
     clear() {
         this.#taken.forEach(entry => this.#move(entry, 'unknown'));
         this.#named.clear();
+        this.history.clear();
         this.#notify();
     }
 

@@ -4,6 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 const {HandlerContext, Job} = require('../values/job.js');
+const {failureRecord} = require('../worker/outcome.js');
 
 class RecordedRun {
     #entry;
@@ -14,18 +15,19 @@ class RecordedRun {
      * @param {import('./entry.js').Entry} entry
      * @param {import('./recording-backend.js').RecordingBackend} backend
      * @param {import('../values/middleware.js').MiddlewareChain} middleware
-     * @param {{attempt?: number, death?: api.Death}} details
+     * @param {{attempt?: number, worker?: string, death?: api.Death}} details
      */
-    constructor(entry, backend, middleware, {attempt = 1, death} = {}) {
+    constructor(entry, backend, middleware, {attempt = 1, worker = 'test', death} = {}) {
         this.#entry = entry;
         this.#backend = backend;
         this.#store = backend.store(entry.queue);
         this.context = new HandlerContext(middleware);
         this.context.death = death;
+        this.context.readLastProgress = async () => entry.lastProgress;
         const id = entry.jobId ?? death?.id ?? entry.id;
         this.job = new Job(entry.queue, id, entry.stored, async () => attempt, this.context);
         if (!death) {
-            this.#store.start(entry, this.context, attempt);
+            this.#store.start(entry, this.context, attempt, worker);
         }
     }
 
@@ -55,6 +57,15 @@ class RecordedRun {
         }
         this.#store.end(this.#entry, 'done');
         return true;
+    }
+
+    /** @param {unknown} error @param {string} [reason] */
+    recordFailure(error, reason) {
+        if (this.isRunning) {
+            const {stack, attempts} = failureRecord(error, this, Infinity);
+            this.#entry.maxAttempts = attempts;
+            this.#store.history.add(this.#entry, {ended: this.#backend.now(), error: reason, stack});
+        }
     }
 
     /** @param {string} [reason] */

@@ -15,6 +15,9 @@ const {isJobId} = require('../tracked/job-store.js');
 const {Submission} = require('../tracked/submission.js');
 const {MemoryStore} = require('./memory-store.js');
 const {declaredPolicy} = require('../setup/queue-options.js');
+const {updatedLimits} = require('../setup/queue-update.js');
+
+/** @typedef {{name: string, queues: string[], state: string}} StartedWorker */
 
 /**
  * Reads what timeText has written.
@@ -61,13 +64,21 @@ class RecordingBackend {
     #stores = new Map();
     /** @type {Set<string>} */
     #paused = new Set();
+    /** In the order of starting. @type {StartedWorker[]} */
+    #workers = [];
     #lastId = 0;
 
     /** @param {string} queue @param {api.QueueOptions} options */
     declare(queue, options) {
-        const {tracked = false, orderBy, maxInFlight, strictOrder = true} = options;
-        this.#policies.set(queue, this.#policies.get(queue) ?? declaredPolicy(queue, options));
+        const {tracked = false, orderBy, maxInFlight, strictOrder = true, update, keepDead} = options;
+        const old = this.#policies.get(queue);
+        const changes = old && update ? updatedLimits(queue, options, old) : {};
+        this.#policies.set(queue, {...(old ?? declaredPolicy(queue, options)), ...changes});
         const store = this.store(queue);
+        if (keepDead !== undefined && (update || !old)) {
+            store.keepDead = Number(keepDead);
+            store.trimDead();
+        }
         store.isTracked ||= tracked;
         store.isOrdered ||= orderBy !== undefined || (maxInFlight === 1 && strictOrder);
     }
@@ -104,10 +115,11 @@ class RecordingBackend {
         return ids;
     }
 
-    /** @param {NewJob} job */
-    async addRecurring(job) {
+    /** @param {NewJob} job @param {api.Overlap} [overlap] */
+    async addRecurring(job, overlap) {
         this.#failIfAsked();
-        this.#put(job, {rule: job.time});
+        const previousRun = this.findScheduled(job.queue, required(job.key))?.previousRun;
+        this.#put(job, {rule: job.time, overlap, previousRun});
     }
 
     /** @param {string} queue @param {import('../tracked/submission.js').SubmittedJob[]} jobs */
@@ -162,7 +174,7 @@ class RecordingBackend {
         }
     }
 
-    /** @param {NewJob} job @param {{dueAt?: number, rule?: string}} timing */
+    /** @param {NewJob} job @param {Partial<Entry>} timing */
     #put(job, timing) {
         if (job.key) {
             this.#replace(job.queue, job.key, timing.rule !== undefined);
@@ -170,7 +182,7 @@ class RecordingBackend {
         return this.append(job, timing).id;
     }
 
-    /** @param {NewJob} job @param {{dueAt?: number, rule?: string, jobId?: string}} details @returns {Entry} */
+    /** @param {NewJob} job @param {Partial<Entry>} details @returns {Entry} */
     append({queue, fields, key}, details) {
         const stored = Object.fromEntries(fields);
         if (details.dueAt !== undefined) {
@@ -180,7 +192,8 @@ class RecordingBackend {
         if (key) {
             stored[KEY] = Buffer.from(key);
         }
-        const entry = {queue, id: this.nextId(), stored, key, readyAt: details.dueAt ?? this.now(), ...details};
+        const id = this.nextId();
+        const entry = {queue, id, messageId: id, stored, key, readyAt: details.dueAt ?? this.now(), ...details};
         this.entries(queue).add(entry);
         return entry;
     }
@@ -249,6 +262,18 @@ class RecordingBackend {
         const running = this.store(queue).inStates('running').length;
         const dead = this.store(queue).inStates('dead').length;
         return {scheduled, ready: this.entries(queue).size - scheduled, running, retrying: 0, dead};
+    }
+
+    /** @param {StartedWorker} worker */
+    nameWorker(worker) {
+        return `test-${this.#workers.push(worker)}`;
+    }
+
+    /** @param {string} queue */
+    async workers(queue) {
+        const jobs = this.store(queue).inStates('running');
+        const live = this.#workers.filter(worker => worker.state === 'running' && worker.queues.includes(queue));
+        return live.map(({name}) => ({name, running: jobs.filter(job => job.worker === name).length}));
     }
 
     /** @param {Entry} entry @returns {api.JobState} */

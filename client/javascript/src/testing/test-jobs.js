@@ -86,7 +86,9 @@ class TestJobs {
             try {
                 await run.call(wrapped);
             } catch (error) {
+                run.recordFailure(error, reasonOf(error));
                 run.die(reasonOf(error));
+                this.#backend.store(entry.queue).trimDead();
                 throw error;
             }
         });

@@ -21,6 +21,8 @@ class TestWorker {
     /** @type {api.Worker['state']} */
     state = 'stopped';
     problem = undefined;
+    /** It gets one when it starts. */
+    name = '';
     /** @type {PromiseWithResolvers<void>} */
     #end = Promise.withResolvers();
     /** @type {Dispatcher | undefined} */
@@ -62,6 +64,7 @@ class TestWorker {
         }
         this.queues.forEach(queue => dispatcher.checkAttempts(this.#backend.policy(queue)));
         this.#dispatcher = dispatcher;
+        this.name ||= this.#backend.nameWorker(this);
         this.state = 'running';
         return this;
     }
@@ -98,16 +101,20 @@ class TestWorker {
     async #runAttempt(entry, attempt) {
         const {queue, id} = entry;
         const policy = this.#backend.policy(queue);
-        const run = new RecordedRun(entry, this.#backend, this.#middleware, {attempt});
+        const run = new RecordedRun(entry, this.#backend, this.#middleware, {attempt, worker: this.name});
         const {job, context} = run;
         const startedAt = performance.now();
         const {outcome, error, report: undecided} = await this.#endingOf(run);
         const report = undecided?.forAttempt?.(attempt, 0) ?? undecided;
+        if (report && report.kind !== 'release') {
+            run.recordFailure(error, report.reason);
+        }
         await this.#options.onResult?.({job, outcome, duration: performance.now() - startedAt, error});
         let delay;
         if (report?.kind === 'reject' || (report?.kind === 'fail' && attempt >= policy.attempts)) {
             run.die(report.reason);
             await this.#callOnDead(entry, {queue, id, attempts: attempt, reason: report.reason});
+            this.#backend.store(queue).trimDead();
         } else if (report) {
             delay = report.delayMs ?? timeoutOf(policy, attempt);
         }

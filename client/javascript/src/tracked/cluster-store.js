@@ -6,8 +6,11 @@
 /** @import {JobStore, Query, Verdict} from './job-store.js' */
 /** @import {Waiter} from './waiter.js' */
 const {hasCode, isRetriable} = require('../values/errors.js');
+const {scheduledStream} = require('../values/fields.js');
 const {explained} = require('../setup/remedies.js');
-const {isJobId, isKey, suffixOf} = require('./job-store.js');
+const {isRefusal} = require('./errors.js');
+const {History} = require('./history.js');
+const {isKey, isPosition, suffixOf} = require('./job-store.js');
 const {parseRecord} = require('./records.js');
 const {WAITING} = require('./states.js');
 
@@ -26,24 +29,33 @@ async function lookUp(link, queue, references, isFull) {
     return references.map((reference, i) => parseRecord(records[i], reference));
 }
 
+/** @param {string[]} references @param {string[]} states */
+function rightToCancel(references, states) {
+    return !references.some(isPosition) && states.every(state => WAITING.includes(state)) ? 'add' : 'manage';
+}
+
 /** Cancels or retries one job. */
 class Change {
     /** @type {Verdict | undefined} */
     verdict;
     #hasLostReply = false;
 
-    /** @param {string[]} command @param {boolean} isRepeatable whether it is safe to repeat after a lost reply */
-    constructor(command, isRepeatable) {
+    /**
+     * @param {string[]} command
+     * @param {boolean} isRepeatable whether it is safe to repeat after a lost reply
+     * @param {(verdict: string) => boolean} hidesEffect whether a repeat can get this after a successful first try
+     */
+    constructor(command, isRepeatable, hidesEffect = verdict => verdict === 'canceled' || verdict === 'unknown') {
         this.command = command;
         this.isRepeatable = isRepeatable;
+        this.hidesEffect = hidesEffect;
     }
 
     /** @param {[number, Buffer] | Error} reply */
     onReply(reply) {
         if (Array.isArray(reply)) {
             const verdict = reply[0] === 1 ? 'changed' : String(reply[1]);
-            const mayBeOwnWork = this.#hasLostReply && (verdict === 'canceled' || verdict === 'unknown');
-            this.verdict = mayBeOwnWork ? 'uncertain' : verdict;
+            this.verdict = this.#hasLostReply && this.hidesEffect(verdict) ? 'uncertain' : verdict;
         } else if (hasCode(reply, 'UNCERTAIN')) {
             this.#hasLostReply = true;
             this.verdict = this.isRepeatable ? undefined : 'uncertain';
@@ -56,9 +68,8 @@ class Change {
 /** @implements {JobStore} */
 class ClusterStore {
     #link;
-    #lazyQueues;
-    #calls;
-    #warnings;
+    #setup;
+    #producer;
     #poller;
 
     /**
@@ -66,18 +77,17 @@ class ClusterStore {
      * @param {import('../producer/producer.js').Producer} producer
      * @param {{add: (waiter: Waiter) => void}} poller
      */
-    constructor(queue, {link, setup, calls, warnings}, poller) {
+    constructor(queue, producer, poller) {
         this.queue = queue;
-        this.#link = link;
-        this.#lazyQueues = setup.lazyQueues;
-        this.#calls = calls;
-        this.#warnings = warnings;
+        this.#link = producer.link;
+        this.#setup = producer.setup;
+        this.#producer = producer;
         this.#poller = poller;
     }
 
     /** @template T @param {Promise<T>} call */
     track(call) {
-        return this.#calls.track(call);
+        return this.#producer.calls.track(call);
     }
 
     /** @param {Waiter} waiter */
@@ -90,7 +100,7 @@ class ClusterStore {
         const records = await this.#repeat(() => lookUp(this.#link, this.queue, references, isFull));
         for (const {state, reference} of records) {
             if (state === 'unknown' && isKey(reference)) {
-                this.#warnings.onUnknownKey(this.queue, suffixOf(reference));
+                this.#producer.warnings.onUnknownKey(this.queue, suffixOf(reference));
             }
         }
         return records;
@@ -106,9 +116,50 @@ class ClusterStore {
 
     /** @param {string[]} references @param {string[]} states */
     cancel(references, states) {
-        const isForProducers = references.every(isJobId) && states.every(state => WAITING.includes(state));
         const changes = references.map(reference => new Change(['XJOBCANCEL', this.queue, reference, ...states], true));
-        return this.#apply(changes, isForProducers ? 'add' : 'manage');
+        return this.#apply(changes, rightToCancel(references, states));
+    }
+
+    /** @param {string} reference @param {string[]} states @returns {Promise<Verdict>} */
+    async cancelWithEarlier(reference, states) {
+        if (await this.#repeat(() => this.#producer.reachesEarlierJobs())) {
+            const command = ['XJOBCANCEL', this.queue, reference, 'EARLIER', ...states];
+            // By the key, a repeat could reach a later job. The reply names only the state of the latest one.
+            const change = new Change(command, !isKey(reference), each => each !== 'changed' && !isRefusal(each));
+            const [verdict] = await this.#apply([change], rightToCancel([reference], states));
+            if (!(await this.#isDueToLevel(verdict))) {
+                return verdict;
+            }
+            this.#producer.warnings.onEarlierJobsMissed();
+        }
+        const [verdict] = isKey(reference) ? ['unknown'] : await this.cancel([reference], states);
+        return verdict;
+    }
+
+    /** @param {Verdict} verdict */
+    async #isDueToLevel(verdict) {
+        return typeof verdict !== 'string' && this.#repeat(() => this.#setup.level.explains(verdict));
+    }
+
+    /** @param {string} key */
+    async scheduledPosition(key) {
+        const command = ['XINFO', 'SCHEDULED', scheduledStream(this.queue), 'KEY', key];
+        const [message] = await this.#repeat(() => this.#link.call(...command));
+        return message && `scheduled:${message[0]}`;
+    }
+
+    /** @param {string} position */
+    async runNow(position) {
+        if (!(await this.#repeat(() => this.#setup.level.has12Now()))) {
+            return undefined;
+        }
+        const [verdict] = await this.#apply([new Change(['XJOBRETRY', this.queue, position, 'NOW'], false)], 'manage');
+        return (await this.#isDueToLevel(verdict)) ? undefined : verdict;
+    }
+
+    /** @param {string} reference @param {string} [group] */
+    failures(reference, group) {
+        return this.#repeat(() => new History(this.#link, this.#setup).failures(this.queue, reference, group));
     }
 
     /** @param {string[]} references @param {string[]} states */
@@ -139,7 +190,7 @@ class ClusterStore {
 
     /** @template T @param {() => Promise<T>} attempt */
     #repeat(attempt) {
-        return this.#link.retry(() => this.#lazyQueues.declare(this.queue).then(attempt));
+        return this.#link.retry(() => this.#setup.lazyQueues.declare(this.queue).then(attempt));
     }
 }
 

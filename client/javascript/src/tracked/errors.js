@@ -45,8 +45,8 @@ class JobRefused extends JobsError {
     name = 'JobRefused';
 
     /** @param {string} action @param {api.RefusalReason} reason */
-    constructor(action, reason) {
-        super(`can't ${action}, because ${REFUSALS[reason]}`);
+    constructor(action, reason, explanation = REFUSALS[reason]) {
+        super(`can't ${action}, because ${explanation}`);
         this.reason = reason;
     }
 }

@@ -11,6 +11,7 @@ const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../val
 const {isRefusal, JobNotDone, JobRefused, REFUSALS, WaitTimeout} = require('./errors.js');
 const {JobStatus} = require('./job-status.js');
 const {find, isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');
+const {RecurringJobs} = require('./recurring-jobs.js');
 const {checkedStates, RETRIABLE, STORED, WAITING} = require('./states.js');
 const {checkedKey, isValidKey} = require('./submission.js');
 const {Waiter} = require('./waiter.js');
@@ -112,7 +113,20 @@ class JobHandle {
     }
 
     async status() {
-        return statusOf(this.#store, await this.#find(true));
+        const record = await this.#find(true);
+        if (record.state !== 'untracked') {
+            return statusOf(this.#store, record);
+        }
+        const rule = await new RecurringJobs(this.#store).get(suffixOf(record.reference));
+        return statusOf(this.#store, rule ?? (await this.#find(true)));
+    }
+
+    async failures() {
+        if (!isKey(this.#reference)) {
+            return this.#store.failures(this.#reference);
+        }
+        const {reference} = await this.#find(false);
+        return isJobId(reference) ? this.#store.failures(reference) : [];
     }
 
     /** @param {{signal?: AbortSignal}} options */
@@ -150,21 +164,45 @@ class JobHandle {
 
     /** @param {'cancel' | 'retry'} action @param {string[]} states */
     async #change(action, states) {
-        const [verdict] = await this.#send(action, states);
+        const verdict = await (action === 'cancel' ? this.#cancel(states) : this.#retry(states));
         if (typeof verdict === 'string' && isRefusal(verdict)) {
             throw new JobRefused(`${action} ${this}`, verdict);
         }
         return answerOf(verdict);
     }
 
-    /** @param {'cancel' | 'retry'} action @param {string[]} states */
-    async #send(action, states) {
-        if (!isKey(this.#reference)) {
-            return this.#store[action]([this.#reference], states);
+    /**
+     * Returns the job to change. By its key, a repeated or late request could reach the job's successor.
+     * @returns {Promise<{reference: string, state?: string}>}
+     */
+    async #target() {
+        return isKey(this.#reference) ? this.#find(false) : {reference: this.#reference};
+    }
+
+    /** @param {string[]} states */
+    async #cancel(states) {
+        const {reference, state} = await this.#target();
+        if (state === 'untracked') {
+            return state;
         }
-        // By its key, a repeated or late request could reach the job's successor.
-        const {reference, state} = await this.#find(false);
-        return isJobId(reference) ? this.#store[action]([reference], states) : [state];
+        // An ID names one job, also in place of a key.
+        if (isKey(this.#reference) && reference !== this.key) {
+            return this.#store.cancelWithEarlier(reference, states);
+        }
+        const [verdict] = await this.#store.cancel([reference], states);
+        return verdict;
+    }
+
+    /** @param {string[]} states */
+    async #retry(states) {
+        const {reference, state} = await this.#target();
+        const recurring = new RecurringJobs(this.#store);
+        const action = `retry ${this}`;
+        if (isKey(reference)) {
+            return state === 'untracked' ? recurring.runByKey(suffixOf(reference), states, action) : String(state);
+        }
+        const [verdict] = await this.#store.retry([reference], states);
+        return verdict === 'recurring' ? recurring.run(reference, states, action, verdict) : verdict;
     }
 
     toJSON() {

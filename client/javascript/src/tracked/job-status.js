@@ -5,30 +5,19 @@
 /** @import * as api from '../../api.js' */
 const {JobsError} = require('../values/errors.js');
 const {KEY} = require('../values/fields.js');
-const {HandlerContext, Job} = require('../values/job.js');
+const {decodeProgress, HandlerContext, Job} = require('../values/job.js');
 const {JobNotDone} = require('./errors.js');
 const {namesOf} = require('./job-store.js');
 
 /** @param {number} [time] */
 const dateOf = time => (time === undefined ? undefined : new Date(time));
 
-/**
- * A handler in Java may store any text.
- * @param {string} text
- */
-function jsonOrText(text) {
-    try {
-        return JSON.parse(text);
-    } catch {
-        return text;
-    }
-}
-
 /** @implements {api.JobStatus} */
 class JobStatus {
     #queue;
     #content;
     #handle;
+    #lastProgress;
 
     /** @param {string} queue @param {import('./job-record.js').JobRecord} record @param {api.JobHandle} handle */
     constructor(queue, record, handle) {
@@ -37,14 +26,19 @@ class JobStatus {
         this.key = key ?? record.content?.stored?.[KEY]?.toString();
         this.state = /** @type {api.JobState} */ (record.state);
         this.attempts = record.attempts ?? 0;
-        this.progress = record.progress === undefined ? undefined : jsonOrText(record.progress);
+        this.maxAttempts = record.maxAttempts;
+        this.progress = decodeProgress(record.progress);
+        this.lastProgress = decodeProgress(record.lastProgress);
+        this.worker = record.worker;
         this.error = record.error;
         this.submittedAt = dateOf(record.submitted);
+        this.startedAt = dateOf(record.started);
         this.nextRun = dateOf(record.nextRun);
         this.endedAt = dateOf(record.ended);
         this.#queue = queue;
         this.#content = record.content;
         this.#handle = handle;
+        this.#lastProgress = record.lastProgress;
     }
 
     get handle() {
@@ -67,6 +61,7 @@ class JobStatus {
         }
         const context = new HandlerContext();
         context.hasEnded = true;
+        context.readLastProgress = async () => this.#lastProgress;
         return new Job(this.#queue, String(this.id), stored, async () => this.attempts, context);
     }
 

@@ -55,6 +55,8 @@ function timeOf({delay, at}) {
 class Submission {
     /** The answer sets this. */
     isAdded = false;
+    /** The producer sets this, if the cluster's feature level allows it. */
+    replacesRetrying = false;
 
     /** @param {api.SubmitOptions} options */
     constructor(options) {
@@ -90,7 +92,7 @@ class Submission {
     command(job, options) {
         const words = ['XJOBADD', job.queue, this.key];
         if (this.replaces) {
-            words.push('REPLACE');
+            words.push('REPLACE', ...(this.replacesRetrying ? ['RETRYING'] : []));
         } else if (this.isUntilStarted) {
             words.push('UNTIL', 'STARTED');
         }

@@ -27,6 +27,19 @@ function encodeValue(subject, value) {
 const decodeValue = json => (json === undefined ? undefined : JSON.parse(json));
 
 /**
+ * A handler in Java may store any text as its progress.
+ * @param {string} [text]
+ * @returns {unknown}
+ */
+function decodeProgress(text) {
+    try {
+        return decodeValue(text);
+    } catch {
+        return text;
+    }
+}
+
+/**
  * Programs for 0.8 may keep their own values on a job, under the names of its newer getters.
  * @param {Job} job
  * @param {string} name
@@ -46,6 +59,8 @@ class HandlerContext {
     progress;
     /** @type {((json: string) => void) | undefined} */
     onProgress;
+    /** Without it, the last progress is the one that was set here. @type {(() => Promise<string | undefined>) | undefined} */
+    readLastProgress;
     /** @type {api.Death | undefined} */
     death;
 
@@ -191,6 +206,12 @@ class Job {
         this.#context.onProgress?.(this.#context.progress);
     }
 
+    /** @returns {Promise<any>} */
+    async lastProgress() {
+        const {readLastProgress, progress} = this.#context;
+        return decodeProgress(readLastProgress ? await readLastProgress() : progress);
+    }
+
     toString() {
         return `${contextOf(this)?.death ? 'dead ' : ''}job ${this.id} of '${this.queue}'`;
     }
@@ -203,6 +224,7 @@ class Job {
 const shownType = type => type.slice(0, 200);
 
 exports.contextOf = contextOf;
+exports.decodeProgress = decodeProgress;
 exports.HandlerContext = HandlerContext;
 exports.Job = Job;
 exports.shownType = shownType;

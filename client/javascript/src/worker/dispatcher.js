@@ -61,7 +61,8 @@ class Dispatcher {
             return;
         }
         this.#warnings.add(`${owner} ${queue}`);
-        const remedy = `to raise that, run: queue create ${queue} --group ${group} --attempts ${wanted}`;
+        const command = `queue create ${queue} --group ${group} --attempts ${wanted}`;
+        const remedy = `declare it with attempts ${wanted} and the option update, or run: ${command}`;
         const limit = deadLetters
             ? `the queue '${queue}' allows only ${attempts}; ${remedy}`
             : `onDead is called at most ${attempts} times`;

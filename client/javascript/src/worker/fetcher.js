@@ -10,6 +10,7 @@ const {hasCode} = require('../values/errors.js');
 const {parseMessage} = require('../tracked/records.js');
 const {PROCESS_BREAKS} = require('./call-breaks.js');
 const {HeldJob} = require('./held-job.js');
+const {Presence} = require('./presence.js');
 const {RELEASE, reportCommand} = require('./report.js');
 
 const BLOCK_MS = 1000;
@@ -25,6 +26,7 @@ class Fetcher {
     #link;
     #ledger;
     #policies;
+    #presence;
     #rotates;
     #order;
     #nextRecovery = 0;
@@ -35,6 +37,7 @@ class Fetcher {
         this.#link = link;
         this.#ledger = ledger;
         this.#policies = policies;
+        this.#presence = new Presence(link, policies);
         this.#rotates = rotates;
         this.#order = [...policies.queues];
     }
@@ -50,6 +53,9 @@ class Fetcher {
         if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
             await this.recover(this.#link);
             this.#nextRecovery = performance.now() + BLOCK_MS;
+        }
+        if (this.#presence.isDue && !ledger.isClosing) {
+            await this.#presence.show(ledger.consumer);
         }
         const free = ledger.freeSlots();
         const queues = this.#readableQueues();

@@ -11,11 +11,12 @@ const {hasCode, isRetriable} = require('../values/errors.js');
 const {addCommand, streamOf} = require('../values/fields.js');
 const {HandlerContext, Job} = require('../values/job.js');
 const {backOff} = require('../connection/link.js');
-const {Setup} = require('../setup/setup.js');
+const {Setup, unless} = require('../setup/setup.js');
+const {lookUp} = require('../tracked/cluster-store.js');
 const {Announcement} = require('./announcement.js');
 const {Completion} = require('./completion.js');
 const {ProgressReporter} = require('./progress-reporter.js');
-const {failure, hang, underPolicy} = require('./outcome.js');
+const {failure, failureRecord, hang, underPolicy} = require('./outcome.js');
 const {REPORT_AT_EXIT_MS} = require('./receiver.js');
 const {COMPLETE, FAIL} = require('./report.js');
 
@@ -68,6 +69,10 @@ class JobRun {
     #isAnnounced = false;
     /** @type {Completion | undefined} */
     #completion;
+    /** @type {ProgressReporter | undefined} */
+    #progress;
+    /** Whether the handler has failed or postponed the job, so that no follow-ups are stored. */
+    #hasThrown = false;
 
     /**
      * @param {import('./held-job.js').HeldJob} held
@@ -89,7 +94,25 @@ class JobRun {
         if (this.#isTracked) {
             const progress = new ProgressReporter(held, receiver, this.context);
             this.context.onProgress = text => progress.set(text);
+            this.#progress = progress;
         }
+        this.context.readLastProgress = () => this.#lastProgress();
+    }
+
+    async #lastProgress() {
+        const {jobId} = this.#held;
+        if (jobId === undefined) {
+            return undefined;
+        }
+        // The record has the job's fields, which must not hold up the reports.
+        const {progressLink, level} = this.#receiver;
+        const read = async () => {
+            await level.require('lastProgress');
+            // In a queue without tracking, a copy of a tracked job's message is plain.
+            const records = await unless('missing', lookUp(progressLink, this.job.queue, [jobId], true));
+            return records?.[0].lastProgress;
+        };
+        return keepingAlive(progressLink.retry(read), Infinity);
     }
 
     #attempt() {
@@ -118,6 +141,7 @@ class JobRun {
                 await this.context.followUps.awaitMiddleware();
             }
         } catch (error) {
+            this.#hasThrown = true;
             ending = this.#failure(error, this.#held.cancellation);
         }
         this.context.hasEnded = true;
@@ -129,6 +153,9 @@ class JobRun {
 
     /** @param {Ending} ending */
     async #finish(ending) {
+        if (this.#hasThrown && ending.report && this.#progress?.isInFlight) {
+            await this.#progress.awaitRequest();
+        }
         if (ending.outcome === 'done' && this.#isTracked) {
             this.#completion = new Completion(this.#held, this.context.result);
             ending.report = {...COMPLETE, completion: this.#completion};
@@ -144,7 +171,7 @@ class JobRun {
     failAsHung() {
         const held = this.#held;
         const {ledger, log} = this.#receiver;
-        const ending = this.decide(underPolicy(hang(), this, log));
+        const ending = this.#withDetails(this.decide(underPolicy(hang(), this, log)));
         const report = ending.report ?? FAIL;
         if (held.isOverdue) {
             log.warn(`${this.job} was delivered again, and fails because its earlier handler has not stopped`);
@@ -279,13 +306,28 @@ class JobRun {
     }
 
     /**
+     * Adds the failure record and the last progress to a report that gives the job back.
+     * @param {Ending} ending
+     * @returns {Ending}
+     */
+    #withDetails(ending) {
+        const {report, error} = ending;
+        if (!report || report.kind === 'complete') {
+            return ending;
+        }
+        const {attempts} = this.#receiver.policies.of(this.#held.queue);
+        const record = report.reason === undefined ? undefined : failureRecord(error, this, attempts);
+        return {...ending, report: {...report, record, progress: this.#progress?.unstored}};
+    }
+
+    /**
      * Passes the report to the ledger, and announces the outcome once the cluster has answered. It never rejects.
      * @param {Ending} undecided
      */
     async end(undecided) {
         const held = this.#held;
         const {ledger} = this.#receiver;
-        const ending = this.decide(undecided);
+        const ending = this.#withDetails(this.decide(undecided));
         const announcement = this.#lastAnnouncement(ending);
         if (!ending.report) {
             announcement.make(ending.isUnconfirmed ? 'unknown' : 'confirmed');
@@ -300,6 +342,9 @@ class JobRun {
 
     /** Closing ends before the cluster has confirmed the follow-ups. While the receiver lasts, they are repeated. */
     announceUnconfirmed() {
+        if (this.#hasThrown) {
+            return;
+        }
         const isRepeated = this.#held.state === 'finishing' && !this.#receiver.hasEnded;
         this.#lastAnnouncement({outcome: 'done'}).make(this.#mayBeStored || isRepeated ? 'unknown' : 'lost');
         this.#isAnnounced = true;

@@ -118,6 +118,11 @@ class Ledger {
         return blocked;
     }
 
+    /** The name under which it reads. */
+    get consumer() {
+        return this.#consumer;
+    }
+
     /** Returns the consumer's name. */
     beginRead() {
         this.#removedDuringRead.clear();

@@ -7,6 +7,7 @@ const {isUnreadable} = require('../values/unreadable.js');
 const {cut, reasonOf} = require('../values/reasons.js');
 const {LONGEST_DELAY_MS} = require('../values/retry-policy.js');
 const {RELEASE} = require('./report.js');
+const {stackOf} = require('./stacks.js');
 
 /**
  * @typedef {object} Ending
@@ -17,6 +18,11 @@ const {RELEASE} = require('./report.js');
  */
 
 const TIME_LIMIT_PREFIX = 'the time limit is over: ';
+
+/** A failure record names the class. */
+class TimeoutError extends Error {
+    name = 'TimeoutError';
+}
 
 /** @param {Postpone | Retry} error */
 const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
@@ -47,8 +53,7 @@ function failure(error, cancellation) {
  * @returns {Ending}
  */
 function hang() {
-    const error = new Error(`${TIME_LIMIT_PREFIX}the handler has not stopped`);
-    error.name = 'TimeoutError';
+    const error = new TimeoutError(`${TIME_LIMIT_PREFIX}the handler has not stopped`);
     return {error, outcome: 'failed', report: {kind: 'fail', reason: error.message}};
 }
 
@@ -88,6 +93,18 @@ function underPolicy(ending, {job, context}, log) {
     return {...ending, report: {...report, forAttempt}};
 }
 
+/**
+ * Returns what a failure record has besides the reason. The limit is only for display.
+ * @param {unknown} error
+ * @param {{job: import('../../api.js').Job, context: import('../values/job.js').HandlerContext}} run
+ * @param {number} queueAttempts
+ */
+function failureRecord(error, {job, context}, queueAttempts) {
+    const ownAttempts = isUnreadable(job, error) ? undefined : context.retry?.attempts;
+    return {stack: stackOf(error), attempts: Math.min(ownAttempts ?? Infinity, queueAttempts)};
+}
+
 exports.failure = failure;
+exports.failureRecord = failureRecord;
 exports.hang = hang;
 exports.underPolicy = underPolicy;

@@ -8,6 +8,8 @@ const {isUnsupported} = require('../setup/remedies.js');
 
 const MAX_PROGRESS_BYTES = 256;
 const INTERVAL_MS = 1000;
+/** A failure's report waits this long for the request in flight. */
+const LAST_REQUEST_MS = 1000;
 
 /** @param {string} text */
 const fitsAsProgress = text => Buffer.byteLength(text) <= MAX_PROGRESS_BYTES;
@@ -19,6 +21,8 @@ class ProgressReporter {
     #latest = '';
     /** The cluster forgets the progress if it delivers the job again. */
     #stored = {text: '', deliveries: 0};
+    /** @type {Promise<void> | undefined} */
+    #inFlight;
     #isRunning = false;
     #hasWarned = false;
 
@@ -46,12 +50,28 @@ class ProgressReporter {
         }
     }
 
+    /** Returns the latest progress, unless it is stored. A canceled handler must not report for the job's next run. */
+    get unstored() {
+        const isStored = this.#stored.text === this.#latest && this.#stored.deliveries === this.#held.deliveries;
+        return this.#isRunning && !isStored && this.#held.ownership === 'owned' ? this.#latest : undefined;
+    }
+
+    get isInFlight() {
+        return this.#inFlight !== undefined;
+    }
+
+    /** A request that ran late would overwrite the progress that the report carries. */
+    async awaitRequest() {
+        await Promise.race([this.#inFlight, timers.setTimeout(LAST_REQUEST_MS, undefined, {ref: false})]);
+    }
+
     async #run() {
         while (!this.#context.hasEnded && !this.#receiver.hasEnded) {
-            const isStored = this.#stored.text === this.#latest && this.#stored.deliveries === this.#held.deliveries;
-            // A canceled handler must not report for the job's next run.
-            if (!isStored && this.#held.ownership === 'owned') {
-                await this.#send(this.#latest);
+            const text = this.unstored;
+            if (text !== undefined) {
+                this.#inFlight = this.#send(text);
+                await this.#inFlight;
+                this.#inFlight = undefined;
             }
             await timers.setTimeout(INTERVAL_MS, undefined, {ref: false});
         }
@@ -61,6 +81,8 @@ class ProgressReporter {
     async #send(text) {
         const {queue, consumer, id, deliveries} = this.#held;
         const {progressLink, policies} = this.#receiver;
+        // Without a reply, either the old or the new text may be stored.
+        this.#stored = {text: '', deliveries: 0};
         try {
             if (await progressLink.call('XJOBPROGRESS', queue, policies.group, consumer, id, text)) {
                 this.#stored = {text, deliveries};

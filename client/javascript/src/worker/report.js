@@ -8,6 +8,8 @@
  * @property {'complete' | 'fail' | 'release' | 'reject'} kind
  * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
  * @property {string} [reason]
+ * @property {{stack: string, attempts: number}} [record] the rest of the failure record, from feature level 12
+ * @property {string} [progress] the run's last one, if that may not be stored yet
  * @property {import('./completion.js').Completion} [completion] for the success of one tracked job
  * @property {(attempt: number, random: number) => Report} [forAttempt] applies a retry policy once the attempt is known
  */
@@ -43,6 +45,9 @@ function reportCommand(report, policy, consumer, ids) {
     }
     if (report.reason !== undefined) {
         words.push('REASON', report.reason);
+    }
+    if (report.record) {
+        words.push('STACK', report.record.stack, 'ATTEMPTS', report.record.attempts);
     }
     return [...words, 'IFOWNER', consumer, 'IDS', ids.length, ...ids];
 }

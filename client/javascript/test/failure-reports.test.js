@@ -1,0 +1,193 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const {test} = require('node:test');
+const {Job, JobRouter, JobsError, Postpone, Reject, Retry} = require('quorumlog');
+const {skipping} = require('../test-support/clock.js');
+const {fail, retrying} = require('../test-support/retries.js');
+const {LOST_REPLY, record, trackedMessage, until} = require('../test-support/scripted-link.js');
+
+const PLAIN_FAILURE = 'XNACK mail workers FAIL REASON Error: boom IFOWNER c1 IDS 1 1-0';
+const TRACKED = trackedMessage(1, [])[1];
+
+/** @param {import('node:test').TestContext} t */
+function atLevel(t, level = 12) {
+    const client = retrying(t);
+    const {link, newWorker, outcomes} = client;
+    link.always('LEVEL', [level]);
+
+    /** @param {import('quorumlog').Handler | JobRouter} handler @param {import('quorumlog').WorkerOptions} options */
+    async function run(handler, options = {}, fields = ['to', 'ada']) {
+        const worker = await newWorker(options).start(handler);
+        const earlier = outcomes.length;
+        client.deliver(fields);
+        await until(() => outcomes.length > earlier);
+        assert.equal(worker.state, 'running');
+        await worker.close();
+    }
+
+    /** @param {import('quorumlog').Handler} handler */
+    const runTracked = handler => run(handler, {}, /** @type {string[]} */ (TRACKED));
+    const reports = () =>
+        link.requests('XNACK|XJOB').map(request => request.replace(/(\n {4}at .*\d\)?)+(?= ATT)/, ''));
+    return {...client, run, runTracked, reports};
+}
+
+/** @type {[string, unknown, import('quorumlog').WorkerOptions, string][]} */
+const ENDINGS = [
+    ['an error', new RangeError('boom'), {}, 'FAIL REASON RangeError: boom STACK RangeError ATTEMPTS 5'],
+    ['a rejection', new Reject('no'), {}, 'FATAL REASON no STACK Reject ATTEMPTS 5'],
+    ['a retry', new Retry(7), {retry: {attempts: 3, delay: 1}}, 'FAIL DELAY 7 REASON retry STACK Retry ATTEMPTS 3'],
+    ['a last attempt', 'x', {retry: {attempts: 1, delay: 1}}, "FATAL REASON 'x' STACK String ATTEMPTS 1"],
+    ['a capped policy', 'x', {retry: {attempts: 8, delay: 0}}, "FAIL DELAY 0 REASON 'x' STACK String ATTEMPTS 5"],
+    ['postponing', new Postpone(7), {}, 'SILENT DELAY 7'],
+];
+for (const [name, thrown, options, expected] of ENDINGS) {
+    test(`the report of ${name} at level 12`, async t => {
+        const {run, reports} = atLevel(t);
+        await run(() => Promise.reject(thrown), options);
+        assert.deepEqual(reports(), [`XNACK mail workers ${expected} IFOWNER c1 IDS 1 1-0`]);
+    });
+}
+
+test("a job without a handler reports the queue's attempts, and not the policy's", async t => {
+    const {run, reports} = atLevel(t);
+    await run(new JobRouter(), {retry: {attempts: 2, delay: 1}});
+    assert.match(reports()[0], / ATTEMPTS 5 /);
+});
+
+test('below level 12, a report has no new option, until a second after the raise', async t => {
+    const {link, newWorker, deliver, outcomes, reports} = atLevel(t, 11);
+    const skip = skipping(t, performance);
+    await newWorker().start(fail);
+    deliver();
+    await until(() => outcomes.length === 1);
+    link.always('LEVEL', [12]);
+    skip(1000);
+    deliver();
+    await until(() => outcomes.length === 2);
+    assert.equal(reports()[0], PLAIN_FAILURE);
+    assert.match(reports()[1], /STACK Error ATTEMPTS 5/);
+});
+
+for (const refusal of ['ERR syntax error', 'ERR the cluster is at feature level 11, but', 'TOOBIG no']) {
+    test(`after ${refusal}, a report is repeated without the new options`, async t => {
+        const {link, run, reports, outcomes} = atLevel(t);
+        link.always('XNACK .* STACK', new JobsError(refusal));
+        await run(fail);
+        assert.deepEqual([reports().slice(1), outcomes], [[PLAIN_FAILURE], ['failed']]);
+    });
+}
+
+test('a report keeps its stack through an outage, and needs no level to be sent', async t => {
+    const {link, run, reports, newWorker, deliver, outcomes} = atLevel(t);
+    link.once('XNACK', new JobsError('NOLEADER none'));
+    await run(fail);
+    assert.match(reports()[1], / STACK /);
+    await newWorker().start(fail);
+    link.always('LEVEL', new JobsError('NOPERM no'));
+    deliver();
+    await until(() => outcomes.length === 2);
+    assert.match(reports()[2], /boom IFOWNER/);
+});
+
+test('stacks share pipelines of 256 KiB', async t => {
+    const {link, newWorker, outcomes} = atLevel(t);
+    const messages = Array.from({length: 40}, (_, n) => [`${n + 1}-0`, ['to', 'ada']]);
+    link.always(
+        'XCLAIM',
+        messages.map(([id]) => id),
+    );
+    link.once('XREADGROUP .*BLOCK', [['mail', messages]]);
+    const error = Object.assign(new Error(), {stack: `Error${'\n    at f (/app/f.js:1:2)'.repeat(999)}`});
+    await newWorker({concurrency: 40}).start(() => Promise.reject(error));
+    await until(() => outcomes.length === 40);
+    const sizes = link.pipelines.map(pipeline => pipeline.filter(request => request.startsWith('XNACK')).length);
+    assert.deepEqual(sizes.filter(Boolean), [31, 9]);
+});
+
+test('a success asks for no level, and sends no further progress', async t => {
+    const {link, runTracked, reports} = atLevel(t);
+    let levelRequests = 0;
+    await runTracked(job => {
+        levelRequests = link.requests('LEVEL').length;
+        [1, 2].forEach(value => job.setProgress(value));
+    });
+    assert.deepEqual(reports(), ['XJOBPROGRESS mail workers c1 1-0 1', 'XJOBDONE mail workers 1-0']);
+    assert.equal(link.requests('LEVEL').length, levelRequests);
+});
+
+for (const thrown of [new Error('boom'), new Reject('no'), new Postpone(1)]) {
+    test(`the newest progress follows the request in flight, and precedes the report of a ${thrown.name}`, async t => {
+        const {link, runTracked, reports} = atLevel(t, 11);
+        let reportsMeanwhile;
+        link.always('XJOBPROGRESS', new JobsError('OOM no room'));
+        link.once('XJOBPROGRESS', async () => {
+            await link.waitForMore('XCLAIM', 1);
+            reportsMeanwhile = reports().length;
+            return 1;
+        });
+        await runTracked(job => {
+            [1, 2].forEach(value => job.setProgress(value));
+            throw thrown;
+        });
+        assert.equal(reportsMeanwhile, 1);
+        assert.match(reports().join(), /^XJOBPROGRESS[^,]* 1,XJOBPROGRESS mail workers c1 1-0 2,XNACK[^,]*$/);
+    });
+}
+
+test('progress that gets no reply does not keep a failure from being reported, also under a policy', async t => {
+    const {link, run, reports} = atLevel(t, 11);
+    link.once('XJOBPROGRESS', () => new Promise(() => {}));
+    /** @type {import('quorumlog').Handler} */
+    const handler = job => Promise.resolve(job.setProgress(1)).then(fail);
+    await run(handler, {retry: {attempts: 1, delay: 1}}, /** @type {string[]} */ (TRACKED));
+    assert.match(reports().join(), /^(XJOBPROGRESS[^,]* 1,){2}XNACK mail workers FATAL[^,]*$/);
+});
+
+test('lastProgress asks for a tracked job through an outage, and needs level 12', async t => {
+    const {link, run, runTracked} = atLevel(t, 11);
+    /** @type {unknown[]} */
+    const answers = [];
+    /** @type {import('quorumlog').Handler} */
+    const handler = async job => answers.push(await job.lastProgress().catch(error => error.message));
+    await run(handler);
+    await runTracked(handler);
+    link.always('LEVEL', [12]);
+    link.always('XJOBGET mail FULL 1:k', new JobsError('NOGROUP no'));
+    link.once('XJOBGET mail FULL 1:k', [[...record('running', 1, []), 'last-progress', '{"row":7}']]);
+    link.once('XJOBGET', LOST_REPLY);
+    await runTracked(async job => [await handler(job), await handler(job)]);
+    assert.match(String(answers[1]), /^lastProgress needs feature level 12; .* run: level 12$/);
+    assert.deepEqual(answers.toSpliced(1, 1), [undefined, {row: 7}, undefined]);
+});
+
+test("a handler's test can seed a checkpoint", async () => {
+    const job = Job.of({});
+    assert.equal(await job.lastProgress(), undefined);
+    job.setProgress({row: 7});
+    assert.deepEqual(await job.lastProgress(), {row: 7});
+});
+
+test('a worker without a free slot shows itself in all its queues every ten seconds, until it closes', async t => {
+    const {link, jobs, mail, logged} = atLevel(t, 9);
+    const skip = skipping(t, performance);
+    const signs = () => link.requests('XREADGROUP GROUP workers c\\d STREAMS');
+    const end = Promise.withResolvers();
+    link.always('XREADGROUP GROUP workers c\\d STREAMS', LOST_REPLY);
+    link.deliver('1-0');
+    const worker = await jobs.worker([mail, jobs.queue('other')], {gracePeriod: 3_600_000}).start(() => end.promise);
+    await link.waitFor('XCLAIM');
+    assert.deepEqual(signs(), []);
+    for (const count of [1, 2]) {
+        skip(10_000);
+        await until(() => signs().length === count);
+    }
+    const closed = worker.close();
+    skip(10_000);
+    await link.waitForMore('XCLAIM', 2);
+    end.resolve(null);
+    await closed;
+    const sign = 'XREADGROUP GROUP workers c1 STREAMS mail other 18446744073709551615-0 18446744073709551615-0';
+    assert.deepEqual([signs(), logged], [[sign, sign], []]);
+});
