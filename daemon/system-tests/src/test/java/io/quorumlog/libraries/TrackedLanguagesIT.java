@@ -79,11 +79,14 @@ final class TrackedLanguagesIT extends Scenarios {
         builder.command().add(cluster().servers());
         final Path installed = Installation.CURRENT.directory(language);
         final Driver interpreter = launch("cases", builder, Map.of("PYTHONPATH", installed.toString()));
-        final long cases = Files.readAllLines(CLIENT.resolve("test-cases/tracked.txt")).stream()
+        interpreter.await(countCases("tracked.txt") + countCases("history.txt") + " cases passed");
+        assertEquals(0, interpreter.exit());
+    }
+
+    private static long countCases(final String file) throws IOException {
+        return Files.readAllLines(CLIENT.resolve("test-cases").resolve(file)).stream()
                 .filter(line -> line.startsWith("case "))
                 .count();
-        interpreter.await(cases + " cases passed");
-        assertEquals(0, interpreter.exit());
     }
 
     @Test
