@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 interface Backend {
     void declare(String queue, QueueOptions options);
 
+    void raiseDefaultAttempts(String queue, int attempts);
+
     void declareNow(List<String> lazyQueues);
 
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
@@ -20,6 +22,10 @@ interface Backend {
     List<ScheduledJob> scheduled(String queue, int most);
 
     JobCounts counts(String queue, @Nullable String group);
+
+    List<FailedAttempt> failures(String queue, @Nullable String group, String messageId);
+
+    List<WorkerInfo> workers(String queue, @Nullable String group);
 
     JobStore store(String queue);
 

@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,11 +17,13 @@ final class ClusterBackend implements Backend {
     private static final int PAGE = 100;
 
     private final Jobs jobs;
+    private final Predecessors predecessors;
     private final KeyCancellations cancellations;
 
     ClusterBackend(final Jobs jobs) {
         this.jobs = jobs;
-        cancellations = new KeyCancellations(jobs.link, jobs.setup);
+        predecessors = new Predecessors(jobs.link, jobs.setup.level);
+        cancellations = new KeyCancellations(jobs.link, jobs.setup, predecessors);
     }
 
     @Override
@@ -41,6 +44,11 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
+    public void raiseDefaultAttempts(final String queue, final int attempts) {
+        jobs.setup.raiseDefaultAttempts(queue, attempts);
+    }
+
+    @Override
     public void declareNow(final List<String> lazyQueues) {
         jobs.link.retry(() -> {
             jobs.setup.declareAllIfLazy(lazyQueues);
@@ -53,9 +61,24 @@ final class ClusterBackend implements Backend {
         if (!all.isEmpty() && all.get(0).isTracked()) {
             cancellations.assumeTracked(all.get(0).queue());
         }
-        final List<Receipt> receipts = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
+        final List<Receipt> receipts = jobs.calls.track(() ->
+                all.stream().anyMatch(NewJob::replaces) ? replace(all) : jobs.producer.send(all, deduplicationId));
         jobs.warnings.onAdded(all);
         return receipts;
+    }
+
+    private List<Receipt> replace(final List<NewJob> all) {
+        try {
+            return predecessors.reach(
+                    reachesThem -> jobs.producer.send(
+                            reachesThem
+                                    ? all.stream().map(NewJob::replacingRetries).toList()
+                                    : all,
+                            null),
+                    failure -> all.size() == 1 && failure instanceof SendException refusal && refusal.uncertain() == 0);
+        } catch (JobsException e) {
+            throw e instanceof SendException ? e : new SendException(e, List.of(), 0);
+        }
     }
 
     @Override
@@ -114,9 +137,8 @@ final class ClusterBackend implements Backend {
         final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
                 ? Optional.of(Instant.ofEpochMilli(time.value()))
                 : Optional.empty();
-        final Optional<String> rule = job.reserved(Fields.TIME)
-                .filter(time -> time.matches("(?is)\\s*(cron|every).*"))
-                .map(time -> time.replaceFirst(" skip-if-\\w+$", ""));
+        final Optional<String> rule =
+                job.reserved(Fields.TIME).filter(Fields::isRule).map(Overlap::withoutSuffix);
         return new ScheduledJob(job, next, rule);
     }
 
@@ -147,8 +169,26 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
+    public List<FailedAttempt> failures(final String queue, final @Nullable String group, final String messageId) {
+        return new History(jobs.link, jobs.setup, queue).ofMessage(messageId, group);
+    }
+
+    @Override
+    public List<WorkerInfo> workers(final String queue, final @Nullable String group) {
+        final Reply consumers =
+                jobs.link.retry(() -> jobs.link.call("XINFO", "CONSUMERS", queue, jobs.setup.group(queue, group)));
+        return Replies.list(consumers).stream()
+                .map(Replies::map)
+                .filter(consumer -> Replies.number(consumer.get("idle")) < Presence.LISTED_FOR.toMillis())
+                .map(consumer ->
+                        new WorkerInfo(Replies.text(consumer.get("name")), Replies.number(consumer.get("pending"))))
+                .sorted(Comparator.comparing(WorkerInfo::name))
+                .toList();
+    }
+
+    @Override
     public JobStore store(final String queue) {
-        return new ClusterStore(jobs.link, jobs.setup, queue);
+        return new ClusterStore(jobs.link, jobs.setup, predecessors, queue);
     }
 
     @Override

@@ -4,18 +4,24 @@ import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds and changes a queue's jobs with the XJOB commands. */
 final class ClusterStore implements JobStore {
+    private static final String EARLIER = "EARLIER";
+
     private final Link link;
     private final QueueSetup setup;
+    private final Predecessors predecessors;
     private final String queue;
 
-    ClusterStore(final Link link, final QueueSetup setup, final String queue) {
+    ClusterStore(final Link link, final QueueSetup setup, final Predecessors predecessors, final String queue) {
         this.link = link;
         this.setup = setup;
+        this.predecessors = predecessors;
         this.queue = queue;
     }
 
@@ -61,8 +67,55 @@ final class ClusterStore implements JobStore {
             final List<JobReference> references,
             final List<JobState> states,
             final Consumer<Answer> listener) {
-        final List<Change> unanswered = new ArrayList<>();
-        references.forEach(reference -> unanswered.add(new Change(action, reference, states)));
+        send(
+                references.stream()
+                        .map(reference -> new Change(action, reference, null, states))
+                        .toList(),
+                listener);
+    }
+
+    @Override
+    public Answer cancelWithEarlier(final JobReference latest, final List<JobState> states) {
+        return predecessors.reach(
+                reachesThem -> reachesThem || latest.id() != null
+                        ? send(new Change(Action.CANCEL, latest, reachesThem ? EARLIER : null, states))
+                        : Answer.declined(JobState.UNKNOWN.word()),
+                failure -> true);
+    }
+
+    @Override
+    public Optional<JobReference> scheduledPosition(final String key) {
+        final Object[] command = {"XINFO", "SCHEDULED", NewJob.scheduledStream(queue), "KEY", key};
+        // An operator may have given the queue a schedule with another name.
+        return QueueSetup.unless(JobsException.Kind.MISSING, () -> Replies.list(link.call(command)))
+                .flatMap(entries -> entries.stream().findFirst())
+                .map(entry -> JobReference.ofPosition(
+                        "scheduled:" + Replies.text(Replies.list(entry).get(0)), key));
+    }
+
+    @Override
+    public boolean canRunRules() {
+        return link.retry(setup.level::has12Now);
+    }
+
+    @Override
+    public Answer runNow(final JobReference rule) {
+        return send(new Change(Action.RETRY, rule, "NOW", List.of()));
+    }
+
+    @Override
+    public List<FailedAttempt> failures(final JobReference job) {
+        return new History(link, setup, queue).of(job);
+    }
+
+    private Answer send(final Change change) {
+        final List<Answer> answers = new ArrayList<>();
+        send(List.of(change), answers::add);
+        return answers.get(0);
+    }
+
+    private void send(final List<Change> changes, final Consumer<Answer> listener) {
+        final List<Change> unanswered = new ArrayList<>(changes);
         link.retry(() -> {
             setup.declareIfLazy(queue);
             attempt(unanswered, listener);
@@ -92,20 +145,29 @@ final class ClusterStore implements JobStore {
     /** One job's cancellation or retry, through all its attempts. */
     private final class Change {
         final List<Object> command;
-        private final Action action;
+        private final boolean mayRepeat;
+        private final boolean reachesEarlier;
         private boolean hasLostReply;
 
-        Change(final Action action, final JobReference reference, final List<JobState> states) {
-            this.action = action;
+        Change(
+                final Action action,
+                final JobReference reference,
+                final @Nullable String option,
+                final List<JobState> states) {
+            // A repeat could requeue the job twice, or cancel a later job with the same key.
+            mayRepeat = action == Action.CANCEL && reference.id() != null;
+            reachesEarlier = EARLIER.equals(option);
             final String name = action == Action.CANCEL ? "XJOBCANCEL" : "XJOBRETRY";
             command = new ArrayList<>(List.of(name, queue, reference.text()));
+            if (option != null) {
+                command.add(option);
+            }
             states.forEach(state -> command.add(state.word()));
         }
 
         Answer answerFrom(final Reply reply) {
             hasLostReply |= reply instanceof Reply.Failure failure && new JobsException(failure.text()).isUncertain();
-            if (hasLostReply && action == Action.RETRY) {
-                // A repeat could requeue the job twice.
+            if (hasLostReply && !mayRepeat) {
                 return Answer.UNCERTAIN;
             }
             final List<Reply> parts = Replies.list(reply);
@@ -114,7 +176,10 @@ final class ClusterStore implements JobStore {
             }
             final String reason = Replies.text(parts.get(1));
             final boolean isGone = reason.equals(JobState.CANCELED.word()) || reason.equals(JobState.UNKNOWN.word());
-            return hasLostReply && isGone ? Answer.UNCERTAIN : Answer.declined(reason);
+            final Answer answer = Answer.declined(reason);
+            // The latest job's state does not show whether the lost request has canceled an earlier one.
+            final boolean mayHaveChanged = isGone || (reachesEarlier && answer.effect() == Effect.NOT_FOUND);
+            return hasLostReply && mayHaveChanged ? Answer.UNCERTAIN : answer;
         }
     }
 }

@@ -35,6 +35,11 @@ final class DeadLetterGroups implements Policies.Source {
         return queue + Fields.DEAD_SUFFIX;
     }
 
+    @Override
+    public FeatureLevel level() {
+        return setup.level;
+    }
+
     /** A group without MAXDELIVER has no isolated messages to ask for. */
     @Override
     public boolean isolatesJobs() {

@@ -49,8 +49,8 @@ final class Dispatcher {
                 "queue create " + policy.queue() + " --group " + policy.group() + " --attempts " + retry.attempts();
         final String limit = policy.deadLetters() == null
                 ? "onDead is called at most " + policy.attempts() + " times"
-                : "the queue '" + policy.queue() + "' allows only " + policy.attempts() + "; to raise that, run: "
-                        + command;
+                : "the queue '" + policy.queue() + "' allows only " + policy.attempts() + "; declare it with attempts "
+                        + retry.attempts() + " and the option update, or run: " + command;
         Log.warn("the retry policy of " + owner + " has " + retry.attempts() + " attempts, but " + limit);
     }
 

@@ -22,7 +22,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
             final long delayMs = Report.delayMs(chosen.delay());
             return switch (chosen.outcome()) {
                 case POSTPONED -> new Ending(Outcome.POSTPONED, new Report(Report.Kind.RELEASE, delayMs, null));
-                case REJECTED -> new Ending(Outcome.REJECTED, Report.rejection(Reasons.of(chosen)));
+                case REJECTED -> recorded(job, error, Outcome.REJECTED, Report.rejection(Reasons.of(chosen)));
                 default -> failed(job, error, new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen)));
             };
         }
@@ -34,15 +34,28 @@ record Ending(Outcome outcome, @Nullable Report report) {
     }
 
     private static Ending failed(final Job job, final Throwable error, final Report report) {
-        final RetryRules retry = job.retry;
-        // A job that this worker can't read keeps the queue's policy, so that a newer one can get it.
-        if (retry == null || job.isUnhandled || Reasons.isCausedBy(error, job.decodeError)) {
-            return new Ending(Outcome.FAILED, report);
+        final RetryRules retry = policyOf(job, error);
+        if (retry == null) {
+            return recorded(job, error, Outcome.FAILED, report);
         }
         if (retry.rejects(error)) {
-            return new Ending(Outcome.REJECTED, Report.rejection(report.reason()));
+            return recorded(job, error, Outcome.REJECTED, Report.rejection(report.reason()));
         }
-        return new Ending(Outcome.FAILED, report.with(new UnderPolicy(retry, job, error, report)));
+        return recorded(job, error, Outcome.FAILED, report.with(new UnderPolicy(retry, job, error, report)));
+    }
+
+    /** A job that this worker can't read keeps the queue's policy, so that a newer one can get it. */
+    private static @Nullable RetryRules policyOf(final Job job, final Throwable error) {
+        final RetryRules retry = job.retry;
+        return retry == null || job.isUnhandled || Reasons.isCausedBy(error, job.decodeError) ? null : retry;
+    }
+
+    private static Ending recorded(final Job job, final Throwable error, final Outcome outcome, final Report report) {
+        final RetryRules retry = policyOf(job, error);
+        final int attempts = retry == null || retry.attempts() == 0
+                ? job.queueAttempts
+                : Math.min(retry.attempts(), job.queueAttempts);
+        return new Ending(outcome, report.withDetails(new Report.Details(Stacks.of(error), attempts)));
     }
 
     private record UnderPolicy(RetryRules retry, Job job, Throwable error, Report report) implements Report.ForAttempt {

@@ -31,6 +31,7 @@ final class Fetcher {
     private final Link link;
     private final Ledger ledger;
     private final Policies policies;
+    private final Presence presence;
     private final List<String> order;
     private final int slots;
     private final boolean rotates;
@@ -46,6 +47,7 @@ final class Fetcher {
         this.policies = policies;
         this.slots = slots;
         this.rotates = rotates;
+        presence = new Presence(link, ledger, policies);
         batchLimit = slots;
         order = new ArrayList<>(policies.queues());
     }
@@ -55,6 +57,8 @@ final class Fetcher {
         if (policies.areOfDeadLetters()) {
             ledger.await(() -> !ledger.hasIsolatedJob() || ledger.isClosing(), BLOCK);
             ledger.await(ledger::isClosing, Duration.ofNanos(nextIsolatedNs - System.nanoTime()));
+        } else {
+            presence.showIfDue();
         }
         ledger.await(() -> canRead() || ledger.isClosing(), BLOCK);
         if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {

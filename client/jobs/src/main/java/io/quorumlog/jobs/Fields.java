@@ -94,4 +94,9 @@ final class Fields {
     static String time(final Instant time) {
         return time.isBefore(FIRST_TIME) ? "0" : time.toString();
     }
+
+    /** Returns whether a value of {@link #TIME} makes a job recur. */
+    static boolean isRule(final String time) {
+        return time.matches("(?is)\\s*(cron|every).*");
+    }
 }

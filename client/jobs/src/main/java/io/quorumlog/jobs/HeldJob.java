@@ -111,6 +111,12 @@ final class HeldJob {
     /** Whether the worker has failed the run while its handler hung. */
     volatile boolean isOverdue;
 
+    /** What the run has set last, once it has failed or is released. The reporter sends it before that report. */
+    volatile @Nullable String finalProgress;
+
+    /** Waits for the run's progress request in flight, if there is one. Call it without the ledger's lock. */
+    volatile Runnable awaitProgress = () -> {};
+
     /** Makes the run fail its job. Call it without the ledger's lock. */
     volatile Runnable failAsHung = () -> {};
 

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job. It is thread-safe. */
@@ -35,6 +36,9 @@ public final class Job {
     volatile long skippedRuns;
 
     volatile Runnable onProgress = () -> {};
+
+    /** Finds the last progress of any attempt. It is null for a job that a test has made. */
+    volatile @Nullable Supplier<Optional<String>> storedProgress;
 
     // The dispatcher sets these.
     volatile @Nullable RetryRules retry;
@@ -250,8 +254,8 @@ public final class Job {
     }
 
     /**
-     * Sets this attempt's progress, without blocking. The latest value is sent at most once per second. One above 256 bytes is skipped
-     * with a warning, and a plain job stores none.
+     * Sets this attempt's progress, without blocking. The latest value is sent at most once per second, and before a failure or a
+     * postponement. One above 256 bytes is skipped with a warning, and a plain job stores none.
      */
     public void setProgress(final String text) {
         final int bytes = text.getBytes(UTF_8).length;
@@ -268,6 +272,20 @@ public final class Job {
     /** Does the same with JSON. */
     public <T> void setProgress(final T value, final JobCodec<T> codec) {
         setProgress(codec.encode(value, "the progress"));
+    }
+
+    /**
+     * Asks the cluster for the last progress that any attempt of a tracked job has stored, so that a retry can resume there. It can be
+     * older than the work that was done, or missing. That needs feature level 12. A job from {@link #of} returns what was set last.
+     */
+    public Optional<String> lastProgress() {
+        final Supplier<Optional<String>> source = storedProgress;
+        return source == null ? progress() : source.get();
+    }
+
+    /** Decodes the same, or throws an {@link IllegalArgumentException}. */
+    public <T> Optional<T> lastProgress(final JobCodec<T> codec) {
+        return lastProgress().map(text -> codec.decode(text, "the progress"));
     }
 
     /** Returns the result that this run has set last, for a test or for middleware. */

@@ -7,6 +7,7 @@ import io.quorumlog.jobs.JobStore.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class JobHandle {
     public enum Retrial {
         /** The job is due now. */
         RETRIED,
-        /** The job is unknown, or in another state. */
+        /** The job is unknown or in another state, or a recurring job has skipped the run. */
         NOT_FOUND,
         /** A reply was lost, so it is unknown whether the job was retried. */
         UNKNOWN
@@ -66,9 +67,23 @@ public final class JobHandle {
         return isAdded;
     }
 
-    /** Reads the job's status. If there is no such job, the state is {@link JobState#UNKNOWN}. */
+    /**
+     * Reads the job's status. If there is no such job, the state is {@link JobState#UNKNOWN}. For the key of a recurring job, that needs
+     * the right {@code read} on the queue's schedule.
+     */
     public JobStatus status() {
-        return new JobStatus(queue, queue.find(List.of(reference), true).get(0));
+        final JobRecord job = queue.find(List.of(reference), true).get(0);
+        return new JobStatus(queue, job.isUntracked ? new RecurringJobs(queue).describe(job) : job);
+    }
+
+    /** Lists the job's failed attempts, like {@link JobQueue#failures}. */
+    public List<FailedAttempt> failures() {
+        final JobReference exact = reference.id() == null ? latest().reference : reference;
+        return queue.jobStore().failures(exact);
+    }
+
+    private JobRecord latest() {
+        return queue.find(List.of(reference), false).get(0);
     }
 
     /**
@@ -114,7 +129,8 @@ public final class JobHandle {
 
     /**
      * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. A running job's handler is canceled
-     * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}.
+     * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}. From
+     * feature level 12, the handle of a key also cancels the key's earlier jobs that are unfinished and in these states.
      *
      * @throws JobRefusedException if that is refused, as for a running job unless that state is named
      */
@@ -128,6 +144,7 @@ public final class JobHandle {
 
     /**
      * Makes the job due now if it is in one of these states, by default scheduled, retrying or dead. That needs the right {@code manage}.
+     * From feature level 12, a recurring job gets one additional run, unless its {@link Overlap} skips that.
      *
      * @throws JobRefusedException if that is refused, as for a dead job whose key has an unfinished one
      */
@@ -141,23 +158,44 @@ public final class JobHandle {
 
     private Effect change(final Action action, final JobState... states) {
         final List<JobState> selected = action.checked(states);
-        final Answer answer = queue.jobs.calls.track(() -> send(action, selected));
+        final Answer answer =
+                queue.jobs.calls.track(() -> action == Action.CANCEL ? sendCancel(selected) : sendRetry(selected));
         if (answer.effect() == Effect.REFUSED) {
             throw new JobRefusedException(this, answer.reason());
         }
         return answer.effect();
     }
 
-    private Answer send(final Action action, final List<JobState> states) {
-        JobReference exact = reference;
-        if (reference.id() == null) {
-            // A repeat by key could reach the job's successor.
-            final JobRecord latest = queue.find(List.of(reference), false).get(0);
-            if (latest.state == JobState.UNKNOWN) {
-                return Answer.declined(latest.isUntracked ? JobRecord.UNTRACKED : latest.state.word());
-            }
-            exact = latest.reference;
+    private Answer sendCancel(final List<JobState> states) {
+        if (reference.id() != null) {
+            return send(Action.CANCEL, reference, states);
         }
+        // A repeat by key could reach the job's successor.
+        final JobRecord latest = latest();
+        if (latest.isUntracked) {
+            return Answer.UNTRACKED;
+        }
+        final boolean isFoundByKey = Objects.equals(latest.reference.key(), reference.key());
+        return isFoundByKey
+                ? queue.jobStore().cancelWithEarlier(latest.reference, states)
+                : send(Action.CANCEL, latest.reference, states);
+    }
+
+    private Answer sendRetry(final List<JobState> states) {
+        final Answer answer = reference.id() == null ? retryLatest(states) : send(Action.RETRY, reference, states);
+        final boolean mayBeRule = answer.equals(reference.isPlain() ? Answer.RECURRING : Answer.UNTRACKED);
+        return mayBeRule ? new RecurringJobs(queue).runNow(this, reference, states, answer) : answer;
+    }
+
+    private Answer retryLatest(final List<JobState> states) {
+        final JobRecord latest = latest();
+        if (latest.state == JobState.UNKNOWN) {
+            return latest.isUntracked ? Answer.UNTRACKED : Answer.declined(latest.state.word());
+        }
+        return send(Action.RETRY, latest.reference, states);
+    }
+
+    private Answer send(final Action action, final JobReference exact, final List<JobState> states) {
         final List<Answer> answers = new ArrayList<>();
         queue.jobStore().change(action, List.of(exact), states, answers::add);
         return answers.get(0);

@@ -212,6 +212,7 @@ public final class JobQueue {
 
     /**
      * Cancels the scheduled or recurring job with this key, and the key's latest tracked job if that is scheduled, ready or retrying.
+     * From feature level 12, it also cancels the key's earlier jobs in those states.
      * If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
      * After a {@link JobsException}, the job may or may not be canceled.
      */
@@ -261,6 +262,26 @@ public final class JobQueue {
     /** Counts its jobs by state, without reading them. That needs the right {@code read} on its three streams. */
     public JobCounts counts() {
         return jobs.backend.counts(name, group);
+    }
+
+    /**
+     * Lists the failed attempts of the plain or tracked job with this {@link Job#id}, oldest first. The cluster keeps a job's newest 20
+     * for up to seven days, also after the job has ended. That needs feature level 12, and the right {@code read}.
+     */
+    public List<FailedAttempt> failures(final String id) {
+        if (JobReference.isId(id)) {
+            return jobById(id).failures();
+        }
+        if (!JobReference.isMessageId(id)) {
+            throw new IllegalArgumentException(
+                    "'" + id + "' is not the ID of a job; pass job.id, or use job(key).failures()");
+        }
+        return jobs.backend.failures(name, group, id);
+    }
+
+    /** Lists the workers that the cluster has seen in the last 30 seconds, by name. That needs the right {@code read}. */
+    public List<WorkerInfo> workers() {
+        return jobs.backend.workers(name, group);
     }
 
     /** Keeps all workers from receiving its jobs, while sends and running jobs continue. That needs the right {@code manage}. */

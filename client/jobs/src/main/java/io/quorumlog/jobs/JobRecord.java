@@ -20,11 +20,24 @@ final class JobRecord {
     /** Whether the job is unknown because a plain scheduled job has its key. */
     boolean isUntracked;
 
+    boolean isRule;
     String position = "";
     int attempts;
 
     @Nullable
     String progress;
+
+    @Nullable
+    String lastProgress;
+
+    @Nullable
+    Integer maxAttempts;
+
+    @Nullable
+    Instant startedAt;
+
+    @Nullable
+    String worker;
 
     @Nullable
     String error;

@@ -39,6 +39,8 @@ final class JobRecords {
                 case DEAD -> readDeadLetter(Replies.list(fields), job);
                 default -> job.fields = Fields.decode(fields);
             }
+            job.isRule = job.state == JobState.SCHEDULED
+                    && Fields.isRule(Replies.text(Replies.map(fields).get(Fields.TIME)));
         }
         return job;
     }
@@ -53,6 +55,10 @@ final class JobRecords {
         job.position = Replies.text(values.get("position"));
         job.attempts = count(values.get("attempts"));
         job.progress = text(values, "progress");
+        job.lastProgress = text(values, "last-progress");
+        job.maxAttempts = values.containsKey("max-attempts") ? count(values.get("max-attempts")) : null;
+        job.startedAt = time(values, "started");
+        job.worker = text(values, "worker");
         job.error = text(values, "error");
         job.submittedAt = time(values, "submitted");
         job.nextRun = time(values, "next-run");

@@ -19,6 +19,7 @@ record JobReference(
     /** An ID that a node refuses would end all waits that share its request. */
     private static final Pattern ID = Pattern.compile("[1-9]\\d{0,17}:(.+)", Pattern.DOTALL);
 
+    private static final Pattern MESSAGE_ID = Pattern.compile("\\d{1,20}-\\d{1,20}");
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
     static JobReference ofKey(final String key) {
@@ -50,6 +51,10 @@ record JobReference(
     /** A cluster's serials have at least 16 digits, so a key such as 17:mail is not mistaken for an ID. */
     static boolean isIssuedId(final String text) {
         return text.indexOf(':') >= MIN_SERIAL_DIGITS && isId(text);
+    }
+
+    static boolean isMessageId(final String text) {
+        return MESSAGE_ID.matcher(text).matches();
     }
 
     static boolean isKey(final String text) {

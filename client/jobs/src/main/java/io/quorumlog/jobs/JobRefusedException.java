@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import java.util.Map;
+import java.util.Objects;
 
 /** A job can't be canceled or retried. The message has the remedy. */
 public final class JobRefusedException extends JobsException {
@@ -18,7 +19,11 @@ public final class JobRefusedException extends JobsException {
     private final String reason;
 
     JobRefusedException(final JobHandle job, final String reason) {
-        super(Kind.OTHER, job + " was not changed, because " + EXPLANATIONS.get(reason));
+        this(job, reason, Objects.requireNonNull(EXPLANATIONS.get(reason)));
+    }
+
+    JobRefusedException(final JobHandle job, final String reason, final String explanation) {
+        super(Kind.OTHER, job + " was not changed, because " + explanation);
         this.reason = reason;
     }
 

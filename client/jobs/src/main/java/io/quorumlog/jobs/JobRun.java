@@ -63,6 +63,17 @@ sealed class JobRun permits DeadJobRun {
         this.client = client;
         this.listener = listener;
         this.job = job;
+        job.storedProgress = this::readLastProgress;
+    }
+
+    /** A dead job keeps the progress of its last attempt. */
+    private Optional<String> readLastProgress() {
+        if (!JobReference.isId(job.id())) {
+            return Optional.empty();
+        }
+        final Link link = client.link();
+        return link.forWorker(
+                () -> link.retry(() -> new History(link, client.setup(), job.queue()).lastProgress(job.id())));
     }
 
     private static Job newJob(final HeldJob held, final Receiver receiver, final ClientParts client) {
@@ -126,6 +137,10 @@ sealed class JobRun permits DeadJobRun {
         final Ledger ledger = receiver.ledger;
         final Announcement announcement;
         try {
+            if (report != null && report.kind() != Report.Kind.COMPLETE) {
+                held.awaitProgress.run();
+                keepProgress();
+            }
             announcement = takeAnnouncement(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
             if (report == null) {
                 announcement.make(mayBeStored ? Confirmation.Answer.UNKNOWN : Confirmation.Answer.CONFIRMED);
@@ -140,6 +155,13 @@ sealed class JobRun permits DeadJobRun {
             announcer.execute(() -> announcement.makeWhenAnswered(ledger));
         } else {
             ledger.endRun(held, report, null);
+        }
+    }
+
+    /** The next attempt can resume from it, so the report must not overtake it. */
+    private void keepProgress() {
+        if (job.isTracked()) {
+            held.finalProgress = job.progress().orElse(null);
         }
     }
 
@@ -172,6 +194,7 @@ sealed class JobRun permits DeadJobRun {
         Optional.ofNullable(held.thread).map(Thread::getStackTrace).ifPresent(timeout::setStackTrace);
         final Ending ending = Ending.ofHang(job, timeout);
         final Report failure = reportOfFailure(Objects.requireNonNull(ending.report()), timeout);
+        keepProgress();
         if (held.isOverdue) {
             if (ledger.failAsHung(held, failure, null)) {
                 Log.warn(job + " was delivered again, and fails because its earlier handler has not stopped");

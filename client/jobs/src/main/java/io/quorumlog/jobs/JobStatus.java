@@ -4,15 +4,17 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** A job at one moment. It is immutable. It has no getters for a JSON mapper, so copy what a response needs into a record. */
+/**
+ * A job at one moment. It is immutable. It has no getters for a JSON mapper, so copy what a response needs into a record. Below feature
+ * level 12, {@link #maxAttempts}, {@link #startedAt}, {@link #worker} and {@link #lastProgress()} are empty.
+ */
 public final class JobStatus {
     private final JobQueue queue;
     private final JobRecord found;
 
     JobStatus(final JobQueue queue, final JobRecord found) {
         if (found.isUntracked) {
-            throw new JobsException("the key '" + found.reference.key() + "' of '" + queue.name()
-                    + "' belongs to schedule or repeat, whose jobs are not tracked; find it with queue.scheduled");
+            throw Remedies.untracked(queue.name(), found);
         }
         this.queue = queue;
         this.found = found;
@@ -43,6 +45,21 @@ public final class JobStatus {
         return found.attempts;
     }
 
+    /** Returns an unfinished job's limit of attempts: the queue's, or a lower one that its last failure has reported. */
+    public Optional<Integer> maxAttempts() {
+        return Optional.ofNullable(found.maxAttempts);
+    }
+
+    /** Returns when the latest attempt of a running, retrying, dead or done job has started, unless it has spanned a failover. */
+    public Optional<Instant> startedAt() {
+        return Optional.ofNullable(found.startedAt);
+    }
+
+    /** Returns the name of that attempt's worker, as in {@link JobQueue#workers}. */
+    public Optional<String> worker() {
+        return Optional.ofNullable(found.worker);
+    }
+
     /** Returns what the running attempt has reported with {@link Job#setProgress}. */
     public Optional<String> progress() {
         return Optional.ofNullable(found.progress);
@@ -53,7 +70,17 @@ public final class JobStatus {
         return progress().map(text -> codec.decode(text, "the progress"));
     }
 
-    /** Returns why a dead or retrying job has failed. A crash leaves no error, and a failover loses that of a retrying job. */
+    /** Returns the last progress that any attempt of an unfinished or dead job has stored. */
+    public Optional<String> lastProgress() {
+        return Optional.ofNullable(found.lastProgress);
+    }
+
+    /** Decodes the same, or throws an {@link IllegalArgumentException}. */
+    public <T> Optional<T> lastProgress(final JobCodec<T> codec) {
+        return lastProgress().map(text -> codec.decode(text, "the progress"));
+    }
+
+    /** Returns why a dead or retrying job has failed. A crash leaves no error. {@link JobHandle#failures} has each attempt. */
     public Optional<String> error() {
         return Optional.ofNullable(found.error);
     }
@@ -100,6 +127,7 @@ public final class JobStatus {
         final Map<String, byte[]> fields = requireFull();
         final Job job = new Job(queue.name(), id().orElseThrow(), fields, this::attempts);
         job.hasEnded = true;
+        job.storedProgress = this::lastProgress;
         return job;
     }
 

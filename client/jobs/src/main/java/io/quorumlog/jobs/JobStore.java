@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Finds and changes the jobs of one tracked queue, in the cluster or in the test client. No states mean the default ones. Thread-safe. */
@@ -46,6 +47,9 @@ interface JobStore {
         static final Answer CHANGED = new Answer(Effect.CHANGED, "");
         static final Answer UNCERTAIN = new Answer(Effect.UNCERTAIN, "");
 
+        static final Answer UNTRACKED = declined(JobRecord.UNTRACKED);
+        static final Answer RECURRING = declined("recurring");
+
         static Answer declined(final String reason) {
             return new Answer(JobRefusedException.isRefusal(reason) ? Effect.REFUSED : Effect.NOT_FOUND, reason);
         }
@@ -76,4 +80,19 @@ interface JobStore {
 
     /** Cancels or retries jobs. The listener gets each job's answer, even if an error for another job is then thrown. */
     void change(Action action, List<JobReference> references, List<JobState> states, Consumer<Answer> listener);
+
+    /** Cancels a key's latest job, and its earlier ones that are unfinished. The reference is a key only if that has no latest job. */
+    Answer cancelWithEarlier(JobReference latest, List<JobState> states);
+
+    /** Returns the position of the scheduled job with this key. It makes only one attempt. */
+    Optional<JobReference> scheduledPosition(String key);
+
+    /** Returns whether the cluster's feature level allows {@link #runNow}. */
+    boolean canRunRules();
+
+    /** Adds one run of the rule at this position. */
+    Answer runNow(JobReference rule);
+
+    /** Returns the failed attempts of a job, oldest first. */
+    List<FailedAttempt> failures(JobReference job);
 }

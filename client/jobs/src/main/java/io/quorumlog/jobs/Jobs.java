@@ -91,7 +91,7 @@ public final class Jobs implements AutoCloseable {
 
     /**
      * Creates what the queue lacks. It never changes what exists, so an operator's settings survive a deployment; it logs a difference
-     * instead. The one exception is {@link QueueOptions#tracked}. Many processes may call it at once.
+     * instead. The exceptions are {@link QueueOptions#tracked} and {@link QueueOptions#update}. Many processes may call it at once.
      * With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
@@ -124,6 +124,14 @@ public final class Jobs implements AutoCloseable {
      */
     public void onDirectSend(final Runnable listener) {
         directSendListener = Objects.requireNonNull(listener, "listener");
+    }
+
+    /**
+     * Lets a framework make room for its handlers' retry policies. If this client creates the queue later, and the declaration does not set
+     * {@link QueueOptions#attempts}, the queue gets at least this many. It makes no request, and never changes an existing queue.
+     */
+    public void raiseDefaultAttempts(final String queue, final int attempts) {
+        backend.raiseDefaultAttempts(Objects.requireNonNull(queue, "queue"), attempts);
     }
 
     /** Opens a queue without creating or sending anything. */

@@ -3,9 +3,11 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Cancels a key's scheduled job and, if the queue tracks jobs, its latest tracked one. Thread-safe. */
 final class KeyCancellations {
@@ -18,11 +20,13 @@ final class KeyCancellations {
 
     private final Link link;
     private final QueueSetup setup;
+    private final Predecessors predecessors;
     private final Map<String, Setting> settings = new ConcurrentHashMap<>();
 
-    KeyCancellations(final Link link, final QueueSetup setup) {
+    KeyCancellations(final Link link, final QueueSetup setup, final Predecessors predecessors) {
         this.link = link;
         this.setup = setup;
+        this.predecessors = predecessors;
     }
 
     Cancellation cancel(final String queue, final String key) {
@@ -31,13 +35,18 @@ final class KeyCancellations {
             // Once encoded, it could equal the key of a tracked job, which XCANCEL would delete.
             JobReference.checkedKey(key);
         }
-        final boolean isTracked = JobReference.isKey(key) && isTracked(queue);
+        if (!JobReference.isKey(key) || !isTracked(queue)) {
+            return repeat(() -> cancelPlain(queue, key));
+        }
+        return predecessors.reach(reachesThem -> repeat(() -> cancelBoth(queue, key, reachesThem)), failure -> true);
+    }
+
+    private Cancellation repeat(final Supplier<Boolean> attempt) {
         final boolean[] isUncertain = {false};
-        final boolean isCanceled =
-                link.retry(() -> isTracked ? cancelBoth(queue, key) : cancelPlain(queue, key), failure -> {
-                    isUncertain[0] |= failure.isUncertain();
-                    return true;
-                });
+        final boolean isCanceled = link.retry(attempt, failure -> {
+            isUncertain[0] |= failure.isUncertain();
+            return true;
+        });
         if (isCanceled) {
             return Cancellation.CANCELED;
         }
@@ -48,15 +57,21 @@ final class KeyCancellations {
         return Replies.number(link.call("XCANCEL", NewJob.scheduledStream(queue), key)) > 0;
     }
 
-    private boolean cancelBoth(final String queue, final String key) {
+    private boolean cancelBoth(final String queue, final String key, final boolean reachesEarlier) {
+        final List<Object> tracked = new ArrayList<>(
+                List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()));
+        if (reachesEarlier) {
+            tracked.add("EARLIER");
+        }
         try {
-            final List<Reply> replies = link.transaction(List.of(
-                    List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()),
-                    List.of("XCANCEL", NewJob.scheduledStream(queue), key)));
+            final List<Reply> replies =
+                    link.transaction(List.of(tracked, List.of("XCANCEL", NewJob.scheduledStream(queue), key)));
             return Replies.number(Replies.list(replies.get(0)).get(0)) > 0 || Replies.number(replies.get(1)) > 0;
         } catch (JobsException e) {
+            // With EARLIER, the node may lack only that option.
+            final boolean lacksCommand = e.isUnsupported() && !reachesEarlier;
             // A right on the schedule alone is enough for a plain job.
-            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM") && !e.isUnsupported()) {
+            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM") && !lacksCommand) {
                 throw e;
             }
             settings.remove(queue);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -551,6 +552,11 @@ final class Ledger {
         if (name.equals(consumer)) {
             consumer = ConsumerNames.next();
         }
+    }
+
+    /** Closing leaves a name that is never used, and so never deleted. */
+    synchronized Optional<String> nameUnlessClosing() {
+        return isClosing ? Optional.empty() : Optional.of(consumer);
     }
 
     synchronized Map<String, Long> retired() {

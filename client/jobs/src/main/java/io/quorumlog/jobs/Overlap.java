@@ -15,4 +15,8 @@ public enum Overlap {
     Overlap(final String suffix) {
         this.suffix = suffix;
     }
+
+    static String withoutSuffix(final String rule) {
+        return rule.replaceFirst(" skip-if-\\w+$", "");
+    }
 }

@@ -18,6 +18,8 @@ final class Policies {
         List<QueueSetup.Policy> policies(List<JobQueue> queues, @Nullable String group);
 
         boolean isolatesJobs();
+
+        FeatureLevel level();
     }
 
     private static final long RENEWAL_MS = 1000;
@@ -91,6 +93,10 @@ final class Policies {
 
     boolean isolatesJobs() {
         return source.isolatesJobs();
+    }
+
+    FeatureLevel level() {
+        return source.level();
     }
 
     Duration renewalInterval() {

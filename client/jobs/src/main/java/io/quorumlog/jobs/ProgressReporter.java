@@ -9,12 +9,14 @@ import java.util.concurrent.TimeUnit;
 /** Sends the progress of a worker's jobs. It has its own thread, so that it delays no handler, report or renewal. Thread-safe. */
 final class ProgressReporter {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LONGEST_FLUSH_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_BATCH = 500;
 
     private static final class Run {
         final HeldJob held;
         final Job job;
         long dueNs = System.nanoTime();
+        boolean isInFlight;
 
         Run(final HeldJob held, final Job job) {
             this.held = held;
@@ -40,6 +42,22 @@ final class ProgressReporter {
     void watch(final HeldJob held, final Job job) {
         final Run run = new Run(held, job);
         job.onProgress = () -> add(run);
+        held.finalProgress = null;
+        held.awaitProgress = () -> awaitAnswer(run);
+    }
+
+    /** An older value must not overtake the final one. The wait is short, because a silent node must not hold up the report. */
+    private synchronized void awaitAnswer(final Run run) {
+        final long startNs = System.nanoTime();
+        try {
+            for (long leftNs = LONGEST_FLUSH_NS;
+                    run.isInFlight && leftNs > 0;
+                    leftNs = LONGEST_FLUSH_NS - (System.nanoTime() - startNs)) {
+                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private synchronized void add(final Run run) {
@@ -63,7 +81,14 @@ final class ProgressReporter {
             }
         } catch (JobsException e) {
             runs.forEach(run -> onError(run, e));
+        } finally {
+            onAnswered(runs);
         }
+    }
+
+    private synchronized void onAnswered(final List<Run> runs) {
+        runs.forEach(run -> run.isInFlight = false);
+        notifyAll();
     }
 
     private synchronized List<Run> takeDue() {
@@ -75,6 +100,7 @@ final class ProgressReporter {
                 .toList();
         for (final Run run : due) {
             unsent.remove(run);
+            run.isInFlight = true;
             run.dueNs = nowNs + INTERVAL_NS;
         }
         return due;
@@ -91,8 +117,15 @@ final class ProgressReporter {
     }
 
     private List<Object> command(final Run run) {
-        final String text = run.job.progress().orElseThrow();
-        return List.of("XJOBPROGRESS", run.job.queue(), policies.group(), run.held.consumer, run.held.id.id(), text);
+        return command(
+                run.held.id,
+                policies.group(),
+                run.held.consumer,
+                run.job.progress().orElseThrow());
+    }
+
+    static List<Object> command(final HeldJob.Id job, final String group, final String consumer, final String text) {
+        return List.of("XJOBPROGRESS", job.queue(), group, consumer, job.id(), text);
     }
 
     private void onReply(final Run run, final Reply reply) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class QueueOptions {
     static final String TRACKED = "tracked";
     static final String KEEP_RESULTS = "jobs-maxage";
+    static final String KEEP_DEAD = "keeplast";
+    static final String UPDATE = "update";
     static final long DEFAULT_TIMEOUT_MS = 30_000;
     static final long DEFAULT_BACKOFF_MS = 600_000;
 
@@ -90,6 +92,25 @@ public final class QueueOptions {
     }
 
     /**
+     * Keeps only this many of the newest dead jobs, and those that {@link Worker.Builder#onDead} has not finished. By default, all are kept.
+     * That needs feature level 12, and for an existing queue, {@link #update}.
+     */
+    public QueueOptions keepDead(final int jobs) {
+        if (jobs < 0) {
+            throw new IllegalArgumentException("keepDead must not be negative, but is " + jobs);
+        }
+        return with(KEEP_DEAD, Integer.toString(jobs));
+    }
+
+    /**
+     * Applies the given {@link #timeout}, {@link #backoff}, {@link #attempts} and {@link #keepDead} to a queue that exists, and logs each
+     * change. That needs the right {@code manage}.
+     */
+    public QueueOptions update() {
+        return with(UPDATE, "1");
+    }
+
+    /**
      * Enables {@link JobQueue#submit} and the calls that find jobs, also for a queue that exists. That needs feature level 11. Upgrade
      * the workers first, because a tracked job that version 0.8 finishes becomes unknown.
      */
@@ -119,6 +140,18 @@ public final class QueueOptions {
         return isStrict || values.containsKey("orderby");
     }
 
+    /** Returns the options of an existing queue after a later declaration. */
+    QueueOptions updatedBy(final QueueOptions later, final String queue) {
+        final Map<String, String> given = QueueUpdate.updatedValues(later.values);
+        final Map<String, String> next = new TreeMap<>(values);
+        next.putAll(given);
+        final QueueSetup.Policy policy = policy(queue, next, 0);
+        if (given.containsKey("backoff") && policy.backoffMs() < policy.timeoutMs()) {
+            throw QueueUpdate.shortBackoff(queue, policy.backoffMs(), policy.timeoutMs());
+        }
+        return new QueueOptions(next, isLazy);
+    }
+
     void validate() {
         if (values.containsKey(KEEP_RESULTS) && !isTracked()) {
             throw new IllegalArgumentException("only tracked jobs have results, so keepResults needs tracked");
@@ -130,7 +163,9 @@ public final class QueueOptions {
 
     /** These are no errors, because such a declaration works if the queue exists. */
     void warnOfMistakes(final String queue) {
-        backoffMistake(queue, values).ifPresent(Log::warn);
+        if (!values.containsKey(UPDATE)) {
+            backoffMistake(queue, values).ifPresent(Log::warn);
+        }
         if (queue.endsWith(Fields.DEAD_SUFFIX)) {
             Log.warn("a worker of '" + queue
                     + "' can delete the dead letters that it handles; use the option onDead instead");
@@ -139,7 +174,7 @@ public final class QueueOptions {
 
     /** Explains a backoff that was probably meant as the first delay. */
     static Optional<String> backoffMistake(final String queue, final Map<String, String> values) {
-        final QueueSetup.Policy policy = policy(queue, values);
+        final QueueSetup.Policy policy = policy(queue, values, 0);
         if (policy.backoffMs() >= policy.timeoutMs()) {
             return Optional.empty();
         }
@@ -148,8 +183,8 @@ public final class QueueOptions {
                 + " so set the first one in the retry policy of a worker or a route");
     }
 
-    /** Returns the policy of a new group with these values. */
-    static QueueSetup.Policy policy(final String queue, final Map<String, String> values) {
+    /** Returns the policy of a new group with these values. Unless they set the attempts, it gets at least the given number. */
+    static QueueSetup.Policy policy(final String queue, final Map<String, String> values, final int leastAttempts) {
         final long timeoutMs = number(values.get("redeliver"), DEFAULT_TIMEOUT_MS);
         return new QueueSetup.Policy(
                 queue,
@@ -157,7 +192,7 @@ public final class QueueOptions {
                 timeoutMs,
                 number(values.get("backoff"), Math.max(DEFAULT_BACKOFF_MS, timeoutMs)),
                 values.containsKey("maxpending") || values.containsKey("orderby"),
-                (int) number(values.get("maxdeliver"), DEFAULT_ATTEMPTS),
+                (int) number(values.get("maxdeliver"), Math.max(DEFAULT_ATTEMPTS, leastAttempts)),
                 queue + Fields.DEAD_SUFFIX);
     }
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,8 +23,6 @@ final class QueueSetup implements Policies.Source {
     static final int LEVEL_0_9 = 11;
 
     private static final String TRACKED_GROUP = "jobs-group";
-    private static final Set<String> NOT_OF_POLICY =
-            Set.of("group", "trimacked", QueueOptions.TRACKED, QueueOptions.KEEP_RESULTS);
 
     private static final int LEVEL = 9;
     private static final int MAX_REMEMBERED = 10_000;
@@ -58,6 +55,8 @@ final class QueueSetup implements Policies.Source {
         }
     }
 
+    final FeatureLevel level;
+
     private final Link link;
     private final ReadAhead reads;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
@@ -65,11 +64,12 @@ final class QueueSetup implements Policies.Source {
     /** The options of the lazy declarations that have yet to succeed. A queue can have several, such as one for each group. */
     private final Map<String, List<Map<String, String>>> undeclared = new ConcurrentHashMap<>();
 
-    private volatile long knownLevel;
+    private final Map<String, Integer> defaultAttempts = new ConcurrentHashMap<>();
 
     QueueSetup(final Link link) {
         this.link = link;
         reads = new ReadAhead(link);
+        level = new FeatureLevel(link, reads);
     }
 
     static JobsException missing(final String stream, final String queue) {
@@ -116,14 +116,14 @@ final class QueueSetup implements Policies.Source {
 
     /** Returns the cluster's feature level as of the last check. */
     long knownLevel() {
-        return knownLevel;
+        return level.known();
     }
 
     /** Chooses the overlap of a rule that may name none. */
     Overlap overlap(final @Nullable Overlap chosen) {
         checkLevel();
         if (chosen == null) {
-            return knownLevel >= LEVEL_0_8 ? Overlap.SKIP_IF_WAITING : Overlap.ALLOW;
+            return level.known() >= LEVEL_0_8 ? Overlap.SKIP_IF_WAITING : Overlap.ALLOW;
         }
         if (chosen != Overlap.ALLOW) {
             requireNewLevel("skipping runs");
@@ -132,23 +132,22 @@ final class QueueSetup implements Policies.Source {
     }
 
     private void requireNewLevel(final String feature) {
-        if (knownLevel < LEVEL_0_8) {
+        if (level.known() < LEVEL_0_8) {
             throw new JobsException(feature + " needs feature level " + LEVEL_0_8
                     + "; upgrade all members to 0.8 or later, and run: level " + LEVEL_0_8);
         }
     }
 
     private void checkLevel() {
-        final long level = Replies.number(Replies.list(reads.call("LEVEL")).get(0));
-        knownLevel = level;
-        if (level == 1) {
+        final long found = level.read();
+        if (found == 1) {
             throw new JobsException(
                     JobsException.Kind.UNAVAILABLE,
                     "jobs need feature level " + LEVEL + ", and the cluster has level 1; start all members of a new"
                             + " cluster, or else run: level " + LEVEL);
         }
-        if (level < LEVEL) {
-            throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + level
+        if (found < LEVEL) {
+            throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + found
                     + "; upgrade all members to 0.7 or later, and run: level " + LEVEL);
         }
     }
@@ -161,8 +160,13 @@ final class QueueSetup implements Policies.Source {
 
     /** Asks the cluster. It returns false if the user may not see the queue. */
     boolean isTracked(final String queue) {
-        return unless(JobsException.Kind.FORBIDDEN, () -> config(queue).containsKey(TRACKED_GROUP))
+        return unless(JobsException.Kind.FORBIDDEN, () -> trackedGroup(queue).isPresent())
                 .orElse(false);
+    }
+
+    /** Asks the cluster for the group that decides the states of the queue's tracked jobs. */
+    Optional<String> trackedGroup(final String queue) {
+        return Optional.ofNullable(config(queue).get(TRACKED_GROUP)).map(Replies::text);
     }
 
     static <T> Optional<T> unless(final JobsException.Kind kind, final Supplier<T> request) {
@@ -205,10 +209,14 @@ final class QueueSetup implements Policies.Source {
                     JobsException.Kind.MISSING, "the queue '" + queue + "' has 0 consumer groups; declare it");
         }
         if (groups.size() > 1) {
-            throw new JobsException(
-                    "the queue '" + queue + "' has " + groups.size() + " consumer groups; name one of them");
+            throw severalGroups(queue, groups);
         }
         return groups.get(0);
+    }
+
+    private static JobsException severalGroups(final String queue, final List<String> groups) {
+        return new JobsException(
+                "the queue '" + queue + "' has " + groups.size() + " consumer groups; name one of them");
     }
 
     @Override
@@ -217,8 +225,13 @@ final class QueueSetup implements Policies.Source {
     }
 
     @Override
+    public FeatureLevel level() {
+        return level;
+    }
+
+    @Override
     public boolean isolatesJobs() {
-        return knownLevel >= LEVEL_0_8;
+        return level.known() >= LEVEL_0_8;
     }
 
     @Override
@@ -283,6 +296,10 @@ final class QueueSetup implements Policies.Source {
                 Replies.text(policy.get("deadletter")));
     }
 
+    void raiseDefaultAttempts(final String queue, final int attempts) {
+        defaultAttempts.merge(queue, attempts, Math::max);
+    }
+
     void declareLater(final String queue, final Map<String, String> options) {
         undeclared.merge(
                 queue,
@@ -319,11 +336,14 @@ final class QueueSetup implements Policies.Source {
     /** Creates what is missing, as far as the user may see that. */
     void declare(final String queue, final Map<String, String> options) {
         checkLevel();
+        if (options.containsKey(QueueOptions.KEEP_DEAD)) {
+            level.require12("keepDead");
+        }
+        final QueueUpdate update = new QueueUpdate(reads, queue, options);
         final String later = NewJob.scheduledStream(queue);
         final Map<String, Reply> config = config(queue);
-        final List<String> groups = config.isEmpty()
-                ? List.of()
-                : unless(JobsException.Kind.FORBIDDEN, () -> groups(queue)).orElse(null);
+        final List<String> groups =
+                config.isEmpty() ? List.of() : update.read(() -> groups(queue)).orElse(null);
         final Map<String, Reply> laterConfig =
                 unless(JobsException.Kind.FORBIDDEN, () -> config(later)).orElse(null);
         final boolean hasSchedule = laterConfig != null && !laterConfig.isEmpty();
@@ -332,9 +352,13 @@ final class QueueSetup implements Policies.Source {
             final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
             if (!groups.contains(group)) {
                 commands.addAll(newGroup(queue, group, options));
+                update.planForNewGroup();
             } else if (groups.size() == 1 || options.containsKey("group")) {
-                logDifferences(queue, group, options);
+                update.planFor(group);
+            } else if (update.isWanted()) {
+                throw severalGroups(queue, groups);
             }
+            commands.addAll(update.commands);
         }
         // After DEL, a scheduled job creates the stream again, but without its settings.
         final boolean wasDeleted =
@@ -342,7 +366,7 @@ final class QueueSetup implements Policies.Source {
         if (config.isEmpty() || wasDeleted) {
             commands.add(List.of("XCFGSET", queue, "TRIMACKED", options.getOrDefault("trimacked", "0")));
         } else if (options.containsKey("trimacked")) {
-            logDifference(queue, "trimacked", options.get("trimacked"), config);
+            QueueUpdate.logDifference(queue, "trimacked", options.get("trimacked"), config);
         }
         if (laterConfig != null && laterConfig.isEmpty()) {
             commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
@@ -359,12 +383,13 @@ final class QueueSetup implements Policies.Source {
         commands.add(List.of("XREQUIRE", queue));
         try {
             link.transaction(commands);
+            update.logChanges();
             if (!tracking.isEmpty() && !config.isEmpty()) {
                 Log.info("the existing queue '" + queue + "' now tracks jobs");
             }
         } catch (JobsException e) {
             if (!e.hasCode("BUSYGROUP")) {
-                throw tracking.isEmpty() ? e : Remedies.explainDeclaration(e, queue);
+                throw tracking.isEmpty() ? update.explain(e) : Remedies.explainDeclaration(e, queue);
             }
             declare(queue, options);
         }
@@ -382,11 +407,11 @@ final class QueueSetup implements Policies.Source {
         final Optional<String> named = Optional.ofNullable(options.get("group"));
         final Optional<String> keepMs = Optional.ofNullable(options.get(QueueOptions.KEEP_RESULTS));
         if (config.containsKey(TRACKED_GROUP)) {
-            named.ifPresent(group -> logDifference(queue, TRACKED_GROUP, group, config));
-            keepMs.ifPresent(ms -> logDifference(queue, QueueOptions.KEEP_RESULTS, ms, config));
+            named.ifPresent(group -> QueueUpdate.logDifference(queue, TRACKED_GROUP, group, config));
+            keepMs.ifPresent(ms -> QueueUpdate.logDifference(queue, QueueOptions.KEEP_RESULTS, ms, config));
             return List.of();
         }
-        if (knownLevel < LEVEL_0_9) {
+        if (level.known() < LEVEL_0_9) {
             throw Remedies.oldCluster();
         }
         final String group = named.orElseGet(() -> groups.isEmpty() ? "workers" : onlyGroup(queue, groups));
@@ -401,7 +426,7 @@ final class QueueSetup implements Policies.Source {
         QueueOptions.backoffMistake(queue, options).ifPresent(mistake -> {
             throw new JobsException(mistake);
         });
-        final Policy declared = QueueOptions.policy(queue, options);
+        final Policy declared = QueueOptions.policy(queue, options, defaultAttempts.getOrDefault(queue, 0));
         final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group));
         policy.addAll(List.of("REDELIVER", declared.timeoutMs(), "BACKOFF", declared.backoffMs()));
         policy.addAll(List.of("MAXDELIVER", declared.attempts(), "DEADLETTER", queue + Fields.DEAD_SUFFIX));
@@ -419,26 +444,5 @@ final class QueueSetup implements Policies.Source {
                         policy,
                         List.of("XGROUP", "RATE", queue, group, options.get("rate"), options.get("rate-ms")))
                 : List.of(create, policy);
-    }
-
-    private void logDifferences(final String queue, final String group, final Map<String, String> options) {
-        final Map<String, Reply> actual = Replies.map(reads.call("XINFO", "CONFIG", queue, group));
-        if (options.containsKey("rate")) {
-            actual.putAll(Replies.map(reads.call("XINFO", "WAITING", queue, group, "FULL")));
-        }
-        options.forEach((name, wanted) -> {
-            if (!NOT_OF_POLICY.contains(name)) {
-                logDifference(queue, name, wanted, actual);
-            }
-        });
-    }
-
-    private static void logDifference(
-            final String queue, final String name, final String wanted, final Map<String, Reply> actual) {
-        final String value = Replies.text(actual.get(name));
-        if (!value.equals(wanted)) {
-            Log.warn("the queue '" + queue + "' keeps " + name + "=" + (value.isEmpty() ? "off" : value)
-                    + ", although it is declared with " + wanted + "; change it with queue create");
-        }
     }
 }

@@ -27,12 +27,16 @@ final class Reasons {
 
     /** It counts bytes, including those of the mark, so that the server never cuts that off. */
     static String cut(final String text) {
+        return cut(text, MAX_BYTES);
+    }
+
+    static String cut(final String text, final int maxBytes) {
         final byte[] bytes =
-                text.substring(0, Math.min(text.length(), MAX_BYTES + 1)).getBytes(UTF_8);
-        if (bytes.length <= MAX_BYTES) {
+                text.substring(0, Math.min(text.length(), maxBytes + 1)).getBytes(UTF_8);
+        if (bytes.length <= maxBytes) {
             return text;
         }
-        int end = MAX_BYTES - CUT_MARK.length();
+        int end = maxBytes - CUT_MARK.length();
         while (isInsideCharacter(bytes[end])) {
             end--;
         }

@@ -22,6 +22,8 @@ public final class RecordedJob {
     /** When it can run, which a recurring job never can. */
     final Instant readyAt;
 
+    final RecordedHistory history;
+
     private final NewJob sent;
 
     /** The time that its message has, which stays when the job moves. */
@@ -33,6 +35,7 @@ public final class RecordedJob {
         this.serial = serial;
         readyAt = sent.time() == null ? now : parseTime(sent.time(), now);
         storedTime = dueAt().orElse(null);
+        history = new RecordedHistory();
     }
 
     private RecordedJob(final RecordedJob original, final long number, final Instant now) {
@@ -40,7 +43,9 @@ public final class RecordedJob {
         this.number = number;
         serial = original.serial;
         readyAt = now;
-        storedTime = original.storedTime;
+        final boolean isRun = original.rule().isPresent();
+        storedTime = isRun ? now : original.storedTime;
+        history = isRun ? new RecordedHistory() : original.history;
     }
 
     private static Instant parseTime(final String time, final Instant now) {
@@ -70,7 +75,9 @@ public final class RecordedJob {
     }
 
     Job job(final int attempt, final MiddlewareChain middleware) {
-        return new Job(queue(), id(), storedFields(), () -> attempt, middleware);
+        final Job job = new Job(queue(), id(), storedFields(), () -> attempt, middleware);
+        job.storedProgress = history::lastProgress;
+        return job;
     }
 
     Map<String, byte[]> storedFields() {
@@ -98,7 +105,7 @@ public final class RecordedJob {
         return sent.time() != null;
     }
 
-    /** Returns the same job as a new message that is due. */
+    /** Returns the same job as a new message that is due. For a rule, that is one of its runs. */
     RecordedJob moved(final long newNumber, final Instant now) {
         return new RecordedJob(this, newNumber, now);
     }
@@ -122,7 +129,11 @@ public final class RecordedJob {
 
     /** Returns the rule of a recurring job, as {@link Rule#toString} does. */
     public Optional<String> rule() {
-        return Optional.ofNullable(sent.time()).filter(RecordedJob::isRule);
+        return Optional.ofNullable(sent.time()).filter(RecordedJob::isRule).map(Overlap::withoutSuffix);
+    }
+
+    boolean hasOverlap(final Overlap overlap) {
+        return rule().map(rule -> (rule + overlap.suffix).equals(sent.time())).orElse(false);
     }
 
     boolean isScheduledAfter(final Instant time) {

@@ -32,6 +32,12 @@ final class RecordedQueue {
     final NavigableSet<RecordedJob> jobs = new TreeSet<>(BY_TIME);
     final Map<String, String> idsByDeduplicationId = new HashMap<>();
     final RecordedStates states = new RecordedStates(this);
+    /** The plain jobs that have failed, by their IDs, because a history outlasts its job. */
+    final Map<String, RecordedHistory> plainHistories = new HashMap<>();
+
+    /** The run that each rule has added last, by the rule's key. */
+    final Map<String, RecordedJob> lastRuns = new HashMap<>();
+
     boolean isPaused;
 
     private final Map<String, RecordedJob> byKey = new HashMap<>();

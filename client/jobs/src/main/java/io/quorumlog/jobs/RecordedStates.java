@@ -69,6 +69,7 @@ final class RecordedStates {
             Objects.requireNonNull(outcome.fields).remove(Fields.TIME);
         }
         remove(job);
+        job.history.describe(outcome, 0);
         if (job.isTracked() || state == JobState.DEAD) {
             ended.put(moved, outcome);
             byId.put(moved.id(), moved);
@@ -86,6 +87,16 @@ final class RecordedStates {
         return ended.values().stream().filter(job -> job.state == JobState.DEAD).count();
     }
 
+    /** Deletes the dead jobs beyond this number, oldest first. */
+    void trimDead(final long kept) {
+        final List<RecordedJob> oldest = ended.entrySet().stream()
+                .filter(job -> job.getValue().state == JobState.DEAD)
+                .limit(Math.max(0, deadCount() - kept))
+                .map(Map.Entry::getKey)
+                .toList();
+        oldest.forEach(this::remove);
+    }
+
     Stream<RecordedJob> all() {
         return Stream.of(waiting.jobs, running.keySet(), ended.keySet()).flatMap(Set::stream);
     }
@@ -100,11 +111,17 @@ final class RecordedStates {
                 .filter(job -> waiting.jobs.contains(job) || running.containsKey(job) || ended.containsKey(job));
     }
 
-    JobRecord describe(final RecordedJob job, final Instant now) {
+    JobRecord describe(final RecordedJob job, final Instant now, final int queueAttempts) {
         final JobRecord outcome = ended.get(job);
         if (outcome != null) {
             return outcome;
         }
+        final JobRecord found = describeUnfinished(job, now);
+        job.history.describe(found, queueAttempts);
+        return found;
+    }
+
+    private JobRecord describeUnfinished(final RecordedJob job, final Instant now) {
         final Job run = running.get(job);
         if (run == null) {
             return newRecord(job, job.isScheduledAfter(now) ? JobState.SCHEDULED : JobState.READY);
@@ -122,6 +139,7 @@ final class RecordedStates {
                 : JobReference.ofPosition(position, job.key().orElse(null));
         final JobRecord found = new JobRecord(reference, state);
         found.position = position;
+        found.isRule = job.rule().isPresent();
         found.fields = job.storedFields();
         found.submittedAt = job.isTracked() ? Instant.ofEpochMilli(job.serial / SERIALS_PER_MS) : null;
         found.nextRun = state == JobState.SCHEDULED ? job.dueAt().orElse(null) : null;

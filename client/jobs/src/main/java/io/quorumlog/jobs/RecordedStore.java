@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ final class RecordedStore implements JobStore {
     }
 
     private JobRecord describe(final RecordedJob job) {
-        return jobs().describe(job, recorder.now());
+        return jobs().describe(job, recorder.now(), recorder.policy(queue).attempts());
     }
 
     private void requireTracked() {
@@ -151,11 +152,80 @@ final class RecordedStore implements JobStore {
         }
     }
 
+    @Override
+    public Answer cancelWithEarlier(final JobReference latest, final List<JobState> states) {
+        synchronized (recorder) {
+            requireTracked();
+            return cancelAllOfKey(latest, states.isEmpty() ? Action.CANCEL.defaultStates() : states);
+        }
+    }
+
     /** Returns whether the key had a tracked job that was waiting. */
     boolean cancelLatest(final String key) {
         return JobReference.isKey(key)
-                && changeOne(Action.CANCEL, JobReference.ofKey(key), Action.CANCEL.defaultStates())
+                && cancelAllOfKey(JobReference.ofKey(key), Action.CANCEL.defaultStates())
                         .equals(Answer.CHANGED);
+    }
+
+    private Answer cancelAllOfKey(final JobReference latest, final List<JobState> states) {
+        Answer answer = changeOne(Action.CANCEL, latest, states);
+        // Nothing waits for a retry here, so an earlier job that is unfinished is running.
+        final List<RecordedJob> earlier = jobs().running.keySet().stream()
+                .filter(job -> job.isTracked() && job.key().equals(Optional.ofNullable(latest.key())))
+                .toList();
+        for (final RecordedJob job : earlier) {
+            if (changeOne(Action.CANCEL, JobReference.ofId(job.id()), states).equals(Answer.CHANGED)) {
+                answer = Answer.CHANGED;
+            }
+        }
+        return answer;
+    }
+
+    @Override
+    public Optional<JobReference> scheduledPosition(final String key) {
+        synchronized (recorder) {
+            return Optional.ofNullable(recorder.contents(queue).scheduled(key, recorder.now()))
+                    .map(job -> describe(job).reference);
+        }
+    }
+
+    @Override
+    public boolean canRunRules() {
+        return true;
+    }
+
+    @Override
+    public Answer runNow(final JobReference position) {
+        synchronized (recorder) {
+            final RecordedJob rule = jobs().find(position).orElse(null);
+            if (rule == null) {
+                return Answer.declined(JobState.UNKNOWN.word());
+            }
+            final RecordedQueue contents = recorder.contents(queue);
+            final String key = rule.key().orElseThrow();
+            final RecordedJob previous = contents.lastRuns.get(key);
+            final boolean waits = previous != null && contents.jobs.contains(previous);
+            final boolean runs = jobs().running.containsKey(previous);
+            if ((waits && !rule.hasOverlap(Overlap.ALLOW)) || (runs && rule.hasOverlap(Overlap.SKIP_IF_UNFINISHED))) {
+                return Answer.declined("overlap");
+            }
+            final RecordedJob run = rule.moved(recorder.nextNumber(), recorder.now());
+            jobs().add(run);
+            contents.lastRuns.put(key, run);
+            return Answer.CHANGED;
+        }
+    }
+
+    @Override
+    public List<FailedAttempt> failures(final JobReference reference) {
+        synchronized (recorder) {
+            requireTracked();
+            return jobs().find(reference)
+                    .map(job -> job.history.failures())
+                    .orElseGet(() -> reference.isPlain()
+                            ? recorder.failures(queue, null, Objects.requireNonNull(reference.id()))
+                            : List.of());
+        }
     }
 
     private Answer changeOne(final Action action, final JobReference reference, final List<JobState> states) {
@@ -164,7 +234,7 @@ final class RecordedStore implements JobStore {
             return Answer.declined(JobState.UNKNOWN.word());
         }
         if (job.rule().isPresent()) {
-            return Answer.declined("recurring");
+            return Answer.RECURRING;
         }
         final JobState state = describe(job).state;
         if (!states.contains(state)) {
@@ -196,7 +266,12 @@ final class RecordedStore implements JobStore {
             return Answer.declined("taken");
         }
         jobs().remove(job);
-        jobs().add(job.moved(recorder.nextNumber(), recorder.now()));
+        final RecordedJob moved = job.moved(recorder.nextNumber(), recorder.now());
+        jobs().add(moved);
+        final Map<String, RecordedHistory> histories = recorder.contents(queue).plainHistories;
+        if (histories.values().remove(job.history)) {
+            histories.put(moved.id(), moved.history);
+        }
         return Answer.CHANGED;
     }
 

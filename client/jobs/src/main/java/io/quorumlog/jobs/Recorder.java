@@ -19,14 +19,23 @@ final class Recorder implements Backend {
     record Run(RecordedJob recorded, Job job) {}
 
     record StartedWorker(
-            List<String> queues, WorkerOptions options, Dispatcher dispatcher, BooleanSupplier isStopped) {}
+            String name,
+            List<String> queues,
+            WorkerOptions options,
+            Dispatcher dispatcher,
+            BooleanSupplier isStopped) {}
 
-    private final Map<String, QueueOptions> firstOptions = new HashMap<>();
+    /** The name under which drain runs jobs. */
+    private static final String DRAIN_WORKER = "test";
+
+    private final Map<String, QueueOptions> declared = new HashMap<>();
+    private final Map<String, Integer> defaultAttempts = new HashMap<>();
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
     private final Deque<StartedWorker> startedWorkers = new ArrayDeque<>();
     private int plannedTimeouts;
+    private int workerCount;
     private long lastNumber;
     private long lastSerial;
     private boolean isClosed;
@@ -46,18 +55,40 @@ final class Recorder implements Backend {
     @Override
     public synchronized void declare(final String queue, final QueueOptions options) {
         ping();
-        firstOptions.putIfAbsent(queue, options);
+        declared.merge(queue, options, (existing, later) -> existing.updatedBy(later, queue));
         if (options.isTracked()) {
             trackedQueues.add(queue);
         }
+        trimDead(queue);
+    }
+
+    @Override
+    public synchronized void raiseDefaultAttempts(final String queue, final int attempts) {
+        // The queue exists only in memory, so it does not matter whether it was declared first.
+        defaultAttempts.merge(queue, attempts, Math::max);
+    }
+
+    /** Applies keepDead. Call it only while onDead has no job left to finish. */
+    synchronized void trimDead(final String queue) {
+        Optional.ofNullable(optionsOf(queue).values.get(QueueOptions.KEEP_DEAD))
+                .ifPresent(kept -> contents(queue).states.trimDead(Long.parseLong(kept)));
+    }
+
+    private QueueOptions optionsOf(final String queue) {
+        return declared.getOrDefault(queue, QueueOptions.defaults());
     }
 
     boolean isOrdered(final String queue) {
-        return firstOptions.getOrDefault(queue, QueueOptions.defaults()).isOrdered();
+        return optionsOf(queue).isOrdered();
     }
 
     synchronized QueueSetup.Policy policy(final String queue) {
-        return QueueOptions.policy(queue, firstOptions.getOrDefault(queue, QueueOptions.defaults()).values);
+        return QueueOptions.policy(queue, optionsOf(queue).values, defaultAttempts.getOrDefault(queue, 0));
+    }
+
+    synchronized String nextWorkerName() {
+        workerCount++;
+        return DRAIN_WORKER + "-" + workerCount;
     }
 
     synchronized void onStarted(final StartedWorker worker) {
@@ -173,10 +204,9 @@ final class Recorder implements Backend {
         return lastSerial;
     }
 
-    /** Recurring jobs never run here, so their rules need no suffix. */
     @Override
     public Overlap overlapOf(final Rule rule) {
-        return Overlap.ALLOW;
+        return Objects.requireNonNullElse(rule.overlap, Overlap.SKIP_IF_WAITING);
     }
 
     @Override
@@ -206,6 +236,31 @@ final class Recorder implements Backend {
         final long ready = contents(queue).jobs.size() - scheduled;
         final RecordedStates states = contents(queue).states;
         return new JobCounts(scheduled, ready, states.running.size(), 0, states.deadCount());
+    }
+
+    @Override
+    public synchronized List<FailedAttempt> failures(
+            final String queue, final @Nullable String group, final String messageId) {
+        ping();
+        final RecordedHistory history = contents(queue).plainHistories.get(messageId);
+        return history == null ? List.of() : history.failures();
+    }
+
+    @Override
+    public synchronized List<WorkerInfo> workers(final String queue, final @Nullable String group) {
+        ping();
+        final Set<RecordedJob> running = contents(queue).states.running.keySet();
+        return startedWorkers.stream()
+                .filter(worker ->
+                        worker.queues().contains(queue) && !worker.isStopped().getAsBoolean())
+                .map(StartedWorker::name)
+                .sorted()
+                .map(name -> new WorkerInfo(
+                        name,
+                        running.stream()
+                                .filter(job -> job.history.worker().equals(name))
+                                .count()))
+                .toList();
     }
 
     @Override
@@ -239,18 +294,43 @@ final class Recorder implements Backend {
             return Optional.empty();
         }
         final RecordedJob recorded = first.get();
-        final Job job = recorded.job(1, middleware);
+        runningAt = recorded.readyAt;
+        final Job job = start(recorded, 1, DRAIN_WORKER, middleware);
         contents(queue).remove(recorded);
         if (isTracked(queue)) {
             contents(queue).states.running.put(recorded, job);
         }
-        runningAt = recorded.readyAt;
         return Optional.of(new Run(recorded, job));
     }
 
-    /** Starts an attempt of a job from {@link #beginRun}. It then counts as running, and perhaps as dead, even in a plain queue. */
-    synchronized Run beginAttempt(final RecordedJob recorded, final int attempt, final MiddlewareChain middleware) {
+    private Job start(
+            final RecordedJob recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
         final Job job = recorded.job(attempt, middleware);
+        recorded.history.onStart(worker, now());
+        job.onProgress = () -> {
+            if (job.isTracked() && !job.hasEnded) {
+                job.progress().ifPresent(recorded.history::onProgress);
+            }
+        };
+        return job;
+    }
+
+    /** A job that was canceled during its run gets no record. */
+    synchronized void onFailure(final Run run, final String reason, final Report.Details details) {
+        final RecordedJob recorded = run.recorded();
+        if (isTracked(recorded.queue()) && !isRunning(recorded)) {
+            return;
+        }
+        recorded.history.onFailure(run.job().attempt(), reason, details, now());
+        if (!recorded.isTracked()) {
+            contents(recorded.queue()).plainHistories.put(recorded.id(), recorded.history);
+        }
+    }
+
+    /** Starts an attempt of a job from {@link #beginRun}. It then counts as running, and perhaps as dead, even in a plain queue. */
+    synchronized Run beginAttempt(
+            final RecordedJob recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
+        final Job job = start(recorded, attempt, worker, middleware);
         contents(recorded.queue()).states.running.put(recorded, job);
         return new Run(recorded, job);
     }

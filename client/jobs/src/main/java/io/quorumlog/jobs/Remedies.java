@@ -39,4 +39,14 @@ final class Remedies {
         return new JobsException("tracked jobs need feature level " + QueueSetup.LEVEL_0_9
                 + "; upgrade all members to 0.9 or later, and run: level " + QueueSetup.LEVEL_0_9);
     }
+
+    static JobsException untracked(final String queue, final JobRecord job) {
+        return new JobsException("the key '" + job.reference.key() + "' of '" + queue
+                + "' belongs to schedule or repeat, whose jobs are not tracked; find it with queue.scheduled");
+    }
+
+    static JobsException hiddenSchedule(final String queue, final JobRecord job) {
+        return new JobsException(untracked(queue, job).getMessage() + ", or grant read=" + NewJob.scheduledStream(queue)
+                + " for the status of a recurring job");
+    }
 }

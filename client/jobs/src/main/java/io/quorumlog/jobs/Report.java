@@ -11,13 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param delayMs the wait before the next run, or null for the queue's backoff
  * @param completion only for a tracked job's success; it equals no other, so that each such job gets its own command
  * @param forAttempt only for a failure under a retry policy
+ * @param details only with a reason
  */
 record Report(
         Kind kind,
         @Nullable Long delayMs,
         @Nullable String reason,
         @Nullable Completion completion,
-        @Nullable ForAttempt forAttempt) {
+        @Nullable ForAttempt forAttempt,
+        @Nullable Details details) {
+    /**
+     * What a failure record has beside the reason, from feature level 12.
+     *
+     * @param attempts the job's limit under this worker's retry policy
+     */
+    record Details(String stack, int attempts) {}
+
     /** Applies a retry policy once the attempt is known. */
     interface ForAttempt {
         Report apply(int attempt, double random);
@@ -41,11 +50,11 @@ record Report(
     private static final Duration LONGEST_DELAY = Duration.ofDays(366);
 
     Report(final Kind kind, final @Nullable Long delayMs, final @Nullable String reason) {
-        this(kind, delayMs, reason, null, null);
+        this(kind, delayMs, reason, null, null, null);
     }
 
     static Report of(final Completion completion) {
-        return new Report(Kind.COMPLETE, null, null, completion, null);
+        return new Report(Kind.COMPLETE, null, null, completion, null, null);
     }
 
     static Report rejection(final @Nullable String reason) {
@@ -58,7 +67,11 @@ record Report(
     }
 
     Report with(final @Nullable ForAttempt policy) {
-        return new Report(kind, delayMs, reason, completion, policy);
+        return new Report(kind, delayMs, reason, completion, policy, details);
+    }
+
+    Report withDetails(final @Nullable Details others) {
+        return new Report(kind, delayMs, reason, completion, forAttempt, others);
     }
 
     boolean needsAttempt() {
@@ -67,19 +80,20 @@ record Report(
 
     /** Applies the retry policy, if there is one. The random number from 0 to 1 chooses the jitter. */
     Report at(final int attempt, final double random) {
-        return forAttempt == null ? this : forAttempt.apply(attempt, random);
+        return forAttempt == null ? this : forAttempt.apply(attempt, random).withDetails(details);
     }
 
     boolean isFinal(final int attempt, final int mostAttempts) {
         return kind == Kind.REJECT || (kind == Kind.FAIL && attempt >= mostAttempts);
     }
 
-    /** Returns the size of its result or reason. */
+    /** Returns the size of its result, or of its reason and stack. */
     int bytes() {
         if (completion != null) {
             return completion.resultBytes();
         }
-        return reason == null ? 0 : Link.bytesOf(reason).length;
+        final int stackBytes = details == null ? 0 : Link.bytesOf(details.stack()).length;
+        return reason == null ? 0 : Link.bytesOf(reason).length + stackBytes;
     }
 
     List<Object> command(final QueueSetup.Policy policy, final String consumer, final List<String> ids) {
@@ -113,6 +127,9 @@ record Report(
         }
         if (reason != null) {
             words.addAll(List.of("REASON", reason));
+        }
+        if (details != null) {
+            words.addAll(List.of("STACK", details.stack(), "ATTEMPTS", details.attempts()));
         }
         words.addAll(List.of("IFOWNER", consumer, "IDS", count));
         return words;

@@ -42,7 +42,7 @@ final class Reporter {
             return;
         }
         try {
-            final Map<Batch, List<PendingReport>> batches = nextBatches(applyRetryPolicies(reports));
+            final Map<Batch, List<PendingReport>> batches = nextBatches(fitToLevel(applyRetryPolicies(reports)));
             if (!batches.isEmpty()) {
                 send(batches);
             }
@@ -103,6 +103,26 @@ final class Reporter {
         }
     }
 
+    private List<PendingReport> fitToLevel(final List<PendingReport> reports) {
+        if (reports.stream().allMatch(pending -> pending.report().details() == null) || takesDetails()) {
+            return reports;
+        }
+        return reports.stream()
+                .map(pending -> pending.with(pending.report().withDetails(null)))
+                .toList();
+    }
+
+    private boolean takesDetails() {
+        try {
+            return policies.level().has12();
+        } catch (JobsException e) {
+            if (e.isRetriable()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     private static Map<Batch, List<PendingReport>> nextBatches(final List<PendingReport> reports) {
         final Map<Batch, List<PendingReport>> batches = new LinkedHashMap<>();
         int bytes = 0;
@@ -134,7 +154,7 @@ final class Reporter {
         }
     }
 
-    /** Returns the replies to the reports. The same pipeline first asks for the attempts that the log lines of failures name. */
+    /** Returns the replies to the reports. The same pipeline first asks for the attempts that the log lines of failures name, and stores the last progress of the jobs that may run again. */
     private Iterator<Reply> exchange(final Map<Batch, List<PendingReport>> batches) {
         final List<PendingReport> all =
                 batches.values().stream().flatMap(List::stream).toList();
@@ -142,6 +162,9 @@ final class Reporter {
                 all.stream().filter(Reporter::logsAttempt).toList();
         final List<List<Object>> commands = new ArrayList<>();
         failures.forEach(pending -> commands.add(Attempts.command(pending.job().id, policies.group())));
+        final List<List<Object>> checkpoints =
+                all.stream().flatMap(pending -> checkpoint(pending).stream()).toList();
+        commands.addAll(checkpoints);
         batches.forEach((batch, reports) -> commands.add(command(batch, reports)));
         final Iterator<Reply> replies;
         try {
@@ -155,7 +178,17 @@ final class Reporter {
                 noteAttempt(pending, Attempts.parse(rows.values()));
             }
         }
+        // No report depends on its progress.
+        checkpoints.forEach(unused -> replies.next());
         return replies;
+    }
+
+    private Optional<List<Object>> checkpoint(final PendingReport pending) {
+        final String progress = pending.job().finalProgress;
+        return progress == null || pending.report().kind() == Report.Kind.COMPLETE
+                ? Optional.empty()
+                : Optional.of(
+                        ProgressReporter.command(pending.job().id, policies.group(), pending.consumer(), progress));
     }
 
     private static boolean logsAttempt(final PendingReport pending) {
@@ -178,6 +211,13 @@ final class Reporter {
             final Batch batch, final List<PendingReport> reports, final JobsException error) {
         final Completion completion = batch.report().completion();
         if (completion != null && completion.adaptTo(error)) {
+            return Optional.empty();
+        }
+        if (batch.report().details() != null && error.kind() == JobsException.Kind.OTHER) {
+            // The report matters more than its stack.
+            policies.level().doubt();
+            reports.forEach(pending ->
+                    ledger.replaceReport(pending.job(), batch.report().withDetails(null)));
             return Optional.empty();
         }
         if (!error.isRetriable()) {

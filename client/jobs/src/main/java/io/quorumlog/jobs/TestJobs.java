@@ -64,8 +64,8 @@ public final class TestJobs {
     }
 
     /**
-     * Runs a queue's due jobs in this thread, including those that they add to it, and returns their number. Recurring jobs don't run.
-     * Nothing runs while the queue is paused.
+     * Runs a queue's due jobs in this thread, including those that they add to it, and returns their number. A recurring job runs
+     * only after {@link JobHandle#retry}. Nothing runs while the queue is paused.
      *
      * @throws Exception the first error of the handler; its job is removed, or dead if the queue is tracked, and leaves no follow-ups
      */
@@ -94,7 +94,7 @@ public final class TestJobs {
         final Recorder.StartedWorker started = recorder.workerOf(queue)
                 .orElseThrow(() -> new IllegalStateException(
                         "no worker of '" + queue + "' is running; start one with this test client first"));
-        final TestWorker worker = new TestWorker(started.options(), started.dispatcher(), jobs.parts, recorder, queue);
+        final TestWorker worker = new TestWorker(started, jobs.parts, recorder, queue);
         runDue(queue, until, run -> worker.runToEnd(run.recorded()));
         return List.copyOf(worker.attempts);
     }
@@ -116,6 +116,7 @@ public final class TestJobs {
                 runner.run(next.get());
             } finally {
                 recorder.resetClock();
+                recorder.trimDead(queue);
             }
         }
         throw new IllegalStateException(
@@ -126,7 +127,9 @@ public final class TestJobs {
         try {
             Warnings.callHandler(handler, run.job());
         } catch (Throwable thrown) {
-            recorder.endRun(run, Reasons.of(thrown));
+            final String reason = Reasons.of(thrown);
+            recorder.onFailure(run, reason, new Report.Details(Stacks.of(thrown), Integer.MAX_VALUE));
+            recorder.endRun(run, reason);
             throw thrown;
         }
         recorder.endRun(run, null);

@@ -13,6 +13,7 @@ final class TestWorker {
 
     final List<RecordedAttempt> attempts = new ArrayList<>();
 
+    private final String name;
     private final WorkerOptions options;
     private final Dispatcher dispatcher;
     private final ClientParts client;
@@ -20,13 +21,13 @@ final class TestWorker {
     private final QueueSetup.Policy policy;
 
     TestWorker(
-            final WorkerOptions options,
-            final Dispatcher dispatcher,
+            final Recorder.StartedWorker started,
             final ClientParts client,
             final Recorder recorder,
             final String queue) {
-        this.options = options;
-        this.dispatcher = dispatcher;
+        name = started.name();
+        options = started.options();
+        dispatcher = started.dispatcher();
         this.client = client;
         this.recorder = recorder;
         policy = recorder.policy(queue);
@@ -35,7 +36,7 @@ final class TestWorker {
     void runToEnd(final RecordedJob recorded) throws Exception {
         int number = 1;
         for (int runs = 0; runs < MAX_RUNS; runs++) {
-            final Recorder.Run run = recorder.beginAttempt(recorded, number, client.middleware());
+            final Recorder.Run run = recorder.beginAttempt(recorded, number, name, client.middleware());
             final RecordedAttempt attempt = runAttempt(run, number);
             attempts.add(attempt);
             if (attempt.delay().isEmpty() || !recorder.isRunning(recorded)) {
@@ -59,9 +60,12 @@ final class TestWorker {
         if (error.isEmpty()) {
             recorder.endRun(run, null);
         }
+        final Report report = ending.report();
+        if (report != null && report.details() != null) {
+            recorder.onFailure(run, Objects.requireNonNull(report.reason()), report.details());
+        }
         final JobResult result = new JobResult(job, ending.outcome(), Link.since(startNs), error);
         Optional.ofNullable(options.listener()).ifPresent(listener -> listener.accept(result));
-        final Report report = ending.report();
         final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
         return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));
     }

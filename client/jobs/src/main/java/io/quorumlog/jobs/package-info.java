@@ -12,6 +12,7 @@
  *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
  *       {@code Replies}, {@code Threads}, {@code Log}, {@code EscapedError}.
  *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
+ *       {@code QueueUpdate}, {@code FeatureLevel},
  *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
  *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},
@@ -22,14 +23,15 @@
  *       {@code ConsumerNames}, {@code Policies}, {@code Outages}, {@code Reasons}, {@code Completion},
  *       {@code ProgressReporter}, {@code GracePeriod}, {@code HandlerThreads}, {@code WorkerOptions},
  *       {@code ClientParts}, {@code Slots}, {@code Confirmation}, {@code Announcement}, {@code LateHandlers},
- *       {@code Moment}.
+ *       {@code Moment}, {@code Stacks}, {@code Presence}.
  *   <li>Retries and dead jobs: {@code Dispatcher}, {@code HandlerRules}, {@code RetryRules}, {@code Ending},
  *       {@code DeadJobWorker}, {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks},
  *       {@code TestWorker}.
  *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},
- *       {@code RecordedStates}, {@code WaitOrder}.
+ *       {@code RecordedStates}, {@code WaitOrder}, {@code History}, {@code Predecessors},
+ *       {@code RecurringJobs}, {@code RecordedHistory}.
  *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
  *       start with {@code Outbox}.
  * </ul>

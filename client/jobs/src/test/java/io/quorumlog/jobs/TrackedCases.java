@@ -1,9 +1,11 @@
 package io.quorumlog.jobs;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** Interprets one case of tracked.txt, with the test client or a real node. */
+/** Interprets one case of tracked.txt or history.txt, with the test client or a real node. */
 final class TrackedCases {
     private static final String HUGE = "x".repeat(70_000);
     private static final Duration LATER = Duration.ofHours(1);
@@ -44,8 +46,9 @@ final class TrackedCases {
 
     static Map<String, Executable> byName(final Jobs jobs, final Drain drain) throws IOException {
         final Map<String, Executable> cases = new LinkedHashMap<>();
-        for (final String text :
-                String.join("\n", SharedCases.lines("tracked.txt")).split("\n(?=case )", -1)) {
+        final List<String> all = new ArrayList<>(SharedCases.lines("tracked.txt"));
+        all.addAll(SharedCases.lines("history.txt"));
+        for (final String text : String.join("\n", all).split("\n(?=case )", -1)) {
             final List<String> lines = text.lines().toList();
             cases.put(lines.get(0), () -> new TrackedCases(jobs, drain).run(lines.subList(1, lines.size())));
         }
@@ -64,7 +67,7 @@ final class TrackedCases {
     }
 
     private void check(final String step) throws Exception {
-        final String[] sides = step.split(" -> ", 2);
+        final String[] sides = step.replaceFirst("^eventually ", "").split(" -> ", 2);
         final List<String> words =
                 Stream.of(sides[0].split(" ")).map(this::expand).toList();
         if (sides.length == 1) {
@@ -72,9 +75,9 @@ final class TrackedCases {
             return;
         }
         final String expected = sides[1];
-        if (step.startsWith("progress ")) {
-            ScriptedLink.until(() ->
-                    handle(words.get(1)).status().progress().orElse("none").equals(expected));
+        if (step.startsWith("progress ") || step.startsWith("eventually ")) {
+            ScriptedLink.until(
+                    () -> assertDoesNotThrow(() -> answer(words, expected)).equals(expected));
         }
         assertEquals(expected, answer(words, expected), step);
     }
@@ -104,7 +107,8 @@ final class TrackedCases {
     private Object call(final List<String> words) throws Exception {
         final List<String> rest = words.subList(1, words.size());
         switch (words.get(0)) {
-            case "track" -> track(rest.contains("ordered"));
+            case "track" -> track(rest);
+            case "declare" -> jobs.declare(queue.name(), with(QueueOptions.defaults(), rest));
             case "send" -> queue.send(fields(rest.get(0)));
             case "schedule" -> queue.schedule(rest.get(0), LATER, fields(rest.get(1)));
             case "repeat" -> queue.repeat(rest.get(0), Rule.every(Duration.ofDays(300)), fields(rest.get(1)));
@@ -135,6 +139,9 @@ final class TrackedCases {
             case "counts" -> describe(queue.counts());
             case "paused" -> queue.isPaused();
             case "drain" -> drain();
+            case "handled-failures" -> describe(queue.failures(job().id()));
+            case "failures-of" -> describe(queue.failures(rest.get(0)));
+            case "checkpoint" -> job().lastProgress().orElse("none");
             case "fields" -> join(job().fields().keySet().stream());
             default -> askHandle(call, handle(rest.get(0)), rest.subList(1, rest.size()));
         };
@@ -150,6 +157,12 @@ final class TrackedCases {
             case "progress" -> handle.status().progress().orElse("none");
             case "error" -> handle.status().error().orElse("none");
             case "result" -> handle.status().result();
+            case "failures" -> describe(handle.failures());
+            case "failure-parts" -> newestParts(handle.failures());
+            case "ran" -> latestAttempt(handle.status());
+            case "max-attempts" ->
+                handle.status().maxAttempts().map(String::valueOf).orElse("none");
+            case "last-progress" -> handle.status().lastProgress().orElse("none");
             case "times" -> times(handle.status());
             case "due" -> handle.status().job().dueAt().isPresent();
             case "same" ->
@@ -162,10 +175,23 @@ final class TrackedCases {
         };
     }
 
-    private void track(final boolean isOrdered) {
-        queue = isOrdered
-                ? jobs.declare(queue.name() + "-ordered", OPTIONS.tracked().orderBy(Fields.KEY))
-                : jobs.declare(queue.name(), OPTIONS.tracked());
+    private void track(final List<String> options) {
+        queue = jobs.declare(queue.name() + String.join("", options), with(OPTIONS.tracked(), options));
+    }
+
+    private static QueueOptions with(final QueueOptions base, final List<String> words) {
+        QueueOptions options = base;
+        for (final String word : words) {
+            final String[] parts = word.split("=", 2);
+            options = switch (parts[0]) {
+                case "ordered" -> options.orderBy(Fields.KEY);
+                case "attempts" -> options.attempts(Integer.parseInt(parts[1]));
+                case "keep-dead" -> options.keepDead(Integer.parseInt(parts[1]));
+                case "update" -> options.update();
+                default -> throw new AssertionError("unknown option " + word);
+            };
+        }
+        return options;
     }
 
     private String submit(final String name, final String value, final List<String> options) {
@@ -259,6 +285,30 @@ final class TrackedCases {
                 status.nextRun().map(time -> "next-run"),
                 status.endedAt().map(time -> "ended"));
         return join(names.flatMap(Optional::stream));
+    }
+
+    private static String latestAttempt(final JobStatus status) {
+        return join(Stream.of(
+                        status.startedAt().map(time -> "started"),
+                        status.worker().map(name -> "worker"))
+                .flatMap(Optional::stream));
+    }
+
+    private static String newestParts(final List<FailedAttempt> failures) {
+        final FailedAttempt newest = failures.get(failures.size() - 1);
+        final Stream<Optional<String>> names = Stream.of(
+                Optional.of("worker").filter(name -> !newest.worker().isEmpty()),
+                newest.startedAt().map(time -> "started"),
+                Optional.of("ended").filter(name -> newest.endedAt().toEpochMilli() > 0),
+                Optional.of("timed-out").filter(name -> newest.timedOut()),
+                newest.errorClass().map(text -> "class"),
+                newest.stack().map(text -> "stack"));
+        return join(names.flatMap(Optional::stream));
+    }
+
+    private static String describe(final List<FailedAttempt> failures) {
+        return join(failures.stream()
+                .map(each -> each.attempt() + ":" + each.error().orElse("none")));
     }
 
     private static String describe(final JobHandle handle) {

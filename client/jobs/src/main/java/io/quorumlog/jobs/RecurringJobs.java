@@ -1,0 +1,76 @@
+package io.quorumlog.jobs;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Finds the rule that has a key, and runs it now. A rule is a plain scheduled job, so the store knows it only by its position. */
+final class RecurringJobs {
+    /** Each call of repeat gives the rule a new position, also between two requests of a lookup. */
+    private static final int MAX_LOOKUPS = 3;
+
+    private final JobQueue queue;
+    private final JobStore store;
+
+    RecurringJobs(final JobQueue queue) {
+        this.queue = queue;
+        store = queue.jobStore();
+    }
+
+    /** Returns the full record of the rule that has the key of this untracked job, or else that job. */
+    JobRecord describe(final JobRecord untracked) {
+        try {
+            return find(untracked.reference).orElse(untracked);
+        } catch (JobsException e) {
+            throw e.kind() == JobsException.Kind.FORBIDDEN
+                    ? Remedies.hiddenSchedule(queue.name(), untracked).causedBy(e)
+                    : e;
+        }
+    }
+
+    /** Runs the rule that this key or position names, if it is one. The refusal is what a retry has answered so far. */
+    JobStore.Answer runNow(
+            final JobHandle handle,
+            final JobReference reference,
+            final List<JobState> states,
+            final JobStore.Answer refusal) {
+        JobStore.Answer answer = refusal;
+        for (int lookups = 0; lookups < MAX_LOOKUPS; lookups++) {
+            final Optional<JobReference> rule = reference.isPlain() ? Optional.of(reference) : findRule(reference);
+            if (rule.isEmpty()) {
+                return answer;
+            }
+            if (!states.isEmpty() && !states.contains(JobState.SCHEDULED)) {
+                return JobStore.Answer.declined(JobState.SCHEDULED.word());
+            }
+            if (!store.canRunRules()) {
+                throw new JobRefusedException(
+                        handle, refusal.reason(), FeatureLevel.needs12("running a recurring job now"));
+            }
+            answer = store.runNow(rule.get());
+            if (reference.isPlain() || !answer.reason().equals(JobState.UNKNOWN.word())) {
+                break;
+            }
+        }
+        return answer;
+    }
+
+    /** A user who may not read the schedule finds none. */
+    private Optional<JobReference> findRule(final JobReference key) {
+        return QueueSetup.unless(JobsException.Kind.FORBIDDEN, () -> find(key))
+                .flatMap(found -> found)
+                .map(job -> job.reference);
+    }
+
+    private Optional<JobRecord> find(final JobReference key) {
+        for (int lookups = 0; lookups < MAX_LOOKUPS; lookups++) {
+            final Optional<JobRecord> job =
+                    queue.jobs.link.retry(() -> store.scheduledPosition(Objects.requireNonNull(key.key()))
+                            .map(position -> store.get(List.of(position), true).get(0)));
+            if (job.isEmpty() || job.get().state != JobState.UNKNOWN) {
+                return job.filter(found -> found.isRule);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,9 @@
+package io.quorumlog.jobs;
+
+/**
+ * A live worker, from {@link JobQueue#workers}.
+ *
+ * @param name its host, its process ID and a random part, which changes after a lost reply
+ * @param running how many of the queue's jobs it has
+ */
+public record WorkerInfo(String name, long running) {}
