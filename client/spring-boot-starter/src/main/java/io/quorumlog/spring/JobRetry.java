@@ -16,7 +16,10 @@ public @interface JobRetry {
     /** The first delay, such as {@code 5s}, which doubles with each attempt. */
     String delay();
 
-    /** A failure of this attempt is final. The queue's attempts are both the default and the upper limit. */
+    /**
+     * A failure of this attempt is final. The queue's attempts are both the default and the upper limit. A new queue gets at least this
+     * many, unless a property sets its attempts.
+     */
     String attempts() default "";
 
     /** Limits the delay before the jitter is added. */

@@ -78,6 +78,7 @@ final class JobWorkers
         if (queues.isEmpty() || isMock(jobs)) {
             return;
         }
+        groups.forEach(group -> group.queues.forEach(queue -> jobs.raiseDefaultAttempts(queue, group.attempts())));
         queues.forEach(this::declareLazily);
         // The listeners come first, because on a full disk each write may wait for seconds.
         final List<ListenerGroup> enabled = properties.workersEnabled() ? groups : List.of();

@@ -61,6 +61,11 @@ final class ListenerGroup {
                 conflict + " with another concurrency; they share a worker, so set it on only one of them");
     }
 
+    /** Returns the most attempts that a listener asks for, or 0. */
+    int attempts() {
+        return members.stream().mapToInt(member -> member.options().attempts()).reduce(0, Math::max);
+    }
+
     void configure(final Worker.Builder worker) {
         if (handlesDeadJobs) {
             worker.onDead(deadJobRouter);

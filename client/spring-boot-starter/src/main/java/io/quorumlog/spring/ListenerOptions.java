@@ -23,6 +23,7 @@ import org.springframework.util.Assert;
  *
  * @param type empty for the listener of all other jobs
  * @param chosenType the type itself, if an expression has given that instead of its name
+ * @param attempts those of its retry policy, or 0
  */
 record ListenerOptions(
         List<String> queues,
@@ -30,7 +31,8 @@ record ListenerOptions(
         Optional<JobType<?>> chosenType,
         Optional<Integer> concurrency,
         boolean rotates,
-        HandlerOptions route) {
+        HandlerOptions route,
+        int attempts) {
     private static final int MAX_CONCURRENCY = 10_000;
 
     static ListenerOptions of(final JobListener listener, final ConfigurableApplicationContext context) {
@@ -38,8 +40,11 @@ record ListenerOptions(
         final ListenerOptions common = of(listener.queues(), listener.type(), listener.timeLimit(), retry, context);
         final Optional<Integer> concurrency =
                 optional(listener.concurrency(), context).map(ListenerOptions::parseConcurrency);
+        final int attempts = optional(listener.retry().attempts(), context)
+                .map(Integer::parseInt)
+                .orElse(0);
         return new ListenerOptions(
-                common.queues, common.type, common.chosenType, concurrency, listener.rotate(), common.route);
+                common.queues, common.type, common.chosenType, concurrency, listener.rotate(), common.route, attempts);
     }
 
     static ListenerOptions of(final DeadJobListener listener, final ConfigurableApplicationContext context) {
@@ -67,7 +72,8 @@ record ListenerOptions(
                 type instanceof JobType<?> chosen ? Optional.of(chosen) : Optional.empty(),
                 Optional.empty(),
                 /* rotates= */ false,
-                duration("timeLimit", timeLimit, context).map(retry::timeLimit).orElse(retry));
+                duration("timeLimit", timeLimit, context).map(retry::timeLimit).orElse(retry),
+                /* attempts= */ 0);
     }
 
     /** Returns the types whose codecs may apply to the listener's jobs. */
@@ -95,7 +101,7 @@ record ListenerOptions(
         return Optional.of(resolve(value, context).toString()).filter(text -> !text.isEmpty());
     }
 
-    private static Stream<String> names(final Object value) {
+    static Stream<String> names(final Object value) {
         if (value instanceof String text) {
             return text.contains(",") ? names(text.split(",", -1)) : Stream.of(text);
         }

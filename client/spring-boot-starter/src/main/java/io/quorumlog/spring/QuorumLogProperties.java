@@ -116,7 +116,8 @@ public record QuorumLogProperties(
 
     /**
      * The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. Setting {@code tracked}
-     * also turns tracking on for an existing queue, but removing it turns nothing off.
+     * also turns tracking on for an existing queue, but removing it turns nothing off. With {@code update}, an existing queue gets the
+     * given {@code timeout}, {@code backoff}, {@code attempts} and {@code keepDead}.
      */
     public record Queue(
             @Nullable String group,
@@ -130,10 +131,43 @@ public record QuorumLogProperties(
             @DefaultValue("true") boolean strictOrder,
             @Nullable Integer keepEnded,
             @DefaultValue("false") boolean tracked,
-            @DurationUnit(SECONDS) @Nullable Duration keepResults) {
+            @DurationUnit(SECONDS) @Nullable Duration keepResults,
+            @Nullable Integer keepDead,
+            @DefaultValue("false") boolean update) {
         /** Binds the properties. */
         @ConstructorBinding
         public Queue {}
+
+        /** Creates the options of a queue that keeps all dead jobs, and is not updated. */
+        public Queue(
+                final @Nullable String group,
+                final @Nullable Duration timeout,
+                final @Nullable Duration backoff,
+                final @Nullable Integer attempts,
+                final @Nullable Integer maxInFlight,
+                final @Nullable String orderBy,
+                final @Nullable Integer rate,
+                final Duration rateSpan,
+                final boolean strictOrder,
+                final @Nullable Integer keepEnded,
+                final boolean tracked,
+                final @Nullable Duration keepResults) {
+            this(
+                    group,
+                    timeout,
+                    backoff,
+                    attempts,
+                    maxInFlight,
+                    orderBy,
+                    rate,
+                    rateSpan,
+                    strictOrder,
+                    keepEnded,
+                    tracked,
+                    keepResults,
+                    null,
+                    false);
+        }
 
         /** Creates the options of a queue without tracked jobs. */
         public Queue(
@@ -186,6 +220,8 @@ public record QuorumLogProperties(
             options = keepEnded == null ? options : options.keepEnded(keepEnded);
             options = tracked ? options.tracked() : options;
             options = keepResults == null ? options : options.keepResults(keepResults);
+            options = keepDead == null ? options : options.keepDead(keepDead);
+            options = update ? options.update() : options;
             return rate == null ? options : options.rate(rate, rateSpan);
         }
     }

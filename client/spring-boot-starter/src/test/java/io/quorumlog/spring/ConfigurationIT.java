@@ -70,6 +70,49 @@ class ConfigurationIT extends Applications {
         assertHas(command("XINFO", "CONFIG", queue, "workers"), "orderby user");
     }
 
+    static class Persistent {
+        @JobListener(queues = "${q}", type = "a", retry = @JobRetry(attempts = "#{4 + 4}", delay = "1s"))
+        void often() {}
+
+        @JobListener(queues = "${q}", retry = @JobRetry(attempts = "2", delay = "1s"))
+        void twice() {}
+
+        @JobListener(queues = "${q}-other", retry = @JobRetry(attempts = "2", delay = "1s"))
+        void other() {}
+    }
+
+    static class EarlySender {
+        EarlySender(final Jobs jobs, @Value("${q}") final String name) {
+            jobs.declare(name);
+        }
+
+        @JobListener(queues = "${q}", retry = @JobRetry(attempts = "${attempts:8}", delay = "1s"))
+        void often() {}
+    }
+
+    @Test
+    void aNewQueueHasRoomForItsListenersAttempts() {
+        start(Persistent.class);
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 8");
+        assertHas(command("XINFO", "CONFIG", queue + "-other", "workers"), "maxdeliver 5");
+    }
+
+    @Test
+    void aQueueThatAConstructorDeclaresHasThatRoomToo() {
+        start(EarlySender.class);
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 8");
+    }
+
+    @Test
+    void aPropertySetsTheAttemptsAndOnlyAnUpdateChangesThem() {
+        start(EarlySender.class, OPTION + "attempts=3");
+        start(EarlySender.class, OPTION + "keep-dead=7", OPTION + "update=true");
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 3");
+        assertHas(command("XINFO", "CONFIG", queue + ":dead"), "keeplast 7");
+        start(Automatic.class, OPTION + "attempts=9", OPTION + "update=true");
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 9");
+    }
+
     @Test
     void durationsWithoutAUnitAreSeconds() {
         final var context = start(Automatic.class, OPTION + "timeout=45", "quorumlog.grace-period=25");
