@@ -51,14 +51,17 @@ final class JobCursor {
         return isReversed ? at(rankOfLast() - 1) : at(streams.tree().rankAfter(last));
     }
 
-    /** Passes the candidate that was just found. Returns null unless it is a job in a wanted state. */
+    /** Reads the candidate that was just found. Returns null unless it is a job in a wanted state. */
     @Nullable
-    Job pass(final StreamId id) {
+    Job examine(final StreamId id) {
         final boolean mayBeWanted = stream != JobStream.QUEUE
                 || wanted.contains(queue.queued(id, null).state());
         final Job job = mayBeWanted ? read(id) : Job.UNKNOWN;
-        last = id;
         return wanted.contains(job.state()) ? job : null;
+    }
+
+    void pass(final StreamId id) {
+        last = id;
     }
 
     private Job read(final StreamId id) {

@@ -112,12 +112,13 @@ final class JobListCommand extends JobReadCommand {
                 if (records.size() == count || candidates == MAX_CANDIDATES || queue.bytesRead() >= MAX_READ_BYTES) {
                     return false;
                 }
-                final Job job = cursor.pass(id);
-                candidates++;
-                queue.streams.work().addSteps(STEPS_PER_JOB);
+                final Job job = cursor.examine(id);
                 if (job != null) {
                     records.add(JobRecord.of(job, true, queue, call));
                 }
+                cursor.pass(id); // Only now, because the record may have to wait for the disk.
+                candidates++;
+                queue.streams.work().addSteps(STEPS_PER_JOB);
             }
             return true;
         }

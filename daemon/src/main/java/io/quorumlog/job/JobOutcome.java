@@ -8,6 +8,7 @@ import io.quorumlog.stream.JobRow;
 import io.quorumlog.stream.JobRows;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.FieldCursor;
 import io.quorumlog.stream.index.MessageFields;
 import io.quorumlog.stream.index.StreamId;
@@ -32,11 +33,15 @@ final class JobOutcome {
     /** Covers the result's name and framing, and the marker for dropped fields. */
     private static final int FRAMING_BYTES = 80;
 
+    /** With that, it covers the fields of {@link JobHistory}. */
+    private static final int HISTORY_BYTES = 80 + Groups.MAX_NAME_LENGTH;
+
     private final JobQueue queue;
     private final Streams streams;
     private final JobRoom room;
     private final JobRow row;
     private final JobPlace place;
+    private final Job job;
     private final JobPayload payload;
     private final JobMessage message;
     private final Set<JobFigures.Drop> drops = EnumSet.noneOf(JobFigures.Drop.class);
@@ -46,6 +51,7 @@ final class JobOutcome {
         this.queue = queue;
         this.room = room;
         this.place = place;
+        this.job = job;
         streams = queue.streams;
         row = Objects.requireNonNull(job.row());
         payload = new JobPayload(queue.fields(job));
@@ -113,6 +119,9 @@ final class JobOutcome {
      * @param otherBytes reserved in the same batch, for ending the job
      */
     boolean store(final int otherBytes) {
+        if (streams.failures().areReplicated()) {
+            addHistory();
+        }
         queue.select(JobStream.OUTCOME);
         final StreamId id = streams.nextId();
         if (id == null
@@ -132,6 +141,26 @@ final class JobOutcome {
         streams.jobs().put(row.movedTo(new JobRow.Pointer(place, streams.row().number, id)));
         drops.forEach(drop -> room.onDropped(drop, 1));
         return true;
+    }
+
+    /** These fields come last, so that they never displace a result. */
+    private void addHistory() {
+        final JobHistory history = new JobHistory(job, queue);
+        final boolean hasFailures = history.hasFailures();
+        final JobHistory.Attempt attempt = place == JobPlace.DONE ? history.heldAttempt() : null;
+        if (!fits(HISTORY_BYTES)) {
+            return;
+        }
+        if (hasFailures) {
+            message.add(
+                    JobHistory.MESSAGE_FIELD, MessageFields.word(job.message().toString()));
+        }
+        if (attempt != null && attempt.startedMs() != 0) {
+            message.add(JobHistory.STARTED_FIELD, attempt.startedMs());
+        }
+        if (attempt != null) {
+            message.add(JobHistory.WORKER_FIELD, new UnsafeBuffer(attempt.worker()));
+        }
     }
 
     /** The job becomes unknown. */

@@ -5,26 +5,27 @@ import io.quorumlog.request.Call;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.reply.MessageList;
-import io.quorumlog.stream.FailureReasons;
 import io.quorumlog.stream.JobRow;
 import io.quorumlog.stream.ScheduleRows;
+import io.quorumlog.stream.failure.Failure;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
-import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 
-/** The map that describes a job in a reply. It needs no disk, because the message is read while the reply is sent. */
+/** The map that describes a job in a reply. Only the full record of a dead or done job may need the disk. */
 final class JobRecord {
     private final Job job;
     private final JobQueue queue;
     private final ReplyPlan pairs;
+    private final JobHistory history;
     private int count;
 
     private JobRecord(final Job job, final JobQueue queue, final ReplyPlan pairs) {
         this.job = job;
         this.queue = queue;
         this.pairs = pairs;
+        history = new JobHistory(job, queue);
     }
 
     static ReplyPlan of(final Job job, final boolean isFull, final JobQueue queue, final Call call) {
@@ -63,6 +64,9 @@ final class JobRecord {
         if (job.state() == JobState.RETRYING) {
             addRetry(isFull);
         }
+        if (isFull && queue.streams.failures().areReplicated()) {
+            addAttempts();
+        }
         if (isFull) {
             addMessage();
         }
@@ -88,10 +92,23 @@ final class JobRecord {
         if (nextMs != Policy.NEVER) {
             add("next-run").integer(Math.max(nextMs, groups.nowMs()));
         }
-        final FailureReasons.Note failure =
-                queue.streams.failures().reasons().lastOf(JobKey.of(groups.row(), job.message()));
-        if (withError && failure != null && failure.attempt() == job.attempts()) {
-            add("error").bulk(failure.reason().text());
+        final Failure failure = withError ? history.latestFailure() : null;
+        if (failure != null && !failure.isTimeout()) {
+            add("error").bulk(queue.streams.failures().text(failure, failure.reason()));
+        }
+    }
+
+    private void addAttempts() {
+        final JobHistory.Attempt latest = history.latestAttempt();
+        if (latest != null && latest.startedMs() != 0) {
+            add("started").integer(latest.startedMs());
+        }
+        if (latest != null) {
+            add("worker").bulk(latest.worker());
+        }
+        final long limit = job.state().isUnfinished() ? history.maxAttempts() : 0;
+        if (limit > 0) {
+            add("max-attempts").integer(limit);
         }
     }
 

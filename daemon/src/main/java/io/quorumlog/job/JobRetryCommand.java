@@ -13,6 +13,7 @@ import io.quorumlog.stream.JobPlace;
 import io.quorumlog.stream.JobRow;
 import io.quorumlog.stream.JobRows;
 import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.DeliveryGate;
@@ -22,6 +23,7 @@ import io.quorumlog.stream.queue.ScheduledTime;
 import java.util.Objects;
 import java.util.Set;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** XJOBRETRY. */
 final class JobRetryCommand extends JobActionCommand {
@@ -99,8 +101,10 @@ final class JobRetryCommand extends JobActionCommand {
         if (job.state() == JobState.DEAD) {
             copy.withoutLast(DeadLetter.addedFields(fields));
         }
+        final JobKey failed = new JobHistory(job, queue).key();
+        queue.select(job.stream());
         final long index = loadMessage(job, queue);
-        return result -> move(request, copy, index, withdrawal, result);
+        return result -> move(request, copy, index, withdrawal, failed, result);
     }
 
     /** Returns the log index of a job's message, whose stream is selected. A copy can then be made without the disk. */
@@ -128,10 +132,12 @@ final class JobRetryCommand extends JobActionCommand {
             final MessageCopy copy,
             final long index,
             final Withdrawal withdrawal,
+            final @Nullable JobKey failed,
             final Result result) {
         final Job job = withdrawal.job;
+        final int recordBytes = failed == null ? 0 : streams.failures().moveBytes(failed);
         final MessageCopy.Obstacle obstacle =
-                copy.add(job.message(), index, withdrawal.bytes + JobRows.PUT_LATEST_BYTES);
+                copy.add(job.message(), index, withdrawal.bytes + JobRows.PUT_LATEST_BYTES + recordBytes);
         if (obstacle != null) {
             return fail(obstacle, result);
         }
@@ -140,6 +146,10 @@ final class JobRetryCommand extends JobActionCommand {
             streams.jobs().putLatest(row.movedWithProgressTo(copy.pointer(JobPlace.QUEUE)));
         } else if (row != null) {
             streams.jobs().put(row.movedTo(copy.pointer(JobPlace.QUEUE)));
+        }
+        if (failed != null) {
+            streams.failures()
+                    .move(failed, failed.withId(copy.pointer(JobPlace.QUEUE).message()));
         }
         withdrawal.apply();
         return confirmChange(request, job, result);

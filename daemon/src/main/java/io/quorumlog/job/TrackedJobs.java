@@ -4,13 +4,16 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.Handler;
 import io.quorumlog.status.JobFigures;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** One member's way into this package. */
@@ -46,6 +49,17 @@ public final class TrackedJobs {
             case XJOBTRACK -> new JobTrackCommand(call, room, sweeper);
             default -> throw Invariant.impossible(command + " is no command for tracked jobs");
         };
+    }
+
+    /** See {@code FailureInfo.Jobs}. */
+    public @Nullable StreamId messageOf(final ArgumentCursor arguments) {
+        final JobReference reference = JobReference.parse(arguments);
+        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
+        final JobQueue queue = JobQueue.open(name, streams);
+        if (reference != null && queue == null) {
+            arguments.fail(JobQueue.notTracked(name));
+        }
+        return reference == null || queue == null ? null : new JobHistory(reference.find(queue), queue).message();
     }
 
     /** It reads the log. */

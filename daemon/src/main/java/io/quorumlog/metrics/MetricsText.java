@@ -2,6 +2,7 @@ package io.quorumlog.metrics;
 
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.FailureFigures;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
@@ -67,12 +68,12 @@ public final class MetricsText {
                 .append("\",durability=\"")
                 .append(escaped(node.durability()))
                 .append("\"} 1\n");
-        metric("loop_stalled_seconds", GAUGE, "How long the event loop has been stalled.");
+        metric("loop_stalled_seconds", GAUGE, "Duration of the current stall.");
         sample(node.loopStalledNs() / NS_PER_SECOND);
         known("disk_free_bytes", "Free space on the log's disk.", node.diskFreeBytes());
         single("damaged_files", GAUGE, "Damaged log files found.", node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
-            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "Earliest expiry of a certificate or CA.");
+            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "Earliest certificate expiry.");
             sample(node.certificateExpiryMs() / MS_PER_SECOND);
             metric("tls_certificate_warning_timestamp_seconds", GAUGE, "When the first renewal is overdue.");
             sample(node.certificateWarningMs() / MS_PER_SECOND);
@@ -95,10 +96,11 @@ public final class MetricsText {
         if (replica.jobs() != null) {
             trackedJobs(replica.jobs());
         }
+        failureRecords(replica.failures());
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single("clients_held_back", GAUGE, "Clients paused by backpressure.", loop.clientsHeldBack());
-        single("clients_blocked", GAUGE, "Clients waiting in a blocking read.", replica.blockedClients());
+        single("clients_blocked", GAUGE, "Clients in a blocking read.", replica.blockedClients());
         single(
                 "clients_stalled_total",
                 COUNTER,
@@ -107,7 +109,7 @@ public final class MetricsText {
         single(
                 "users_file_invalid",
                 GAUGE,
-                "1 if the users file can't be loaded.",
+                "1 if it can't be loaded.",
                 status.users().state().equals(NodeStatus.UsersFile.INVALID) ? 1 : 0);
         single(
                 "users_differing_members",
@@ -115,10 +117,10 @@ public final class MetricsText {
                 "Members that have other users.",
                 status.users().differingMembers().size());
         members(status);
-        metric("commit_duration_seconds", "histogram", "Leader: time until an entry is committed.");
+        metric("commit_duration_seconds", "histogram", "Leader: commit latency.");
         histogram("", replica.commits());
         acknowledgements(replica);
-        metric("turn_duration_seconds", "histogram", "Duration of event-loop iterations.");
+        metric("turn_duration_seconds", "histogram", "Event-loop iteration time.");
         histogram("", loop.turns());
     }
 
@@ -129,7 +131,7 @@ public final class MetricsText {
         }
         single("term", GAUGE, "The Raft term.", status.term());
         single("leader_id", GAUGE, "ID of the leader; 0 if unknown.", status.leaderId());
-        single("blank", GAUGE, "1 while this member's data is incomplete.", replica.isBlank() ? 1 : 0);
+        single("blank", GAUGE, "1 while data is incomplete.", replica.isBlank() ? 1 : 0);
         membership(status);
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
         single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());
@@ -144,23 +146,23 @@ public final class MetricsText {
                 GAUGE,
                 "Members, including learners.",
                 status.members().size());
-        single("members_connected", GAUGE, "Connected members, including this node.", connected.size());
+        single("members_connected", GAUGE, "Including this node.", connected.size());
         single("voters", GAUGE, "Members that vote.", status.voters());
         single(
                 "voters_connected",
                 GAUGE,
-                "Connected voters, including this node.",
+                "Including this node.",
                 connected.stream().filter(member -> !member.isLearner()).count());
         single("learner", GAUGE, "1 while this node does not vote.", status.isLearner() ? 1 : 0);
-        single("membership_index", GAUGE, "Index of the last membership change.", status.membershipIndex());
+        single("membership_index", GAUGE, "Last membership change.", status.membershipIndex());
     }
 
     private void log(final NodeStatus status) {
         single("first_index", GAUGE, "Index of the log's first entry.", status.firstIndex());
         single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
-        single("durable_index", GAUGE, "Highest durable index on this node.", status.durableIndex());
-        single("commit_index", GAUGE, "Highest index known to be committed.", status.commitIndex());
-        single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
+        single("durable_index", GAUGE, "Highest durable index.", status.durableIndex());
+        single("commit_index", GAUGE, "Highest committed index.", status.commitIndex());
+        single("last_client_index", GAUGE, "Last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
         single(
                 "live_bytes",
@@ -170,23 +172,23 @@ public final class MetricsText {
         single(
                 "reclaimable_bytes",
                 GAUGE,
-                "Estimated part of the log that is garbage.",
+                "Estimated garbage in the log.",
                 status.space().reclaimableBytes());
         single(
                 "compaction_active",
                 GAUGE,
-                "1 if space is reclaimed without a command.",
+                "1 if compaction is automatic.",
                 !status.space().compaction().equals("off")
                                 && status.space().releasedBy().isEmpty()
                         ? 1
                         : 0);
         final NodeStatus.Gathering gathering = status.space().gathering();
-        single("gathered_messages_total", COUNTER, "Messages this node copied into packs.", gathering.messages());
+        single("gathered_messages_total", COUNTER, "Messages copied into packs.", gathering.messages());
         single("gathered_bytes_total", COUNTER, "Bytes appended by gathering.", gathering.bytes());
         single(
                 "gathering_paused",
                 GAUGE,
-                "Whether this leader may not gather now.",
+                "1 if gathering must wait.",
                 gathering.pausedBy().isEmpty() ? 0 : 1);
         if (status.space().backupAgeMs() != NodeStatus.UNKNOWN) {
             single(
@@ -198,14 +200,14 @@ public final class MetricsText {
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {
-        metric("trims_total", COUNTER, "Trims that deleted client entries, by cause.");
+        metric("trims_total", COUNTER, "Trims that deleted client entries.");
         for (final TrimCause cause : TrimCause.values()) {
             labelled("cause", cause, replica.trims()[cause.ordinal()]);
         }
         single(
                 "retain_free_bytes",
                 GAUGE,
-                "Free space that retention maintains.",
+                "Retention's free space target.",
                 status.retained().agreed().freeBytes());
     }
 
@@ -215,14 +217,14 @@ public final class MetricsText {
             single("streams", GAUGE, "Streams that exist.", table.streams());
             single("table_bytes", GAUGE, "Size of the table.", table.bytes());
         }
-        single("table_limit_bytes", GAUGE, "This node's table-bytes setting.", table.limitBytes());
-        single("stream_messages_added_total", COUNTER, "Acknowledged XADD requests.", replica.messagesTotal());
+        single("table_limit_bytes", GAUGE, "This node's table-bytes.", table.limitBytes());
+        single("stream_messages_added_total", COUNTER, "Acknowledged XADDs.", replica.messagesTotal());
     }
 
     private void groups(final GroupLags all, final int detailLabelBytes) {
-        single("groups", GAUGE, "Leader: consumer groups that exist.", all.groups());
+        single("groups", GAUGE, "Leader: consumer groups.", all.groups());
         single("groups_lag_messages", GAUGE, "Leader: total lag of all groups.", all.lag());
-        single("groups_pending_messages", GAUGE, "Leader: pending messages of all groups.", all.pending());
+        single("groups_pending_messages", GAUGE, "Leader: of all groups.", all.pending());
         single(
                 "groups_oldest_pending_age_seconds",
                 GAUGE,
@@ -279,8 +281,8 @@ public final class MetricsText {
     }
 
     private void waiting(final GroupLags.Waiting all) {
-        single("groups_waiting_messages", GAUGE, "Leader: messages waiting for an ORDERBY key.", all.messages());
-        single("groups_held_up", GAUGE, "Leader: groups that one key or their retries hold up.", all.heldUpGroups());
+        single("groups_waiting_messages", GAUGE, "Leader: waiting for an ORDERBY key.", all.messages());
+        single("groups_held_up", GAUGE, "Leader: held up by a key or by retries.", all.heldUpGroups());
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.WaitingGroup group : all.groups()) {
@@ -316,29 +318,36 @@ public final class MetricsText {
 
     private void schedules(final ScheduleFigures all) {
         single("scheduled_messages", GAUGE, "Leader: messages not yet moved.", all.messages());
-        single("scheduled_limit_messages", GAUGE, "Leader: the most that table-bytes allows.", all.limit());
+        single("scheduled_limit_messages", GAUGE, "Leader: limit from table-bytes.", all.limit());
         single("scheduled_errors", GAUGE, "Leader: messages that can't move.", all.errors());
-        metric("scheduled_overdue_seconds", GAUGE, "Leader: how late the most overdue message is.");
+        metric("scheduled_overdue_seconds", GAUGE, "Leader: longest overdue time.");
         sample(all.overdueMs() / MS_PER_SECOND);
-        metric("stream_overdue_seconds", GAUGE, "Leader: the same, with that message's stream.");
+        metric("stream_overdue_seconds", GAUGE, "Leader: the same, with its stream.");
         if (all.overdueMs() >= MS_PER_SECOND) {
             sample("stream=\"" + escaped(all.overdueStream()) + "\"", all.overdueMs() / 1000);
         }
     }
 
     private void trackedJobs(final JobFigures all) {
-        single("tracked_jobs", GAUGE, "Tracked jobs, including ended ones.", all.jobs());
+        single("tracked_jobs", GAUGE, "Including ended ones.", all.jobs());
         single("tracked_jobs_bytes", GAUGE, "Their size in the table.", all.bytes());
         single("tracked_jobs_max_bytes", GAUGE, "Their share of table-bytes.", all.maxBytes());
         if (all.backlogRatio().isPresent()) {
             metric("tracked_jobs_backlog_ratio", GAUGE, "Leader: refusals start at 1.");
             sample(all.backlogRatio().getAsDouble());
         }
-        metric("tracked_jobs_dropped_total", COUNTER, "What they lost to a limit while this member led.");
+        metric("tracked_jobs_dropped_total", COUNTER, "Lost to a limit on this node.");
         for (final JobFigures.Drop what : JobFigures.Drop.values()) {
             final long count = all.dropped().getOrDefault(what, 0L);
             sample("what=\"" + what.name().toLowerCase(Locale.ROOT) + "\"", count);
         }
+    }
+
+    private void failureRecords(final FailureFigures all) {
+        single("failure_records_bytes", GAUGE, "Size of failure records.", all.bytes());
+        metric("failure_records_dropped_total", COUNTER, "Lost to a limit on this node.");
+        sample("how=\"skipped\"", all.skipped());
+        sample("how=\"evicted\"", all.evicted());
     }
 
     private static String labels(final String stream, final String group) {
@@ -392,7 +401,7 @@ public final class MetricsText {
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.matchIndex());
         }
-        metric("peer_last_contact_seconds", GAUGE, "Leader: time since the peer was heard.");
+        metric("peer_last_contact_seconds", GAUGE, "Leader: time since its last reply.");
         for (final NodeStatus.Member peer : peers) {
             if (peer.lastContactMs() != NodeStatus.NEVER) {
                 labelled("peer", peer.id(), peer.lastContactMs() / MS_PER_SECOND);
@@ -405,7 +414,7 @@ public final class MetricsText {
         if (members.size() == 1) {
             return;
         }
-        metric("peer_acknowledge_duration_seconds", "histogram", "Leader: time until an entry is durable on the peer.");
+        metric("peer_acknowledge_duration_seconds", "histogram", "Leader: time until the peer has flushed.");
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() != replica.status().nodeId()) {
                 histogram("peer=\"" + members.get(i).id() + "\"", replica.acknowledgements()[i]);

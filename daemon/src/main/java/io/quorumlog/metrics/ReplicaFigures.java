@@ -1,5 +1,6 @@
 package io.quorumlog.metrics;
 
+import io.quorumlog.status.FailureFigures;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
@@ -35,5 +36,6 @@ public record ReplicaFigures(
         GroupLags groups,
         ScheduleFigures schedules,
         JobFigures jobs,
+        FailureFigures failures,
         Histogram.Copy commits,
         Histogram.Copy[] acknowledgements) {}

@@ -187,6 +187,7 @@ public final class Replica implements ReplicaPort {
                 streams,
                 nowNs);
         effects.use(space);
+        streams.failures().checkDiskWith(() -> space.hasRoom(DiskUse.MESSAGES));
         membershipChanges = new MembershipChanges(
                 config.memberId(),
                 raft,

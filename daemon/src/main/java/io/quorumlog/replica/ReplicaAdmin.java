@@ -73,7 +73,7 @@ record ReplicaAdmin(
     public boolean erase(final long index) {
         onSpaceReleased();
         proposer.endBatch();
-        streams.failures().clear(); // A reason may quote a deleted message.
+        streams.failures().dropLocal(); // A reason may quote a deleted message.
         return space.erase(index);
     }
 

@@ -69,6 +69,7 @@ final class ReplicaMetrics {
                 lags.result(),
                 scheduler.result(),
                 sessions.node().ports().jobs().figures(),
+                sessions.node().ports().streams().failures().figures(),
                 times.commits(),
                 times.acknowledgements());
     }

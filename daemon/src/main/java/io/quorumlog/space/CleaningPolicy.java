@@ -257,7 +257,8 @@ final class CleaningPolicy {
     /** The live bytes of a step. Long steps write fewer rows, and short ones release files sooner. */
     private long stepBytes() {
         final long room = capacity.room(DiskUse.COPIES) < 0 ? 0 : capacity.leastRoom(DiskUse.COPIES, 0);
-        return Math.min(room / 4, Math.max(capacity.fileBytes(), Math.max(log.bytes() / 8, 16 * streams.tableBytes())));
+        return Math.min(
+                room / 4, Math.max(capacity.fileBytes(), Math.max(log.bytes() / 8, 16 * streams.checkpointBytes())));
     }
 
     /** Whether cleaning at nearly any price would free this much. */

@@ -123,7 +123,7 @@ final class MemberCapacity {
         known.add(own);
         spare = 0;
         unknownVoter = 0;
-        checkpointBytes = streams.tableBytes();
+        checkpointBytes = streams.checkpointBytes();
         retainFreeBytes = agreedRetainFreeBytes;
         if (log.checkpointStart() > 0) {
             own.largestFileBytes = log.offsets().largestFile();

@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.failure.FailureAudit;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
@@ -15,6 +16,7 @@ import io.quorumlog.table.RowMap;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,7 +32,7 @@ public final class RowAudit {
     private final GroupKey probe;
     private final KeyQueues queues;
     private long visitedRows;
-    private long groups;
+    private final LongHashSet groups = new LongHashSet();
     private long pendingMessages;
 
     private RowAudit(final RowMap rows) {
@@ -47,11 +49,12 @@ public final class RowAudit {
         final RowAudit audit = new RowAudit(rows);
         audit.checkStreams();
         ScheduleRows.audit(rows);
+        FailureAudit.check(rows, audit.groups);
         return audit;
     }
 
     public long groups() {
-        return groups;
+        return groups.size();
     }
 
     public long pendingMessages() {
@@ -83,7 +86,7 @@ public final class RowAudit {
             }
             visitedRows += SkippedRange.exists(group, probe) ? 1 : 0;
             visitedRows += group.hasRate() ? 1 : 0;
-            groups++;
+            groups.add(group.number);
             pendingMessages += group.pending;
         }
     }

@@ -256,7 +256,7 @@ public final class StreamOperations {
 
     /** A limit of 0 removes it. */
     public boolean setRate(final long limit, final long spanMs) {
-        if (!groupWriter.reserveWithRate(groupWriter.changeBytes(0))) {
+        if (!groupWriter.reserveWithRate(groupWriter.changeBytes(0), 0)) {
             return false;
         }
         groups.rate().set(limit, spanMs);

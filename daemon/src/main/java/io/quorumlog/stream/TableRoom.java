@@ -68,7 +68,7 @@ public final class TableRoom {
 
     /** Consumers and pending messages are those of the selected group. */
     public boolean has(final Use use) {
-        final long used = rows.bytes();
+        final long used = rows.limitedBytes();
         final long limit = streams.maxTableBytes();
         if (TableShare.isUnlimited(used, limit)) {
             return true;
@@ -97,7 +97,7 @@ public final class TableRoom {
      * other sends. All streams count together, or one would take the room that another has left.
      */
     public boolean admitsOnceId() {
-        final long used = rows.bytes();
+        final long used = rows.limitedBytes();
         final long limit = streams.maxTableBytes();
         if (TableShare.isUnlimited(used + used / 8, limit)) {
             return true;
@@ -114,7 +114,7 @@ public final class TableRoom {
 
     /** Whether the selected group's consumers are within their share. */
     public boolean hasForConsumers() {
-        final long used = rows.bytes();
+        final long used = rows.limitedBytes();
         final long limit = streams.maxTableBytes();
         return TableShare.isUnlimited(used, limit)
                 || streams.groups().consumerBytes() < Math.max(TableShare.of(used, limit), limit / CONSUMER_SHARE);
@@ -122,7 +122,7 @@ public final class TableRoom {
 
     /** Whether the selected group stays within its share if it grows by this much. */
     public boolean hasForGroup(final long bytes) {
-        final long used = rows.bytes() + bytes;
+        final long used = rows.limitedBytes() + bytes;
         return TableShare.isUnlimited(used, streams.maxTableBytes())
                 || streams.groups().bytes() + bytes < TableShare.ofDeliveries(used, streams.maxTableBytes());
     }
@@ -136,7 +136,7 @@ public final class TableRoom {
     }
 
     public boolean isFull() {
-        return rows.bytes() >= streams.maxTableBytes();
+        return rows.limitedBytes() >= streams.maxTableBytes();
     }
 
     private long streamBytes() {

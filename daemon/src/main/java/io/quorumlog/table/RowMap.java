@@ -79,6 +79,10 @@ public final class RowMap {
         pool = new PagePool(memory);
     }
 
+    static RowMap onHeap() {
+        return new RowMap(length -> new UnsafeBuffer(new byte[length]));
+    }
+
     /** Valid until the next call. */
     private Page page(final int number) {
         return pool.wrap(pages.getInt(number), view);
@@ -477,6 +481,11 @@ public final class RowMap {
     /** Total size of the rows. */
     public long bytes() {
         return bytes;
+    }
+
+    /** The part of that which {@code table-bytes} limits. Failure records have a budget of their own. */
+    public long limitedBytes() {
+        return bytes - bytes(RowKind.FAILURE.type);
     }
 
     /** The size of the rows whose key starts with these bytes. If they fill many pages, it is estimated from a sample. */

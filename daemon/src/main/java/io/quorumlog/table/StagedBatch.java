@@ -50,6 +50,8 @@ public final class StagedBatch {
     private long lastIndex;
     private boolean spills;
     private int spillsLeft;
+    private boolean omitsOptionalChanges;
+    private boolean hasOptionalChanges;
     private int clientEntries;
     private int payloadBytes;
     private int effectBytes;
@@ -150,6 +152,21 @@ public final class StagedBatch {
         } else {
             action.run();
         }
+    }
+
+    /** Whether a change that no command depends on may be made now. A transaction that is too large runs again without them. */
+    public boolean admitsOptionalChange() {
+        hasOptionalChanges |= isOpen() && !omitsOptionalChanges;
+        return !omitsOptionalChanges;
+    }
+
+    public boolean hasOptionalChanges() {
+        return hasOptionalChanges;
+    }
+
+    /** It holds until the open batch ends. */
+    public void omitOptionalChanges(final boolean omits) {
+        omitsOptionalChanges = omits;
     }
 
     public boolean isEmpty() {
@@ -311,6 +328,8 @@ public final class StagedBatch {
         marks.clear();
         undo.reset();
         reserveSpills(0);
+        omitsOptionalChanges = false;
+        hasOptionalChanges = false;
         view.wrap(0, 0);
         clientEntries = 0;
         effectBytes = 0;

@@ -19,15 +19,11 @@ final class UndoLog {
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES + 1]);
     private final Row current = new Row();
     private final Row old = new Row();
-    private RowMap saved = onHeap();
+    private RowMap saved = RowMap.onHeap();
 
     UndoLog(final RowMap rows) {
         this.rows = rows;
         cleared = new ClearedRows(rows);
-    }
-
-    private static RowMap onHeap() {
-        return new RowMap(length -> new UnsafeBuffer(new byte[length]));
     }
 
     /** Returns by how much the effects grow. However often a row changes, it costs one effect. */
@@ -116,7 +112,7 @@ final class UndoLog {
     }
 
     void reset() {
-        saved = saved.bytes() > REUSED_BYTES ? onHeap() : saved;
+        saved = saved.bytes() > REUSED_BYTES ? RowMap.onHeap() : saved;
         saved.clear();
         cleared.release();
     }

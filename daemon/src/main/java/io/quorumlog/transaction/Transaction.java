@@ -51,6 +51,10 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
 
     private long activeNs;
     private int spills;
+
+    /** Whether an attempt has exceeded a limit while it had changes that no command depends on. */
+    boolean omitsOptionalChanges;
+
     private int appends;
     private int payloadBytes;
     private int commands;
@@ -88,6 +92,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         isOpen = true;
         isSupported = supported;
         spills = 0;
+        omitsOptionalChanges = false;
         awaitsJobRoom = false;
         followUps.beginTransaction();
         failure = null;

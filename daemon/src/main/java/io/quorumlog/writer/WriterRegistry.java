@@ -162,7 +162,7 @@ public final class WriterRegistry {
         final long unnamed = (long) count() - rows.count(WriterRow.NAME_TYPE);
         final long bytes = unnamed * (RowMap.ROW_OVERHEAD + WriterRow.KEY_LENGTH + WriterRow.NAME);
         return unnamed >= limits.unnamedWriters()
-                || (unnamed >= GUARANTEED_UNNAMED && bytes >= TableShare.of(rows.bytes(), limits.tableBytes()));
+                || (unnamed >= GUARANTEED_UNNAMED && bytes >= TableShare.of(rows.limitedBytes(), limits.tableBytes()));
     }
 
     private void evictLeastRecentlyUsed() {

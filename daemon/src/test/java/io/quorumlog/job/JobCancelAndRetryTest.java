@@ -23,11 +23,13 @@ class JobCancelAndRetryTest extends TrackedQueueFixture {
     @CsvSource({"scheduled, 0", "ready, 0", "retrying, 1"})
     void cancelingReplacesAWaitingJobByItsOutcome(final String state, final int attempts) {
         final String job = jobIn(state, "k");
+        final String history = attempts == 0 ? "" : " job-message " + messageId(job);
         assertLeftAlone(state, "XJOBCANCEL q key:k dead running");
         assertEquals("1 " + state, ask("XJOBCANCEL q key:k"));
 
         assertEquals(
-                "job-serial " + serial(job) + " job-key k job-state canceled job-attempts " + attempts + " field:f v",
+                "job-serial " + serial(job) + " job-key k job-state canceled job-attempts " + attempts + " field:f v"
+                        + history,
                 fields(job).text());
         assertEquals(":0 :0 :0", member.ask("XLEN q", "XLEN q:later", "XCANCEL q:later k"));
         assertEquals(0, pending());

@@ -27,10 +27,13 @@ class JobCompletionTest extends TrackedQueueFixture {
         final String job = submit("k", "AT +1s FIELDS a 1 job-type export a 2");
         member.idle(2);
         assertEquals(0, reply("XINFO ACTIVITY q g").number("finished"));
-        finish(take(), "r");
+        final String id = take();
+        final long startMs = full(job).number("started");
+        finish(id, "r");
         assertEquals(
                 "job-serial " + serial(job)
-                        + " job-key k job-state done job-attempts 1 job-type export job-result r field:a 1 field:a 2",
+                        + " job-key k job-state done job-attempts 1 job-type export job-result r field:a 1 field:a 2"
+                        + " job-started " + startMs + " job-worker c",
                 fields(job).text());
         assertEquals(0, pending());
         assertEquals(1, reply("XINFO ACTIVITY q g").number("finished"));
@@ -48,7 +51,7 @@ class JobCompletionTest extends TrackedQueueFixture {
     @Test
     void missingEmptyAndDroppedResultsDiffer() {
         assertEquals(
-                List.of("job-serial", "job-key", "job-state", "job-attempts"),
+                List.of("job-serial", "job-key", "job-state", "job-attempts", "job-started", "job-worker"),
                 outcome("", "").names());
         assertEquals("", outcome("", " RESULT ").text("job-result"));
         assertEquals("70000", outcome("", " DROPPED 70000").text("job-result-dropped"));
@@ -68,7 +71,9 @@ class JobCompletionTest extends TrackedQueueFixture {
 
         final ParsedReply outcome = outcome(" f " + "v".repeat(largest + 1) + " job-type t", " RESULT r");
         assertTrue(
-                outcome.text().endsWith("job-type t job-result r job-fields-dropped " + (MAX_FIELD_BYTES + 1)),
+                outcome.text()
+                        .contains("job-type t job-result r job-fields-dropped " + (MAX_FIELD_BYTES + 1)
+                                + " job-started "),
                 outcome.names()::toString);
         assertEquals(1, dropped("fields"));
     }

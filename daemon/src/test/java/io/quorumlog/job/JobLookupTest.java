@@ -82,11 +82,11 @@ class JobLookupTest extends TrackedQueueFixture {
     }
 
     @Test
-    void errorOfARetryIsOnlyInMemoryAndThatOfADeadJobIsStored() {
+    void errorsOfRetryingAndDeadJobsSurviveARestart() {
         jobInEachState();
         assertEquals("busy", full("key:retrying").text("error"));
         member.restart();
-        assertFalse(full("key:retrying").has("error"));
+        assertEquals("busy", full("key:retrying").text("error"));
         assertEquals("broken", fields("key:dead").text("dead-letter-reason"));
     }
 
@@ -192,7 +192,7 @@ class JobLookupTest extends TrackedQueueFixture {
     @Test
     void recordsAreMapsInResp3() {
         submit("k");
-        final String record = member.ask("XJOBGET q FULL key:k").replace("*1 *12 ", "*1 %6 ");
+        final String record = member.ask("XJOBGET q FULL key:k").replace("*1 *14 ", "*1 %7 ");
         member.ask("HELLO 3");
         assertEquals("*1 %1 $5 state $7 unknown", member.ask("XJOBGET q key:none"));
         assertEquals(record, member.ask("XJOBGET q FULL key:k"));

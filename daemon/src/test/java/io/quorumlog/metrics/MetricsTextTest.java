@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.FailureFigures;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
@@ -269,6 +270,7 @@ class MetricsTextTest {
                 groups,
                 groups == null ? null : new ScheduleFigures(3, 400, 1, 2500, "later"),
                 new JobFigures(2, 128, 4096, OptionalDouble.of(1 / 3.0), Map.of(JobFigures.Drop.RESULT, 1L)),
+                new FailureFigures(8 << 20, 5, 6),
                 times(4),
                 acknowledgements);
         return new String(

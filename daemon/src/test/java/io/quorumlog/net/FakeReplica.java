@@ -214,7 +214,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     @Override
     public ReplicaFigures figures() {
         return new ReplicaFigures(
-                null, blank, true, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null, null);
+                null, blank, true, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null, null, null);
     }
 
     @Override

@@ -153,18 +153,42 @@ class ErasureTest {
     }
 
     @Test
-    void reasonsOfFailuresAreErasedButNotByTheCheck() {
+    void failureRecordsAreErasedButNotByADryRun() {
         leader.ask("XGROUP CREATE q g 0 MKSTREAM", "XADD q 1 f v", "XREADGROUP GROUP g c STREAMS q >");
-        leader.ask("XNACK q g FAIL IDS 1 1 REASON hunter2", "XACKDEL q g IDS 1 1", "ERASE CHECK");
+        leader.ask("XNACK q g FAIL IDS 1 1 REASON hunter2", "XACKDEL q g IDS 1 1", "ERASE CHECK DRYRUN");
         assertTrue(leader.ask("XINFO FAILURES q g").endsWith("hunter2"));
-        leader.ask("XADD q 2 f v", "XREADGROUP GROUP g c STREAMS q >", "XNACK q g FAIL IDS 1 2 REASON hunter2");
+        leader.ask(
+                "XADD q 2 f v",
+                "XREADGROUP GROUP g c STREAMS q >",
+                "XNACK q g FAIL IDS 1 2 REASON hunter2 STACK hunter2");
         assertTrue(leader.ask("XINFO JOBS q g - 9").contains("hunter2"));
 
         erase(() -> {});
 
         assertEquals("*0", leader.ask("XINFO FAILURES q g"));
         assertEquals("*0", leader.ask("XINFO REASONS q g 9"));
-        assertFalse(leader.ask("XINFO JOBS q g - 9").contains("hunter2"));
+        assertEquals("*0", leader.ask("XINFO FAILURES q g 2"));
+        assertFalse(cluster.members.stream().anyMatch(each -> holds(each, "hunter2")));
+    }
+
+    @Test
+    void lateReportAndFailoverBringNoErasedTextBack() {
+        add(1000);
+        leader.ask("XGROUP CREATE q g 0 MKSTREAM", "XGROUP POLICY q g MAXDELIVER 3 DEADLETTER dead");
+        leader.ask("XADD q 1 f hunter2", "XADD q 2 f v", "XADD q 3 f v", "XREADGROUP GROUP g c STREAMS q >");
+        leader.ask("XNACK q g FATAL IDS 1 2 REASON kept STACK hunter2", "XDEL q 1");
+
+        erase(() -> {
+            assertEquals(1, number(leader, "XNACK q g FAIL IDS 1 1 REASON hunter2"));
+            assertEquals(1, number(leader, "XNACK q g FAIL IDS 1 3 REASON newer"));
+            assertFalse(
+                    leader.ask("TRANSFER " + cluster.except(leader).get(0).id).startsWith("-"));
+            leader = cluster.awaitAllFollow();
+        });
+
+        assertFalse(cluster.members.stream().anyMatch(each -> holds(each, "hunter2")));
+        assertTrue(leader.ask("XRANGE dead - +").contains("kept"));
+        assertTrue(leader.ask("XINFO FAILURES q g 3").contains("newer"));
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.GroupReplies;
+import io.quorumlog.stream.group.RunStarts;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,8 +20,11 @@ class JobDetailsTest extends QueueFixture {
     private static final String RENEW = "XCLAIM s g c 0 1 JUSTID IFOWNER c";
     private static final String LONG = "x".repeat(1000);
 
-    /** So many different long reasons exceed the budget. */
-    private static final int FLOOD = FailureReasons.MAX_BYTES / 1500;
+    /** Its failure records get as much memory as those of a leader below level 12. */
+    private static final int TABLE_BYTES = 24 << 20;
+
+    /** So many different long reasons exceed that. */
+    private static final int FLOOD = 2800;
 
     private Matcher job(final int id, final String pattern) {
         final String reply = member.ask("XINFO JOBS s g " + id + " 1");
@@ -54,8 +59,10 @@ class JobDetailsTest extends QueueFixture {
         member.idle(61);
     }
 
-    @Test
-    void equalReasonsAreGroupedAndStoredOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
+    void equalReasonsAreGroupedAndStoredOnce(final int level) {
+        useLevel(level);
         startDistinct(5000, POLICY);
         member.ask(READ_ONE, READ_ONE, "XNACK s g FAIL IDS 1 1 REASON rare", "XNACK s g FATAL IDS 1 2 REASON fatal");
 
@@ -66,8 +73,11 @@ class JobDetailsTest extends QueueFixture {
         assertEquals("1 " + LONG + " c", failure(3));
     }
 
-    @Test
-    void floodWithIdsInItsTextLosesItsOwnOldestReasons() {
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
+    void floodWithIdsInItsTextLosesItsOwnOldestReasons(final int level) {
+        useLevel(level);
+        restartWithTable(TABLE_BYTES);
         startDistinct(2 * FLOOD, POLICY);
         member.ask(READ_ONE, "XNACK s g FAIL IDS 1 1 REASON rare");
 
@@ -81,18 +91,21 @@ class JobDetailsTest extends QueueFixture {
 
     @Test
     void endedJobsMakeRoomForPendingOnes() {
+        restartWithTable(TABLE_BYTES);
         startDistinct(FLOOD, POLICY);
         member.ask(READ_ONE, "XNACK s g FAIL IDS 1 1 REASON order1" + LONG);
 
         askEach(FLOOD, READ_ONE, "XNACK s g FATAL IFOWNER c IDS 1 # REASON order#" + LONG);
 
         assertEquals("1 order1" + LONG + " c", failure(1));
-        final int listed = reasons(1000).size();
-        assertTrue(listed > 100 && listed < 500, listed + " reasons");
+        assertEquals("*0", member.ask("XINFO FAILURES s g 2"));
+        assertEquals(1000, reasons(1000).size());
     }
 
-    @Test
-    void jobKeepsItsLastReasonInItsOwnGroup() {
+    @ParameterizedTest
+    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
+    void jobKeepsItsLastReasonInItsOwnGroup(final int level) {
+        useLevel(level);
         start("a", POLICY);
         member.ask(READ, "MULTI", "XNACK s g FAIL IFOWNER c IDS 1 1 REASON aborted", "XADD s 1 f v", "EXEC");
         assertEquals("unknown", failure(1));

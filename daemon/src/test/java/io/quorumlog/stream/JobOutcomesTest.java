@@ -107,15 +107,16 @@ class JobOutcomesTest extends QueueFixture {
         askEach(2000, READ_ONE, "XNACK s g FAIL IDS 1 # DELAY 3600000 REASON " + "x".repeat(2000));
 
         assertEquals(List.of("1 1 rare"), failures("XINFO FAILURES t g"));
-        assertEquals(RecentFailures.MAX_PER_GROUP, failures(FAILURES).size());
+        assertEquals(10, failures(FAILURES).size());
         assertEquals("2000 1 " + "x".repeat(1024), failures(FAILURES).get(0));
     }
 
     @Test
     void manyGroupsStayWithinTheBudgets() {
+        restartWithTable(8 << 20);
         start("a", POLICY);
         final long since = field(ACTIVITY, "since");
-        final int groups = Math.max(RecentFailures.MAX_BYTES / 1024, JobCounters.MAX_GROUPS);
+        final int groups = Math.max(1024, JobCounters.MAX_GROUPS);
 
         askEach(
                 groups,
@@ -126,7 +127,7 @@ class JobOutcomesTest extends QueueFixture {
                 "XINFO ACTIVITY q# g");
 
         assertEquals(List.of(), failures("XINFO FAILURES q1 g"));
-        assertEquals(1, failures("XINFO FAILURES q" + groups / 2 + " g").size());
+        assertEquals(1, failures("XINFO FAILURES q" + groups + " g").size());
         assertNotEquals(since, field(ACTIVITY, "since"));
     }
 
@@ -144,7 +145,7 @@ class JobOutcomesTest extends QueueFixture {
     }
 
     @Test
-    void followerNamesTheLeaderAndAFormerLeaderForgets() {
+    void followerNamesTheLeaderAndAFormerLeaderForgetsItsCounts() {
         start("", POLICY);
         final ScriptedCluster cluster = new ScriptedCluster(3).forwarding();
         final Member leader = cluster.awaitAllFollow();
@@ -164,11 +165,11 @@ class JobOutcomesTest extends QueueFixture {
         assertTrue(transaction.endsWith("2-0 -ERR only the leader's own clients may send this request"), transaction);
 
         assertFalse(leader.ask("TRANSFER " + follower.id).startsWith("-"));
-        assertEquals("*0", cluster.awaitAllFollow().ask(FAILURES));
+        assertTrue(cluster.awaitAllFollow().ask(FAILURES).endsWith(" forwarded"));
         assertFalse(follower.ask("TRANSFER " + leader.id).startsWith("-"));
         assertEquals(leader, cluster.awaitAllFollow());
-        assertEquals("*0", leader.ask(FAILURES));
-        assertEquals("*0", leader.ask("XINFO REASONS s g 1"));
+        assertTrue(leader.ask("XINFO REASONS s g 1").endsWith(" forwarded :1"));
+        assertTrue(follower.ask(FAILURES + " 1").endsWith(" forwarded"));
         assertTrue(leader.ask(ACTIVITY).endsWith(" failed :0"));
     }
 }

@@ -23,8 +23,15 @@ abstract class QueueFixture {
     static final String READ_ONE = "XREADGROUP GROUP g c COUNT 1 STREAMS s >";
     static final String ORDERED = "REDELIVER 2500 ORDERBY k";
 
-    final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
+    private static final int FILE_BYTES = 8 << 20;
+
+    SingleMember member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
     private int lastId;
+
+    /** Replaces the member with an empty one at this feature level. */
+    void useLevel(final int level) {
+        member = new SingleMember(FILE_BYTES, member.limits, level);
+    }
 
     /** Adds a message for each letter, which is its key. The IDs count from 1. */
     void add(final String keys) {

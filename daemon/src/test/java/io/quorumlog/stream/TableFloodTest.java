@@ -69,6 +69,7 @@ class TableFloodTest extends QueueFixture {
             case RATE_LIMIT -> () -> floodGroupSettings("RATE s g# 100 1000");
             case JOB_SETTINGS -> this::floodJobSettings;
             case TRACKED_JOB -> this::floodTrackedJobs;
+            case FAILURE -> this::floodFailures;
             // These do not grow with the load.
             case SKIPPED_RANGE, WRITER_NAME, OUTAGES, BACKUP_HOLD, REPAIR -> () -> {};
         };
@@ -205,6 +206,21 @@ class TableFloodTest extends QueueFixture {
         assertEquals(0, askEach(added, "XJOBCANCEL s key:k#"));
         member.idle(11);
         assertEquals(0, askEach(added / 2, "XJOBADD s new# FIELDS"));
+    }
+
+    private void floodFailures() {
+        startDistinct(FLOOD / 4, PATIENT);
+        assertEquals(0, askEach(FLOOD / 4, READ_ONE, "XNACK s g FAIL IDS 1 # REASON r# STACK s#", "XACK s g #"));
+        final long records = member.replica.figures().failures().bytes();
+        assertTrue(records > TABLE_BYTES / 16 && records <= TABLE_BYTES / 8, () -> records + " bytes");
+        assertOthersWork();
+        // They take nothing from the largest use, and a full table takes nothing from them.
+        assertTrue(askEach(FLOOD / 2, "XADD s# * f v") > 0);
+        assertUsed(7 / 8.0);
+        member.ask("XADD s " + FLOOD + " f v", READ_ONE, "XNACK s g FAIL IDS 1 " + FLOOD + " REASON last");
+        assertTrue(member.ask("XINFO FAILURES s g " + FLOOD).endsWith(" last"));
+        member.ask("DEL s");
+        assertEquals(0, member.replica.figures().failures().bytes());
     }
 
     private void createTrackableQueue(final String name) {
@@ -375,7 +391,7 @@ class TableFloodTest extends QueueFixture {
     }
 
     private double used() {
-        return (double) member.replica.table().rows().bytes() / member.limits.tableBytes();
+        return (double) member.replica.table().rows().limitedBytes() / member.limits.tableBytes();
     }
 
     private void assertUsed(final double share) {

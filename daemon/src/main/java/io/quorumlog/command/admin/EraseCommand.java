@@ -5,6 +5,7 @@ import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.LogView;
 import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
@@ -15,15 +16,17 @@ import org.jspecify.annotations.Nullable;
 public final class EraseCommand implements ConnectionHandler {
     private String step = "";
     private long index;
+    private boolean isDryRun;
     private @Nullable String obstacle;
 
     @Override
     public void parse(final ArgumentCursor arguments) {
         step = Subcommands.name(arguments.request());
         arguments.skip();
+        isDryRun = step.equals("CHECK") && arguments.accept(Keyword.DRYRUN);
         arguments.require(
                 arguments.hasNext() ? step.equals("CLOSE") || step.equals("TRIM") : step.equals("CHECK"),
-                "ERR syntax error, expected CHECK, CLOSE index or TRIM index; the CLI's erase sends these");
+                "ERR syntax error, expected CHECK [DRYRUN], CLOSE index or TRIM index; the CLI's erase sends these");
         index = arguments.hasNext() ? arguments.number("index", 1, Long.MAX_VALUE) : Long.MAX_VALUE;
     }
 
@@ -49,10 +52,7 @@ public final class EraseCommand implements ConnectionHandler {
         }
         final LogView log = context.log();
         if (step.equals("CHECK")) {
-            // The rows of deleted jobs hold their progress and the hashes of their keys.
-            final boolean isSwept =
-                    context.node().ports().jobs().sweepSince(context.request().arrivedNs());
-            return isSwept ? result.integer(log.lastIndex()) : result.outcome(Outcome.POLL_TABLE);
+            return isDryRun ? result.integer(log.lastIndex()) : deleteRows(context, result);
         }
         if (index > log.commitIndex() + 1) {
             return result.integer(log.firstIndex());
@@ -66,5 +66,21 @@ public final class EraseCommand implements ConnectionHandler {
                 : result.of(ControlCommands.Reply.FIRST_INDEX, 0, 0)
                         .audited("ERASE TRIM " + index)
                         .changes(1);
+    }
+
+    /** Deletes the rows that may quote deleted messages, and returns an index after which no checkpoint has them. */
+    private static Result deleteRows(final CommandContext context, final Result result) {
+        // The rows of deleted jobs hold their progress and the hashes of their keys.
+        if (!context.node().ports().jobs().sweepSince(context.request().arrivedNs())) {
+            return result.outcome(Outcome.POLL_TABLE);
+        }
+        final long before = context.log().lastIndex();
+        if (!context.streams().failures().deleteAll()) {
+            return result.changed(false);
+        }
+        final long last = context.log().lastIndex();
+        return last == before
+                ? result.integer(last)
+                : result.integer(last).audited("ERASE CHECK").changes(1);
     }
 }

@@ -7,10 +7,10 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.Result;
-import io.quorumlog.stream.FailureReasons;
 import io.quorumlog.stream.JobCounters;
-import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.failure.Failure;
+import io.quorumlog.stream.failure.FailureRecords;
 import java.util.List;
 
 /**
@@ -20,6 +20,7 @@ import java.util.List;
 final class ActivityInfo {
     private static final int GROUP = 3;
     private static final int MAX_REASONS = 1000;
+    private static final int LATEST_FAILURES = 10;
 
     private ActivityInfo() {}
 
@@ -41,11 +42,11 @@ final class ActivityInfo {
         }
         final long group = streams.groups().row().number;
         if (Keyword.REASONS.isAt(request, 1)) {
-            return reasons(group, call.arguments(request, GROUP + 1), call, result);
+            return reasons(call.arguments(request, GROUP + 1), call, result);
         }
         final ReplyPlan plan = call.newPlan();
         if (Keyword.FAILURES.isAt(request, 1)) {
-            write(streams.failures().of(group), plan.replies);
+            writeLatest(streams, plan.replies);
         } else {
             final JobCounters.Counts counts = streams.jobCounters().watch(group, streams.nowMs());
             plan.replies.mapHeader(4);
@@ -57,38 +58,37 @@ final class ActivityInfo {
         return result.plan(plan);
     }
 
-    private static Result reasons(
-            final long group, final ArgumentCursor arguments, final Call call, final Result result) {
+    private static Result reasons(final ArgumentCursor arguments, final Call call, final Result result) {
         final long most = arguments.number("count", 1, MAX_REASONS);
         final String error = arguments.error();
         if (error != null) {
             return result.error(error);
         }
-        final FailureReasons all = call.streams().failures().reasons();
-        call.streams().work().addSteps(all.size());
-        final List<FailureReasons.Reason> reasons = all.of(group, most);
+        final FailureRecords records = call.streams().failures();
+        final List<Failure> reasons = records.ofGroup().byReason((int) most);
         final ReplyPlan plan = call.newPlan();
         plan.replies.arrayHeader(reasons.size());
         for (int i = 0; i < reasons.size() && plan.mayContinue(); i++) {
             plan.replies.arrayHeader(5);
-            writeValues(reasons.get(i).latest(), plan.replies);
-            plan.replies.integer(reasons.get(i).failures());
+            writeValues(reasons.get(i), records, plan.replies);
+            plan.replies.integer(records.countWithReasonOf(reasons.get(i)));
         }
         return plan.asListing(result);
     }
 
-    private static void write(final List<RecentFailures.Failure> failures, final Replies replies) {
+    private static void writeLatest(final Streams streams, final Replies replies) {
+        final List<Failure> failures = streams.failures().ofGroup().latest(LATEST_FAILURES);
         replies.arrayHeader(failures.size());
-        for (final RecentFailures.Failure failure : failures) {
+        for (final Failure failure : failures) {
             replies.arrayHeader(4);
-            writeValues(failure, replies);
+            writeValues(failure, streams.failures(), replies);
         }
     }
 
-    private static void writeValues(final RecentFailures.Failure failure, final Replies replies) {
+    private static void writeValues(final Failure failure, final FailureRecords records, final Replies replies) {
         replies.id(failure.job().id());
-        replies.integer(failure.timeMs());
+        replies.integer(failure.endedMs());
         replies.integer(failure.attempt());
-        replies.bulk(failure.reason());
+        replies.bulk(records.text(failure, failure.reason()));
     }
 }

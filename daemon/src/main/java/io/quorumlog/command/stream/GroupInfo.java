@@ -110,7 +110,7 @@ final class GroupInfo {
             final StreamId from,
             final long most,
             final Set<PendingState> wanted,
-            final boolean hasDetails,
+            final @Nullable JobDetails details,
             final ReplyPlan list) {
         groups.updateOutages();
         final PendingCursor pending = groups.pending();
@@ -123,7 +123,7 @@ final class GroupInfo {
                 has = pending.nextRun();
                 continue;
             }
-            PendingCommand.writeMessage(hasDetails ? 2 + JobDetails.VALUES : 2, names, groups, list.replies);
+            PendingCommand.writeMessage(details != null ? 2 + JobDetails.VALUES : 2, names, groups, list.replies);
             list.replies.bulk(state.text());
             final long nextMs = DueOrder.REDELIVERY.timeMs(groups, pending.deliveredMs(), pending.deliveries());
             if (nextMs == Policy.NEVER) {
@@ -131,8 +131,8 @@ final class GroupInfo {
             } else {
                 list.replies.integer(Math.max(nextMs, groups.nowMs()));
             }
-            if (hasDetails) {
-                JobDetails.write(state, streams, list.replies);
+            if (details != null) {
+                details.write(state, streams, list.replies);
             }
             listed++;
             has = list.mayContinue() && pending.next();

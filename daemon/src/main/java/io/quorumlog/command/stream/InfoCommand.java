@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamRight;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -49,12 +50,12 @@ public final class InfoCommand implements Handler {
                 FULL also counts the group's messages by their state, and tells whether it is paused or has a rate limit.
             XINFO PENDING key group start count [state ...]
                 Lists pending messages as XPENDING does, and adds the state of each and the time of its next attempt.
-            XINFO JOBS key group start count [state ...]
-                Does the same on the leader, and adds how long each has been running, and its last reason of XNACK.
+            XINFO JOBS key group start count [state ...] [FULL]
+                Does the same on the leader, and adds how long each has been running, and its last reason of XNACK. FULL adds the ATTEMPTS of that XNACK.
             XINFO REASONS key group count
-                Lists the distinct reasons of XNACK that the leader has, and how often each has occurred.
-            XINFO FAILURES key group
-                Lists the latest reasons of XNACK. Only the leader has them, so a failover loses them.
+                Lists the distinct reasons of XNACK, and how many failure records have each.
+            XINFO FAILURES key group [id]
+                Lists the latest reasons of XNACK, or all failed attempts of one job with their workers, times and stacks.
             XINFO ACTIVITY key group
                 Counts added, finished and failed messages. The leader counts the last two from the first such request on.
             XINFO SCHEDULED key count [CURSOR cursor] [FULL] | KEY value [FULL]
@@ -69,6 +70,15 @@ public final class InfoCommand implements Handler {
     private final StreamId pendingFrom = new StreamId();
     private long pendingCount;
     private final Set<PendingState> wantedStates = EnumSet.noneOf(PendingState.class);
+
+    /** Null unless it is XINFO JOBS. */
+    private @Nullable JobDetails details;
+
+    private final FailureInfo failures;
+
+    public InfoCommand(final FailureInfo.Jobs jobs) {
+        failures = new FailureInfo(jobs);
+    }
 
     @Override
     public void parse(final ArgumentCursor arguments) {
@@ -88,7 +98,12 @@ public final class InfoCommand implements Handler {
         pendingCount = arguments.number("count", 1, Long.MAX_VALUE);
         final List<PendingState> states = List.of(PendingState.values());
         final List<String> names = states.stream().map(PendingState::text).toList();
+        details = Keyword.JOBS.isAt(arguments.request(), 1) ? JobDetails.SHORT : null;
         while (arguments.hasNext()) {
+            if (details != null && arguments.accept(Keyword.FULL)) {
+                details = JobDetails.FULL;
+                continue;
+            }
             final int state =
                     names.indexOf(arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT));
             if (state < 0) {
@@ -126,6 +141,8 @@ public final class InfoCommand implements Handler {
             waiting = WaitingInfo.describe(request, streams, call.newPlan());
         } else if (scheduled != null && Lookups.select(request, 2, streams)) {
             scheduled.read(call);
+        } else if (FailureInfo.isRequested(request) && Lookups.select(request, 2, streams)) {
+            failures.read(request, call);
         }
         return true;
     }
@@ -140,6 +157,9 @@ public final class InfoCommand implements Handler {
         if (!Lookups.select(request, 2, streams)) {
             return result.error(Errors.NO_SUCH_KEY);
         }
+        if (FailureInfo.isRequested(request)) {
+            return failures.reply(request, call, result);
+        }
         if (ActivityInfo.isRequested(request)) {
             return ActivityInfo.describe(request, call, result);
         }
@@ -151,7 +171,7 @@ public final class InfoCommand implements Handler {
         }
         if (listsPending(request)) {
             return Lookups.selectGroup(request, 3, streams)
-                    ? pending(Keyword.JOBS.isAt(request, 1), call, plan, result)
+                    ? pending(call, plan, result)
                     : result.error(Lookups.noGroup(request));
         }
         if (Keyword.CONFIG.isAt(request, 1)) {
@@ -192,13 +212,15 @@ public final class InfoCommand implements Handler {
         return isFull ? full(most, streams, plan).asListing(result) : result.plan(summary(streams, plan));
     }
 
-    private Result pending(final boolean hasDetails, final Call call, final ReplyPlan plan, final Result result) {
-        final String refusal = hasDetails ? call.leaderOnlyError() : null;
+    private Result pending(final Call call, final ReplyPlan plan, final Result result) {
+        final String tooLow =
+                details == JobDetails.FULL ? call.levelError("XINFO JOBS with FULL", Level.VERSION_0_10) : null;
+        final String refusal = tooLow == null && details != null ? call.leaderOnlyError() : tooLow;
         if (refusal != null) {
             return result.error(refusal);
         }
         return new GroupInfo(call.streams(), plan, backlogLags)
-                .states(pendingFrom, pendingCount, wantedStates, hasDetails, call.newPlan())
+                .states(pendingFrom, pendingCount, wantedStates, details, call.newPlan())
                 .asListing(result);
     }
 

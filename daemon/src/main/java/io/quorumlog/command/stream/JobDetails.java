@@ -1,22 +1,24 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.request.Replies;
-import io.quorumlog.stream.FailureReasons;
-import io.quorumlog.stream.RunStarts;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.failure.Failure;
 import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
+import io.quorumlog.stream.group.RunStarts;
+import org.agrona.concurrent.UnsafeBuffer;
 
-/** What XINFO JOBS adds to a row of XINFO PENDING, from the leader's memory. */
-final class JobDetails {
+/** What XINFO JOBS adds to a row of XINFO PENDING. */
+enum JobDetails {
+    SHORT,
+    /** The last failure also has its reported limit, and names a consumer that has been deleted. */
+    FULL;
+
     static final int VALUES = 2;
 
-    private JobDetails() {}
-
     /** For the message at the selected group's cursor. */
-    static void write(final PendingState state, final Streams streams, final Replies replies) {
+    void write(final PendingState state, final Streams streams, final Replies replies) {
         final JobKey job =
                 JobKey.of(streams.groups().row(), streams.groups().pending().id());
         if (state == PendingState.IN_FLIGHT) {
@@ -37,18 +39,22 @@ final class JobDetails {
         replies.integer(start.isExact() ? 1 : 0);
     }
 
-    private static void writeFailure(final JobKey job, final Streams streams, final Replies replies) {
-        final FailureReasons.Note failure = streams.failures().reasons().lastOf(job);
+    private void writeFailure(final JobKey job, final Streams streams, final Replies replies) {
+        final Failure failure = streams.failures().lastReported(job);
         if (failure == null) {
             replies.nullBulk();
             return;
         }
-        final ConsumerRow consumer = streams.groups().consumer();
-        final boolean exists = consumer.selectAfter(failure.consumer() - 1) && consumer.number() == failure.consumer();
-        replies.arrayHeader(4);
-        replies.integer(failure.timeMs());
+        final byte[] worker = failure.worker();
+        final boolean showsWorker =
+                this == FULL || streams.groups().consumer().select(new UnsafeBuffer(worker), 0, worker.length);
+        replies.arrayHeader(this == FULL ? 5 : 4);
+        replies.integer(failure.endedMs());
         replies.integer(failure.attempt());
-        replies.bulk(failure.reason().text());
-        replies.bulk(exists ? consumer.name() : new byte[0]);
+        replies.bulk(streams.failures().text(failure, failure.reason()));
+        replies.bulk(showsWorker ? worker : new byte[0]);
+        if (this == FULL) {
+            replies.integer(failure.limit());
+        }
     }
 }

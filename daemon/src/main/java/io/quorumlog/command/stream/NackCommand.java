@@ -9,11 +9,11 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Result;
-import io.quorumlog.stream.RecentFailures;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.failure.FailureReport;
+import io.quorumlog.stream.failure.NewFailures;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
-import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
@@ -21,17 +21,14 @@ import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.DeliveryGate;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** XNACK. A request with many IDs runs in parts, and each dead letter is a part of its own. */
 public final class NackCommand implements Handler {
     private static final int IDS_PER_PART = 100;
     private static final int MODE = 3;
-    private static final int MAX_REASON_BYTES = 1024;
     private static final long NO_DELAY = -1;
+    private static final long NOT_GIVEN = -1;
 
     /** A Unix time that is sent by mistake is above this. */
     private static final long MAX_DELAY_MS = 366 * 86_400_000L;
@@ -43,7 +40,6 @@ public final class NackCommand implements Handler {
     /** Under MAXPENDING, those that have left the stream. They get no retry, so they must not hold their key until then. */
     private final IdList deleted = new IdList();
 
-    private final List<RecentFailures.Failure> failures = new ArrayList<>();
     private final OwnerCheck owner = new OwnerCheck();
     private @Nullable StateCheck expected;
     private boolean isSilent;
@@ -52,6 +48,12 @@ public final class NackCommand implements Handler {
     private long deliveries = -1;
     private long delayMs = NO_DELAY;
     private byte @Nullable [] reason;
+    private byte @Nullable [] stack;
+    private long attempts = NOT_GIVEN;
+
+    /** The attempts that this part fails; null without a REASON. */
+    private @Nullable NewFailures failures;
+
     private int first;
     private int end;
     private int next;
@@ -79,7 +81,11 @@ public final class NackCommand implements Handler {
             } else if (arguments.accept(Keyword.DELAY, 1)) {
                 delayMs = arguments.number("DELAY", 0, MAX_DELAY_MS);
             } else if (arguments.accept(Keyword.REASON, 1)) {
-                reason = cut(arguments.request().argumentBytes(arguments.skip()));
+                reason = arguments.request().argumentBytes(arguments.skip());
+            } else if (arguments.accept(Keyword.STACK, 1)) {
+                stack = arguments.request().argumentBytes(arguments.skip());
+            } else if (arguments.accept(Keyword.ATTEMPTS, 1)) {
+                attempts = arguments.number("ATTEMPTS", 0, Long.MAX_VALUE);
             } else if (arguments.accept(Keyword.FORCE)) {
                 isForced = true;
             } else if (expected == null && arguments.accept(Keyword.IFSTATE, 2)) {
@@ -94,7 +100,12 @@ public final class NackCommand implements Handler {
         arguments.require(
                 expected == null || (!owner.isGiven() && delayMs == NO_DELAY),
                 "ERR IFSTATE can't be used with IFOWNER or DELAY");
+        arguments.require(reason != null || !hasDetails(), "ERR STACK and ATTEMPTS need REASON");
         error = arguments.deferError();
+    }
+
+    private boolean hasDetails() {
+        return stack != null || attempts != NOT_GIVEN;
     }
 
     @Override
@@ -110,15 +121,6 @@ public final class NackCommand implements Handler {
         return expected == null
                 ? owner.conflict(request, first, end, call)
                 : expected.conflict(request, first, end, call);
-    }
-
-    /** It does not end inside a UTF-8 character, which a consumer could not decode. */
-    private static byte[] cut(final byte[] text) {
-        int length = Math.min(text.length, MAX_REASON_BYTES);
-        while (length < text.length && length > MAX_REASON_BYTES - 3 && (text[length] & 0xC0) == 0x80) {
-            length--;
-        }
-        return Arrays.copyOf(text, length);
     }
 
     @Override
@@ -146,9 +148,7 @@ public final class NackCommand implements Handler {
     }
 
     private @Nullable String refusal(final Call call, final Policy policy) {
-        final String tooLow = delayMs == NO_DELAY
-                ? call.levelError("XNACK", Level.VERSION_0_4)
-                : call.levelError("XNACK with DELAY", Level.VERSION_0_6);
+        final String tooLow = levelError(call);
         if (tooLow != null) {
             return tooLow;
         }
@@ -164,10 +164,23 @@ public final class NackCommand implements Handler {
                 : null;
     }
 
+    private @Nullable String levelError(final Call call) {
+        if (hasDetails()) {
+            return call.levelError("XNACK with STACK or ATTEMPTS", Level.VERSION_0_10);
+        }
+        return delayMs == NO_DELAY
+                ? call.levelError("XNACK", Level.VERSION_0_4)
+                : call.levelError("XNACK with DELAY", Level.VERSION_0_6);
+    }
+
     private void choose(final ArgumentCursor rest, final Call call) {
         final Streams streams = call.streams();
         final GroupWriter writer = streams.groups().writer();
         final long consumer = owner.consumer(streams.groups());
+        if (reason != null) {
+            final byte[] frames = stack == null ? new byte[0] : stack;
+            failures = streams.failures().reported(new FailureReport(reason, frames, Math.max(0, attempts)));
+        }
         boolean isDeadLetter = false;
         next = Math.min(end, rest.position() + IDS_PER_PART);
         while (rest.position() < next) {
@@ -219,15 +232,18 @@ public final class NackCommand implements Handler {
                 && groups.writer().consumerOfPending() != PendingCursor.RELEASED;
     }
 
-    /** The writer has just found the message. */
     private void onFailure(final StreamId id, final Streams streams) {
         failed++;
-        if (reason != null) {
-            final GroupWriter writer = streams.groups().writer();
-            final JobKey job = JobKey.of(streams.groups().row(), id);
-            failures.add(new RecentFailures.Failure(
-                    streams.nowMs(), job, writer.deliveries(), writer.consumerOfPending(), reason));
+        if (failures != null && mayKeepReason(id, streams)) {
+            failures.note(id);
         }
+    }
+
+    /** The reason may quote the message. If that was deleted and then erased, the reason must not bring it back to the disks. */
+    private static boolean mayKeepReason(final StreamId id, final Streams streams) {
+        return !streams.failures().areReplicated()
+                || streams.row().entriesAdded() == streams.row().length()
+                || streams.tree().contains(id);
     }
 
     /** Whether the command itself makes a dead letter of a message that has had this many deliveries. */
@@ -247,7 +263,7 @@ public final class NackCommand implements Handler {
         boolean isDone = ids.size() == 0;
         final long group = isDone ? 0 : streams.groups().row().number;
         if (deadLetterIndex > 0) {
-            isDone = new DeadLetter(streams, reason)
+            isDone = new DeadLetter(streams, failures)
                             .move(
                                     ids.get(0),
                                     deadLetterIndex,
@@ -261,7 +277,6 @@ public final class NackCommand implements Handler {
             call.wakeReaders(request.argumentBytes(1));
         }
         streams.jobCounters().onFailed(group, failed);
-        failures.forEach(failure -> streams.failures().add(failure));
         return call.parts()
                 .end(ids.size(), call.arguments(request, next < end ? next : request.argumentCount()), result);
     }
@@ -284,7 +299,8 @@ public final class NackCommand implements Handler {
 
     private boolean release(final Groups groups) {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserve(writer.changeBytes(ids.size()))) {
+        final int recordBytes = failures == null ? 0 : failures.bytes(failed);
+        if (!writer.reserve(writer.changeBytes(ids.size()), recordBytes)) {
             return false;
         }
         for (int i = 0; i < ids.size(); i++) {
@@ -297,6 +313,9 @@ public final class NackCommand implements Handler {
             release(ids.get(i), writer.isPending(ids.get(i)) ? writer.deliveries() : 0, groups);
         }
         writer.store();
+        if (failures != null) {
+            failures.write(recordBytes);
+        }
         return true;
     }
 

@@ -272,7 +272,7 @@ public final class LogSamples {
             final boolean isNeeded = sample.isLive || isPlain(sample);
             bytes += isNeeded || sample.index <= log.baseIndex() ? 0 : sample.bytes;
         }
-        return Math.max(0, bytes - streams.tableBytes());
+        return Math.max(0, bytes - streams.checkpointBytes());
     }
 
     /** An upper estimate of what the cleaner has written to the untrimmed log. The part without samples counts too. */
@@ -310,8 +310,8 @@ public final class LogSamples {
             final long stepBytes,
             final boolean keepsPlain) {
         final double overhead = Math.min(1, 2.0 * rewrittenBytes() / Math.max(1, stepBytes));
-        long garbage = -streams.tableBytes();
-        long live = streams.tableBytes();
+        long garbage = -streams.checkpointBytes();
+        long live = streams.checkpointBytes();
         long bestGain = 0;
         long best = 0;
         for (int i = firstUnreleased(); i < samples.size() && samples.get(i).index < limit; i++) {

@@ -51,7 +51,7 @@ public enum DueOrder {
     }
 
     /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */
-    static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
+    public static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
         if (PendingCursor.isDelayed(deliveredMs)) {
             return PendingCursor.endOfDelay(deliveredMs);
         }

@@ -30,6 +30,9 @@ public final class GroupKey {
     public static final byte GROUP = RowKind.GROUP.type;
     public static final byte CONTENT = RowKind.CONSUMER.type;
 
+    /** Failure records have the same prefixes, under a type of their own. */
+    static final byte FAILURES = RowKind.FAILURE.type;
+
     static final byte CONSUMER_NAME = RowKind.CONSUMER_NAME.subtype;
     static final byte CONSUMER = RowKind.CONSUMER.subtype;
     static final byte PENDING = RowKind.PENDING_RUN.subtype;

@@ -19,11 +19,14 @@ import org.agrona.collections.LongHashSet;
  * {@link StreamWriter#endBatch}.
  */
 public final class GroupWriter {
-    /** No reservation is larger, so that its effects fit one table entry. */
+    /** No reservation for a group's rows is larger, so that its effects fit one table entry. */
     public static final int MAX_EFFECT_BYTES = 96 * 1024;
 
+    /** That entry has this much further room, for failure records. */
+    public static final int MAX_EXTRA_BYTES = 24 * 1024;
+
     /** An upper bound on the effects of {@link #deleteGroups} and of {@link #deleteAllGroups}. */
-    public static final int DELETE_GROUPS_BYTES = 2 * (TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM);
+    public static final int DELETE_GROUPS_BYTES = 3 * (TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM);
 
     private static final int STORE_BYTES = GroupRow.MAX_EFFECT_BYTES + 2 * ConsumerRow.STORE_BYTES;
     private static final int FIXED_BYTES = STORE_BYTES + ConsumerRow.MAX_CREATE_BYTES;
@@ -155,10 +158,24 @@ public final class GroupWriter {
         return effects.reserve(effectBytes);
     }
 
+    /** The same, with up to {@link #MAX_EXTRA_BYTES} in the same batch that this writer does not use. */
+    public boolean reserve(final int effectBytes, final int extraBytes) {
+        if (!reserve(effectBytes + extraBytes)) {
+            return false;
+        }
+        useReserved(effectBytes);
+        return true;
+    }
+
+    /** After {@link #store}, the part of its reservation that it has not needed. */
+    public int unusedBytes() {
+        return effects.room();
+    }
+
     /** Like {@link #reserve}, and also covers a change of the {@link RateLimit}. */
-    public boolean reserveWithRate(final int effectBytes) {
+    public boolean reserveWithRate(final int effectBytes, final int extraBytes) {
         final int bytes = Math.min(MAX_EFFECT_BYTES, effectBytes + RateLimit.EFFECT_BYTES);
-        if (!reserve(bytes)) {
+        if (!reserve(bytes, extraBytes)) {
             return false;
         }
         useReserved(bytes - RateLimit.EFFECT_BYTES);
@@ -278,6 +295,10 @@ public final class GroupWriter {
         backlogs.onStored(group, 0);
         effects.delete(group.key);
         effects.clear(key.begin(group, GroupKey.PENDING), GroupKey.OF_GROUP);
+        if (rows.count(GroupKey.FAILURES) > 0) {
+            key.buffer.putByte(0, GroupKey.FAILURES);
+            effects.clear(key, GroupKey.OF_GROUP);
+        }
     }
 
     /** Deletes the selected stream's groups, within a reservation of {@link StreamWriter}. */
@@ -297,6 +318,9 @@ public final class GroupWriter {
         backlogs.onGroupsDeleted();
         proposer.clear(key.begin(GroupKey.GROUP, stream.number).buffer, prefixLength);
         proposer.clear(key.begin(GroupKey.CONTENT, stream.number).buffer, prefixLength);
+        if (rows.count(GroupKey.FAILURES) > 0) {
+            proposer.clear(key.begin(GroupKey.FAILURES, stream.number).buffer, prefixLength);
+        }
     }
 
     public void store() {

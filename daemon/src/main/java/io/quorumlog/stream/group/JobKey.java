@@ -12,6 +12,11 @@ public record JobKey(long stream, long group, long ms, long sequence) {
         return new StreamId().set(ms, sequence);
     }
 
+    /** Another message of the same group. */
+    public JobKey withId(final StreamId id) {
+        return new JobKey(stream, group, id.ms(), id.sequence());
+    }
+
     // The default methods make the JVM generate code at their first call, for which all clients would wait.
     @Override
     public boolean equals(final Object other) {

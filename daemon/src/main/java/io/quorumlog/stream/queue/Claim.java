@@ -1,8 +1,8 @@
 package io.quorumlog.stream.queue;
 
 import io.quorumlog.log.format.ReadPending;
-import io.quorumlog.stream.RunStarts;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.failure.NewFailures;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -10,11 +10,13 @@ import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
+import io.quorumlog.stream.group.RunStarts;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What XCLAIM and XAUTOCLAIM share: giving the selected group's idle messages to the selected consumer, and dropping deleted ones. */
 public final class Claim {
@@ -60,6 +62,9 @@ public final class Claim {
     private final List<RunStarts.Renewal> renewed = new ArrayList<>();
     private boolean hasChanged;
 
+    /** Null unless the current part has taken a message that may have timed out. */
+    private @Nullable NewFailures timeouts;
+
     public Claim(final Streams streams) {
         this.streams = streams;
         groups = streams.groups();
@@ -79,6 +84,7 @@ public final class Claim {
      */
     public boolean run(final int end, final int most, final boolean countsDropped) {
         hasChanged = false;
+        timeouts = null;
         claimed = new IdList();
         dropped.clear();
         if (lastId.compare(groups.row().lastId()) > 0) {
@@ -114,6 +120,9 @@ public final class Claim {
         if (hasChanged) {
             writer.store();
         }
+        if (timeouts != null) {
+            timeouts.write(recordBytes());
+        }
         if (!renewed.isEmpty()) {
             streams.runStarts().onRenewed(List.copyOf(renewed), groups.nowMs());
             renewed.clear();
@@ -126,8 +135,19 @@ public final class Claim {
     }
 
     private boolean reserve() {
-        hasChanged = hasChanged || writer.reserve(writer.changeBytes(candidates.size() - examined));
+        hasChanged = hasChanged || writer.reserve(writer.changeBytes(candidates.size() - examined), recordBytes());
         return hasChanged;
+    }
+
+    private int recordBytes() {
+        return onlyRenews || groups.row().policy().redeliverMs() == 0 ? 0 : GroupWriter.MAX_EXTRA_BYTES;
+    }
+
+    private void noteIfTimedOut(final StreamId id) {
+        if (recordBytes() > 0) {
+            timeouts = timeouts == null ? streams.failures().timedOut() : timeouts;
+            timeouts.note(id);
+        }
     }
 
     private Action decide(final StreamId id, final StreamTree tree, final DeliveryGate gate) {
@@ -211,6 +231,8 @@ public final class Claim {
                     && deliveries < 0
                     && writer.isPendingFor(groups.consumer().number(), id)) {
                 onRenewed(id, before, writer.deliveredMs(), timeMs);
+            } else {
+                noteIfTimedOut(id);
             }
             writer.assign(id, timeMs, deliveries >= 0 ? deliveries : keepsCount ? before : Policy.increment(before));
         }

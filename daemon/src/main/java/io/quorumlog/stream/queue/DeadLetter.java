@@ -6,6 +6,7 @@ import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.stream.JobPlace;
 import io.quorumlog.stream.JobSettings;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.failure.NewFailures;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.index.FieldCursor;
 import io.quorumlog.stream.index.MessageFields;
@@ -36,9 +37,12 @@ public final class DeadLetter {
     private final UnsafeBuffer group;
     private final UnsafeBuffer target;
     private final byte @Nullable [] reason;
+    private final @Nullable NewFailures failures;
 
-    public DeadLetter(final Streams streams, final byte @Nullable [] reason) {
-        this.reason = reason;
+    /** @param failures the last attempt, if it has been noted; its reason also goes into the letter */
+    public DeadLetter(final Streams streams, final @Nullable NewFailures failures) {
+        this.failures = failures;
+        reason = failures == null ? null : failures.reason();
         this.streams = streams;
         source = new UnsafeBuffer(streams.row().name());
         group = new UnsafeBuffer(streams.groups().row().name());
@@ -48,11 +52,12 @@ public final class DeadLetter {
     /** Returns null if it is done. The stream and the group stay selected. */
     public MessageCopy.@Nullable Obstacle move(final StreamId id, final long index, final long deliveries) {
         final int bytes = streams.groups().writer().acknowledgeBytes(1);
+        final int recordBytes = failures == null ? 0 : failures.bytes(1);
         final List<Object> added = addedWords(id, deliveries);
         final MessageCopy.Obstacle obstacle = new MessageCopy(streams, target)
                 .movingJobTo(tracksJobs() ? JobPlace.DEAD : null)
                 .with(encoded(added), added.size())
-                .add(id, index, bytes);
+                .add(id, index, bytes + recordBytes);
         streams.find(source);
         streams.groups().select(group);
         if (obstacle == null) {
@@ -61,6 +66,9 @@ public final class DeadLetter {
             writer.finish(id);
             streams.groups().row().deadLetters++;
             writer.store();
+            if (failures != null) {
+                failures.write(recordBytes);
+            }
         }
         return obstacle;
     }
@@ -82,6 +90,27 @@ public final class DeadLetter {
                 && field.nextIs(GROUP_FIELD)
                 && field.value().compareTo(group) == 0
                 && field.nextIs(DELIVERIES_FIELD);
+    }
+
+    /** The value of a letter's field for its original's ID; null if it has none. */
+    public static @Nullable DirectBuffer originalId(final DirectBuffer fields) {
+        return originValue(fields, ID_FIELD);
+    }
+
+    /** The same for its delivery count. */
+    public static @Nullable DirectBuffer deliveries(final DirectBuffer fields) {
+        return originValue(fields, DELIVERIES_FIELD);
+    }
+
+    /** The original may have a field with the same name. */
+    private static @Nullable DirectBuffer originValue(final DirectBuffer fields, final DirectBuffer name) {
+        final FieldCursor field = new FieldCursor(fields).skip(MessageFields.words(fields) / 2 - ORIGIN_FIELDS);
+        while (field.next()) {
+            if (field.is(name)) {
+                return field.value();
+            }
+        }
+        return null;
     }
 
     /** How many fields at the end of a dead letter its original did not have. */

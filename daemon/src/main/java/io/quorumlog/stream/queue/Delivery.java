@@ -1,6 +1,7 @@
 package io.quorumlog.stream.queue;
 
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.failure.NewFailures;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
@@ -14,6 +15,7 @@ import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,9 @@ public final class Delivery {
     private int room;
     /** Under MAXPENDING, it chooses the new messages. */
     private @Nullable Intake intake;
+
+    /** Null unless it changes messages that were pending. */
+    private @Nullable NewFailures timeouts;
 
     private boolean takesTurns;
     private boolean skipsLast;
@@ -297,12 +302,16 @@ public final class Delivery {
     /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
     public boolean apply() {
         final GroupWriter writer = groups.writer();
-        if (!writer.reserveWithRate(writer.changeBytes(isRange() && !isTracked ? 0 : changes()))) {
+        final int ended = again.size() + overtaking.size() + exhausted.size();
+        timeouts = ended == 0 ? null : streams.failures().timedOut();
+        final int recordBytes = timeouts == null ? 0 : timeouts.bytes(ended);
+        if (!writer.reserveWithRate(writer.changeBytes(isRange() && !isTracked ? 0 : changes()), recordBytes)) {
             return false;
         }
         writer.activateConsumer(groups.nowMs());
         for (int i = 0; i < again.size() && writer.mayAssign(); i++) {
             final DueIndex.Due due = again.get(i);
+            noteIfTimedOut(due.id());
             if (isTracked || claimMs != NO_CLAIM) {
                 writer.assign(due.id(), groups.nowMs(), Policy.increment(due.deliveries()));
                 writer.endReplay(due.id());
@@ -324,6 +333,7 @@ public final class Delivery {
             writer.dropRemoved(deleted.get(i));
         }
         for (int i = 0; i < overtaking.size() && writer.mayAssign(); i++) {
+            noteIfTimedOut(overtaking.get(i));
             writer.yieldToEarlier(overtaking.get(i));
         }
         for (int i = 0; i < exhausted.size() && writer.mayAssign(); i++) {
@@ -331,12 +341,20 @@ public final class Delivery {
             if (!ids.contains(exhausted.get(i).id())
                     && writer.isPending(exhausted.get(i).id())
                     && groups.stateOf(exhausted.get(i).id()) != PendingState.WAITING_FOR_KEY) {
+                noteIfTimedOut(exhausted.get(i).id());
                 writer.release(
                         exhausted.get(i).id(), groups.nowMs(), exhausted.get(i).deliveries());
             }
         }
         writer.store();
+        if (timeouts != null) {
+            timeouts.write(recordBytes);
+        }
         return true;
+    }
+
+    private void noteIfTimedOut(final StreamId id) {
+        Objects.requireNonNull(timeouts).note(id);
     }
 
     /** After a delivery of fewer messages than were wanted, whether the next read may get one that is deliverable already. */

@@ -7,6 +7,7 @@ import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.WarningLimit;
+import io.quorumlog.stream.failure.NewFailures;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
@@ -298,7 +299,9 @@ public final class PolicySweeper implements BackgroundTask {
             deleted.add(due.id());
             return streams.operations().dropRemoved(deleted.cursor()) > 0;
         }
-        final MessageCopy.Obstacle obstacle = new DeadLetter(streams, null).move(due.id(), index, due.deliveries());
+        final NewFailures timeout = streams.failures().timedOut();
+        timeout.note(due.id());
+        final MessageCopy.Obstacle obstacle = new DeadLetter(streams, timeout).move(due.id(), index, due.deliveries());
         if (obstacle != null && obstacle != MessageCopy.Obstacle.NOT_ACCEPTED) {
             warn(due.id(), obstacle.text);
         }

@@ -88,6 +88,7 @@ class HttpEndpointsTest {
                         null,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 0);

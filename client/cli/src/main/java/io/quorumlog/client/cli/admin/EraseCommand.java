@@ -75,7 +75,7 @@ final class EraseCommand {
     }
 
     void run(final BooleanSupplier isConfirmed) throws IOException {
-        check();
+        check(false);
         errors.line(
                 "erase copies all live messages, and deletes the log's current files on all members. READ ... ALL then starts after"
                         + " them. Producers of plain entries must be stopped until it ends");
@@ -83,7 +83,7 @@ final class EraseCommand {
         if (!isConfirmed.getAsBoolean()) {
             throw new CommandFailure("nothing was erased; to confirm without a terminal, add " + Confirmation.YES);
         }
-        check();
+        check(true);
         final Optional<String> outcomes = keptOutcomes();
         awaitDeletion();
         output.line("erased: no member's log files hold a message that was deleted before index " + (lastIndex + 1));
@@ -106,7 +106,7 @@ final class EraseCommand {
                 + "; to erase those, first remove them with queue delete or xtrim");
     }
 
-    private void check() throws IOException {
+    private void check(final boolean isConfirmed) throws IOException {
         for (final Member member : client.members()) {
             try (NodeConnection node = open(member)) {
                 if (!node.status().containsKey(FIRST_STORED)) {
@@ -118,9 +118,12 @@ final class EraseCommand {
             }
         }
         try (NodeConnection leader = nodes.openLeader()) {
-            mayTrackJobs = Words.number(leader.status().getOrDefault("level", "")) >= Level.VERSION_0_9;
+            final long level = Words.number(leader.status().getOrDefault("level", ""));
+            mayTrackJobs = level >= Level.VERSION_0_9;
+            // From that level on, the check also deletes the failure records, which must wait for the confirmation.
+            final boolean isDryRun = !isConfirmed && level >= Level.VERSION_0_10;
             // The leader replies after it has swept the rows of deleted jobs.
-            lastIndex = ask(leader, "CHECK", Math.max(REPLY_NS, patience.toNanos()));
+            lastIndex = ask(leader, isDryRun ? "CHECK DRYRUN" : "CHECK", Math.max(REPLY_NS, patience.toNanos()));
         }
     }
 

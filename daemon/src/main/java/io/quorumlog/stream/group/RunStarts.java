@@ -1,8 +1,5 @@
-package io.quorumlog.stream;
+package io.quorumlog.stream.group;
 
-import io.quorumlog.stream.group.JobKey;
-import io.quorumlog.stream.group.JobNotes;
-import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.StagedBatch;
 import java.util.List;
@@ -12,7 +9,7 @@ import java.util.List;
  * ends before its first renewal costs nothing.
  */
 public final class RunStarts {
-    static final int MAX_RUNS = 10_000;
+    public static final int MAX_RUNS = 10_000;
 
     /** If it is not exact, the run may have begun earlier. */
     public record Start(long timeMs, boolean isExact) {}
@@ -39,7 +36,7 @@ public final class RunStarts {
     /** A delivery time up to this one may be that of a renewal without a note. */
     private long unknownUntilMs;
 
-    RunStarts(final RowMap rows, final StagedBatch staged) {
+    public RunStarts(final RowMap rows, final StagedBatch staged) {
         this.staged = staged;
         notes = new JobNotes<>(rows, Note::isCurrent, (job, note) -> {});
     }
@@ -79,7 +76,7 @@ public final class RunStarts {
         unknownUntilMs = nowMs;
     }
 
-    void clear(final long nowMs) {
+    public void clear(final long nowMs) {
         notes.clear();
         onUnknownRenewals(nowMs);
     }
