@@ -166,6 +166,16 @@ def uses_the_job(job: Job) -> None:
     job.set_result([job.id, job.key, job.attempt(), job.is_last_attempt(), len(job.fields["large"])])
 
 
+def resumes(job: Job) -> None:
+    first = job.last_progress()
+    for row in range(first, first + 100):
+        job.set_progress(row)
+    try:
+        int("a secret")
+    except ValueError as error:
+        raise KeyError from error
+
+
 def follows_up(job: Job) -> None:
     job.follow_up("mail", {"large": "x" * 3_000_000})
 

@@ -12,6 +12,7 @@ from child_handlers import HttpError, Tracing, notes, path
 from scripted_children import ChildrenTest
 from scripted_link import until
 from scripted_retries import IMPORT, fail
+from scripted_tracking import full
 
 from quorumlog import JobRouter, JobsError, JobType, RetryPolicy
 from quorumlog.testing import FakeJobs
@@ -44,6 +45,16 @@ class ChildHandlersTest(ChildrenTest):
         self.assertRegex(self.link.wait_for("XJOBDONE"), r'RESULT \["9:k","k",2,true,3000000]$')
         until(lambda: self.results)
         self.assertEqual((1, "9:k"), (self.results[0].job.progress, self.results[0].job.result[0]))
+
+    def test_a_handler_resumes_from_a_checkpoint_and_leaves_the_next_one_with_its_stack(self) -> None:
+        self.link.always("LEVEL", [12])
+        self.link.always("XJOBGET mail FULL 9:k", [[*full("running"), "last-progress", "500"]])
+        self.link.always("XJOBPROGRESS", 1)
+        self.start()
+        stack = self.finish("resumes", *TRACKED).partition(" STACK ")[2]
+        frame = r'  File ".*child_handlers.py", line \d+, in resumes'
+        self.assertRegex(stack, f"^KeyError\n{frame}\n(  File .*\n)*Caused by: ValueError\n{frame} ATTEMPTS 5 ")
+        self.assertRegex(self.link.requests("XJOBPROGRESS")[-1], " 1-0 599$")
 
     def test_a_refused_request_for_the_attempt_raises_in_the_child(self) -> None:
         self.link.always("XPENDING .* 1$", JobsError("NOPERM no"))

@@ -7,7 +7,7 @@ from scripted_link import FIELDS, raising
 from scripted_tracking import Key
 from shared_cases import cases
 from test_outbox import Django
-from tracked_cases import Case
+from tracked_cases import FILES, Case
 
 from quorumlog import BulkResult, Job, JobCounts, JobRefused, SendError, Submission, WaitTimeout
 from quorumlog.testing import FakeJobs
@@ -19,7 +19,7 @@ class FakeTrackedJobsTest(unittest.TestCase):
         self.mail = self.jobs.declare("mail", tracked=True, lazy=True)
 
     def test_shared_cases(self) -> None:
-        for lines in cases("tracked.txt"):
+        for lines in (case for file in FILES for case in cases(file)):
             with self.subTest(lines[0]), FakeJobs() as jobs:
                 Case(jobs).run(lines)
 

@@ -63,5 +63,6 @@ class ReasonTest(unittest.TestCase):
         self.assertEqual(b"ValueError: loop", reason_of(caused(error, error)))
 
     def test_missing_message_does_not_change_the_outcome(self) -> None:
-        self.assertEqual(("rejected", Report("reject", reason="Unprintable")), failure(Job.of({}), Unprintable(), None))
+        report = Report("reject", reason="Unprintable", stack=f"{__name__}.Unprintable")
+        self.assertEqual(("rejected", report), failure(Job.of({}), Unprintable(), None))
         self.assertEqual(b"Reject; caused by TimeoutError", reason_of(caused(Reject(), TimeoutError())))

@@ -9,9 +9,11 @@ from quorumlog import Postpone
 _MODULES_OF_VALUES = {
     "BulkResult": "quorumlog._tracked.bulk_actions",
     "Death": "quorumlog._death",
+    "FailedAttempt": "quorumlog._tracked.history",
     "JobCounts": "quorumlog._counts",
     "RetryPolicy": "quorumlog._retry_policy",
     "Submission": "quorumlog._tracked.submission",
+    "WorkerInfo": "quorumlog._client.workers",
 }
 
 # Release 0.9 has written this for Postpone(3).

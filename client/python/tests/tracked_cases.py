@@ -1,4 +1,4 @@
-"""Interprets tracked.txt. To run it against a cluster: python tracked_cases.py SERVERS"""
+"""Interprets tracked.txt and history.txt. To run them against a cluster: python tracked_cases.py SERVERS"""
 
 import logging
 import sys
@@ -14,6 +14,7 @@ from shared_cases import cases
 
 from quorumlog import (
     BulkResult,
+    FailedAttempt,
     Job,
     JobHandle,
     JobNotDone,
@@ -29,12 +30,23 @@ from quorumlog import (
 from quorumlog._values.fields import as_map
 from quorumlog.testing import FakeJobs
 
+FILES = ("tracked.txt", "history.txt")
 HUGE = "x" * 70_000
+FAILURE_PARTS = ("worker", "started", "ended", "timed-out", "class", "stack")
 HOUR = timedelta(hours=1)
 
 
 def fields(value: str) -> dict[str, str]:
     return {"v": HUGE if value == "huge" else value}
+
+
+def declared(words: Iterable[str]) -> dict[str, Any]:
+    pairs = (word.partition("=") for word in words)
+    return {name.replace("-", "_"): int(value) if value else True for name, _, value in pairs}
+
+
+def present(parts: dict[str, object]) -> list[str]:
+    return [name for name in parts if parts[name]]
 
 
 def as_text(answer: object) -> str:
@@ -49,6 +61,8 @@ def as_text(answer: object) -> str:
             return "added" if answer.added else "joined"
         case JobStatus():
             return f"{answer.job.text('v')}:{answer.state}"
+        case FailedAttempt():
+            return f"{answer.attempt}:{answer.error}"
         case BulkResult():
             return f"{answer.changed} {answer.refused} {answer.superseded}"
     return "huge" if answer == HUGE else str(answer)
@@ -75,6 +89,7 @@ class Case:
         self.handles: dict[str, JobHandle] = {}
         self.during: list[str] = []
         self.drained: list[str] = []
+        self.handled_id = ""
         self.failures: list[Exception] = []
 
     def run(self, lines: list[str]) -> None:
@@ -90,6 +105,8 @@ class Case:
         words = call.split() if call.startswith("during ") else [self.expand(word) for word in call.split()]
         if words[0] == "during":
             self.during.append(step.removeprefix("during "))
+        elif words[0] == "eventually":
+            until(lambda: self.answer(words[1:], job, expected) == expected)
         elif words[0] == "progress" and job:
             until(lambda: self.answer(words, job, expected) == expected)
         elif expected:
@@ -121,6 +138,8 @@ class Case:
                 job.set_result(HUGE if value == "huge" else int(value))
             case ["set-progress", value]:
                 job.set_progress(int(value))
+            case ["checkpoint"]:
+                return job.last_progress()
             case ["follow-up", value]:
                 job.follow_up(job.queue, fields(value))
             case ["reject", reason]:
@@ -136,6 +155,14 @@ class Case:
                 self.jobs.declare(queue.name, attempts=1, tracked=True)
             case ["track", "ordered"]:
                 self.queue = self.jobs.declare(f"{queue.name}-ordered", attempts=1, tracked=True, order_by="job-key")
+            case ["track", option]:
+                self.queue = self.jobs.declare(f"{queue.name}-kept", attempts=1, tracked=True, **declared([option]))
+            case ["declare", *options]:
+                self.jobs.declare(queue.name, **declared(options))
+            case ["handled-failures"]:
+                return queue.failures(self.handled_id)
+            case ["failures-of", job_id]:
+                return queue.failures(job_id)
             case ["submit", name, value, *options]:
                 self.handles[name] = self.submit(value, options)
                 return self.handles[name]
@@ -170,16 +197,26 @@ class Case:
 
     def call_handle(self, call: str, handle: JobHandle, arguments: list[str]) -> object:
         match call:
-            case "state" | "type" | "attempts" | "progress" | "error":
-                return getattr(handle.status(), call)
+            case "state" | "type" | "attempts" | "progress" | "error" | "max-attempts" | "last-progress":
+                return getattr(handle.status(), call.replace("-", "_"))
+            case "failures":
+                return handle.failures()
+            case "failure-parts":
+                last = handle.failures()[-1]
+                parts = (last.worker, last.started_at, last.ended_at, last.timed_out, last.error_class, last.stack)
+                return present(dict(zip(FAILURE_PARTS, parts, strict=True)))
+            case "ran":
+                status = handle.status()
+                return present({"started": status.started_at, "worker": status.worker})
             case "value":
                 return handle.status().job.text("v")
             case "result":
                 return handle.status().result()
             case "times":
                 status = handle.status()
-                times = {"submitted": status.submitted_at, "next-run": status.next_run, "ended": status.ended_at}
-                return [name for name in times if times[name]]
+                return present(
+                    {"submitted": status.submitted_at, "next-run": status.next_run, "ended": status.ended_at}
+                )
             case "due":
                 return handle.status().job.due_at is not None
             case "same":
@@ -239,6 +276,7 @@ class Case:
 
     def handler(self, job: Job) -> None:
         self.drained.append(job.text("v"))
+        self.handled_id = job.id
         steps, self.during = self.during, []
         try:
             for step in steps:
@@ -252,7 +290,7 @@ class Case:
 def main(servers: str) -> None:
     """The cases run at once, because closing a worker can take a second."""
     logging.getLogger("quorumlog").setLevel(logging.ERROR)
-    found = cases("tracked.txt")
+    found = [case for file in FILES for case in cases(file)]
     with Jobs(servers) as jobs, ThreadPoolExecutor(len(found)) as threads:
         list(threads.map(lambda lines: Case(jobs).run(lines), found))
     print(f"{len(found)} cases passed")

@@ -12,11 +12,13 @@ of seconds. The library logs to the logger "quorumlog".
 from ._client.jobs import Jobs
 from ._client.outbox import Outbox
 from ._client.queue import Queue
+from ._client.workers import WorkerInfo
 from ._counts import JobCounts
 from ._death import Death
 from ._errors import Canceled, JobNotDone, JobRefused, JobsError, Postpone, Reject, Retry, SendError, WaitTimeout
 from ._retry_policy import RetryPolicy
 from ._tracked.bulk_actions import BulkResult
+from ._tracked.history import FailedAttempt
 from ._tracked.job_handle import JobHandle, JobStatus
 from ._tracked.job_record import JobState
 from ._tracked.submission import Submission
@@ -34,6 +36,7 @@ __all__ = [
     "DeadJob",
     "Death",
     "ErrorKind",
+    "FailedAttempt",
     "Job",
     "JobCounts",
     "JobHandle",
@@ -59,5 +62,6 @@ __all__ = [
     "Submission",
     "WaitTimeout",
     "Worker",
+    "WorkerInfo",
     "as_json",
 ]

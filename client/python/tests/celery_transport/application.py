@@ -42,6 +42,7 @@ class StreamLink(ScriptedLink):
         self.always("XINFO CONFIG", [*config, "redeliver", 150, "maxdeliver", 5])
         self.always("XACK", 1)
         self.always("XADD|XREAD|XREVRANGE|XCLAIM", _FROM_STREAMS)
+        self.always("XREADGROUP (?!.*MAXCOUNT)", None)  # No task is isolated, and the consumer's history is empty.
 
     def pipeline(self, commands: Sequence[Command], not_after: float = math.inf, **options: Any) -> list[Any]:
         replies = zip(commands, super().pipeline(commands, not_after), strict=True)

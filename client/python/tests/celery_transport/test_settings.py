@@ -9,6 +9,12 @@ from scripted_link import until
 
 
 class SettingsTest(CeleryTest):
+    def test_queue_can_be_updated(self) -> None:
+        self.link.always("LEVEL", [12])
+        self.options.update(queues={"celery": {"attempts": 7, "keep_dead": 100, "update": True}})
+        self.note.delay("a")
+        self.assertRegex(self.link.wait_for("MULTI"), "MAXDELIVER 7 .*XCFGSET celery:dead KEEPLAST 100")
+
     def test_every_stream_has_the_prefix(self) -> None:
         self.options.update(prefix="shop:", queues={"celery": {"attempts": 7}})
         self.start_worker()

@@ -12,7 +12,7 @@ from .._connection.link import Link
 from .._connection.settings import Settings
 from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
-from .._setup.options import Options, check_tracking, warn_of_mistakes
+from .._setup.options import UPDATABLE, Options, check_tracking, check_update, warn_of_mistakes
 from .._setup.setup import Setup
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
@@ -75,9 +75,11 @@ class Jobs:
         keep_ended: int | None = None,
         tracked: bool = False,
         keep_results: Duration | None = None,
+        keep_dead: int | None = None,
+        update: bool = False,
         lazy: bool = False,
     ) -> Queue:
-        """Creates what a queue lacks. Except for `tracked`, it never changes what exists, and logs a difference.
+        """Creates what a queue lacks. Only `tracked` and `update` change what exists. Other differences are logged.
 
         A job whose worker dies, or that fails without a RetryPolicy, is retried after the timeout, by default 30
         seconds, which doubles up to the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead
@@ -92,6 +94,11 @@ class Jobs:
         `tracked` enables `submit`, handles and listings, and needs feature level 11. The status and result of a done or
         canceled job stay for at most `keep_results`, by default one day.
 
+        With `keep_dead`, which needs feature level 12, only so many of the newest dead letters stay, and those that
+        `on_dead` has yet to finish. By default, all stay.
+
+        With `update`, an existing queue gets the given `timeout`, `backoff`, `attempts` and `keep_dead`.
+
         With `lazy`, this returns at once, and the client declares the queue when it first uses that name.
         """
         given: dict[str, str | int | None] = {
@@ -104,10 +111,14 @@ class Jobs:
             "trimacked": keep_ended,
             "tracked": 1 if tracked else None,
             "jobs-maxage": None if keep_results is None else millis(keep_results),
+            "keeplast": keep_dead,
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
         options = {option: value for option, value in given.items() if value is not None}
+        if update and not options.keys().isdisjoint(UPDATABLE):
+            options["update"] = 1
         check_tracking(options)
+        check_update(options)
         warn_of_mistakes(name, options)
         if lazy:
             self._declare_later(name, group, options)

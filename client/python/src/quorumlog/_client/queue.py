@@ -12,9 +12,11 @@ from .._counts import JobCounts
 from .._producer.awaitables import awaitable, awaitable_send
 from .._producer.outbox_row import Row
 from .._producer.producer import Producer
-from .._setup.setup import LEVEL_0_8, Overlap, Setup
+from .._setup.feature_level import LEVEL_0_8
+from .._setup.setup import Overlap, Setup
 from .._tracked.bulk_actions import BulkActions, BulkResult
 from .._tracked.cluster_store import ClusterStore
+from .._tracked.history import FailedAttempt, parse_job_id
 from .._tracked.job_handle import JobHandle, JobStatus, status_of
 from .._tracked.job_poller import JobPoller
 from .._tracked.job_record import JobRecord, JobState, check_states
@@ -29,10 +31,12 @@ from .._values.fields import (
     as_map,
     as_text,
     encode,
+    is_rule,
     scheduled_stream,
     split_serial,
     time_text,
     with_units,
+    without_overlap,
 )
 from .._values.job import Job, ScheduledJob, utc
 from .._values.middleware import Chain
@@ -40,6 +44,7 @@ from .._values.reference import Reference
 from .counts import read_counts
 from .id_options import refusing_id_options
 from .outbox import Outbox
+from .workers import WorkerInfo, live_workers
 
 
 class Queue:
@@ -69,7 +74,7 @@ class Queue:
         self._producer = producer
         self._chain = chain
         self._poller = poller
-        self._job_store: JobStore = ClusterStore(name, link, setup)
+        self._job_store: JobStore = ClusterStore(name, group, link, setup)
 
     def outbox(self, connection: object, *, schema: str | None = None) -> Outbox:
         """Returns a sender whose jobs are added only if the transaction of a psycopg or Django connection commits.
@@ -156,8 +161,8 @@ class Queue:
     def cancel(self, key: str) -> bool | None:
         """Cancels the scheduled or recurring job with this key, and returns whether there was one.
 
-        It also cancels the key's latest tracked job, if that is scheduled, ready or retrying. If no job has this key,
-        and it is a tracked job's ID, it cancels only that job, in the same states.
+        It also cancels the key's tracked jobs that are scheduled, ready or retrying, but below feature level 12 only
+        the latest. If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
 
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
         """
@@ -208,6 +213,17 @@ class Queue:
         """Counts its jobs by state. That needs the right to read the queue, its scheduled jobs and its dead letters."""
         return self._link.retry(lambda: read_counts(self._link, self.name, self._setup.group(self.name, self._group)))
 
+    def workers(self) -> list[WorkerInfo]:
+        """Lists the workers that the cluster has heard from in the last 30 seconds, by name."""
+        return live_workers(self._ask_group("read", "XINFO", "CONSUMERS"))
+
+    def failures(self, job_id: str) -> list[FailedAttempt]:
+        """Lists the failed attempts of the plain or tracked job with this `job.id`, oldest first.
+
+        It needs feature level 12. The cluster keeps a job's newest 20 for seven days, unless it runs out of room.
+        """
+        return self._job_store.failures(parse_job_id(job_id))
+
     def submit(
         self,
         fields: Fields,
@@ -221,8 +237,8 @@ class Queue:
         """Adds a tracked job, now, after a delay or at a time. The queue must be declared with `tracked`.
 
         If the key's latest job is unfinished, it adds nothing, and the handle names that job. With `until="started"`,
-        only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. The default
-        key is random.
+        only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. From
+        feature level 12, it also replaces a retrying job, whose attempts start again. The default key is random.
         """
         submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
 
@@ -353,6 +369,8 @@ class Queue:
     acancel = awaitable(cancel)
     ascheduled = awaitable(scheduled)
     acounts = awaitable(counts)
+    aworkers = awaitable(workers)
+    afailures = awaitable(failures)
     aretry_all = awaitable(retry_all)
     acancel_all = awaitable(cancel_all)
     apause = awaitable(pause)
@@ -383,9 +401,7 @@ class Queue:
 
 
 def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob:
-    rule = None
-    if job._time.strip().lower().startswith(("cron", "every")):
-        rule = re.sub(r" skip-if-\w+$", "", job._time)
+    rule = without_overlap(job._time) if is_rule(job._time) else None
     return ScheduledJob(job, None if time is None else utc(time), rule, skipped_runs)
 
 

@@ -31,6 +31,7 @@ class _Batch:
         self._start = start
         self._pid = pid
         self._commands: list[Command] = []
+        self._has_new_option = False  # Whether a command needs feature level 12.
         self._config: dict[str, Any] = {}
         self._safe_until = math.inf
 
@@ -47,6 +48,9 @@ class _Batch:
             if has_code(error, "UNCERTAIN") and not self.uncertain:
                 self.uncertain = len(self._commands)
                 self._safe_until = safe_until
+            elif self._has_new_option and not self.uncertain:
+                self._commands = []  # Nothing was added, so the next attempt may choose other options.
+                raise self._setup.level.on_refused(error) from None
             raise
 
     def _choose(self) -> None:
@@ -54,11 +58,15 @@ class _Batch:
         self._config = self._setup.checked(first.queue, first.stream != first.queue)
         end = self._start + self._config["idmp-maxsize"]
         size = 0
+        commands: list[Command] = []
         for job in self._jobs[self._start : end]:
             size += job.size()
-            if self._commands and size > _BATCH_BYTES:
-                return
-            self._commands.append(self._name.command(job))
+            if commands and size > _BATCH_BYTES:
+                break
+            sent = job.for_level(self._setup.level.reaches_earlier_jobs)
+            self._has_new_option |= sent is not job
+            commands.append(self._name.command(sent))
+        self._commands = commands
 
     def _send(self) -> list[str]:
         if len(self._commands) == 1:

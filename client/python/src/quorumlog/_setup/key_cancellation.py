@@ -1,4 +1,4 @@
-"""Cancels a key's scheduled job, and also its tracked one if the queue tracks jobs."""
+"""Cancels a key's scheduled job, and also its tracked ones if the queue tracks jobs."""
 
 import time
 
@@ -6,6 +6,7 @@ from .._connection.link import Link, checked
 from .._values.errors import JobsError
 from .._values.fields import Command, as_map, as_text, scheduled_stream
 from .._values.reference import MAX_KEY_BYTES, Reference
+from .feature_level import FeatureLevel
 
 _RECHECK = 1  # Another process may turn tracking on at any time.
 _MAX_REMEMBERED = 10_000
@@ -14,8 +15,9 @@ _MAX_REMEMBERED = 10_000
 class KeyCancellation:
     """It is thread-safe, and serves all queues of a client."""
 
-    def __init__(self, link: Link) -> None:
+    def __init__(self, link: Link, level: FeatureLevel) -> None:
         self._link = link
+        self._level = level
         self._tracked: set[str] = set()
         self._untracked_until: dict[str, float] = {}
 
@@ -28,14 +30,23 @@ class KeyCancellation:
         latest = Reference("key", key if isinstance(key, bytes) else as_text(key).encode())
         try:
             if 0 < len(latest.name) <= MAX_KEY_BYTES and self._is_tracked(queue):
-                verdict, count = self._link.transaction([["XJOBCANCEL", queue, bytes(latest)], plain])
-                return bool(checked(verdict)[0] or checked(count))
+                return self._cancel_both(queue, latest, plain)
         except JobsError as error:
             if error.kind not in ("missing", "forbidden"):  # A user may have rights only on the schedule.
                 raise
             self._tracked.discard(queue)
             self._note_untracked(queue)
         return bool(self._link.call(*plain))
+
+    def _cancel_both(self, queue: str, latest: Reference, plain: Command) -> bool:
+        options = ["EARLIER"] if self._level.reaches_earlier_jobs() else []
+        try:
+            verdict, count = self._link.transaction([["XJOBCANCEL", queue, bytes(latest), *options], plain])
+        except JobsError as error:
+            if options:
+                raise self._level.on_refused(error) from None
+            raise
+        return bool(checked(verdict)[0] or checked(count))
 
     def _is_tracked(self, queue: str) -> bool:
         if queue in self._tracked:

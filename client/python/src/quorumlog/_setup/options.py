@@ -10,7 +10,10 @@ from .._values.log import log
 DEFAULT_TIMEOUT_MS = 30_000
 DEFAULT_BACKOFF_MS = 600_000
 
-# The values that were given, under the names that the cluster reports them with.
+OF_RETRIES = ("redeliver", "backoff", "maxdeliver")
+UPDATABLE = (*OF_RETRIES, "keeplast")
+
+# The values that were given, under the names that the cluster reports them with. "tracked" and "update" are flags.
 Options = Mapping[str, str | int]
 
 
@@ -34,6 +37,19 @@ def check_tracking(options: Options) -> None:
         raise JobsError("keep_results needs tracked=True")
     if options.get("jobs-maxage") == 0:
         raise JobsError("keep_results needs a positive duration")
+
+
+def check_update(options: Options) -> None:
+    kept = options.get("keeplast", 0)
+    if not isinstance(kept, int) or isinstance(kept, bool):
+        raise TypeError(f"keep_dead needs a number of dead jobs, such as 1000, not {kept!r}")
+    if kept < 0:
+        raise ValueError(f"keep_dead must not be negative, but is {kept}")
+    if "update" in options:
+        check_options(options)
+        for name, argument in (("redeliver", "timeout"), ("maxdeliver", "attempts")):
+            if not str(options.get(name, 1)).isdecimal() or int(options.get(name, 1)) == 0:
+                raise ValueError(f"with update, {argument} must be positive, but is {options[name]!r}")
 
 
 def with_defaults(options: Options) -> Options:
@@ -64,5 +80,6 @@ def warn_of_mistakes(queue: str, options: Options) -> None:
 def log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
     value = setting_text(actual.get(name, b"off"))
     if value != str(wanted):
-        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with queue create"
-        log.warning(message, queue, name, value, wanted)
+        remedy = "queue create, or with the option update" if name in UPDATABLE else "queue create"
+        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with %s"
+        log.warning(message, queue, name, value, wanted, remedy)

@@ -5,23 +5,24 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from .._connection.link import Link, T
 from .._values.errors import ErrorKind, JobsError, has_code
 from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .._values.log import log
+from .feature_level import LEVEL_0_8, LEVEL_0_10, FeatureLevel
 from .key_cancellation import KeyCancellation
-from .options import Options, backoff_mistake, check_options, log_difference, setting_text, with_defaults
+from .options import OF_RETRIES, Options, backoff_mistake, check_options, log_difference, setting_text, with_defaults
+from .queue_update import QueueUpdate
 from .read_ahead import ReadAhead
 
 REFRESH = 60
-LEVEL_0_8 = 10  # The feature level with isolated jobs, skipped runs and limits without strict order.
 _LEVEL = 9
 _TRACKING_LEVEL = 11
 _MAX_REMEMBERED = 10_000
-_OF_STREAM = ("trimacked", "tracked", "jobs-maxage")
-_OUTSIDE_POLICY = ("rate", "rate-ms", *_OF_STREAM)
+_OUTSIDE_GROUP = ("trimacked", "tracked", "jobs-maxage", "keeplast", "update")
+_OUTSIDE_POLICY = ("rate", "rate-ms", *_OUTSIDE_GROUP)
 
 OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 
@@ -52,6 +53,10 @@ def missing(stream: str, queue: str) -> JobsError:
         f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled",
         kind="missing",
     )
+
+
+def _several_groups(queue: str, groups: list[str]) -> JobsError:
+    return JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
 
 
 def unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
@@ -112,15 +117,25 @@ def _new_tracking(queue: str, groups: list[str], options: Options) -> list[Comma
     return commands
 
 
+class _Effect(NamedTuple):
+    group: str | None
+    is_tracked: bool
+    updates: tuple[tuple[str, str | int], ...]
+
+
 class Setup:
     def __init__(self, link: Link) -> None:
-        self.known_level = 0  # The cluster's feature level as of the last check.
-        self.key_cancellation = KeyCancellation(link)
         self._link = link
-        self._reads = ReadAhead(link)
+        self._reads = reads = ReadAhead(link)
+        self.level = FeatureLevel(lambda: int(reads.call("LEVEL")[0]))
+        self.key_cancellation = KeyCancellation(link, self.level)
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
-        # The pending declarations by queue, and then by their group and whether they ask for tracking.
-        self._lazy: dict[str, dict[tuple[str | None, bool], Options]] = {}
+        # The pending declarations by queue, and then by what each can change after an earlier one.
+        self._lazy: dict[str, dict[_Effect, Options]] = {}
+
+    @property
+    def known_level(self) -> int:
+        return self.level.known
 
     def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
         """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
@@ -152,7 +167,7 @@ class Setup:
         if not groups:
             raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
         if len(groups) > 1:
-            raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
+            raise _several_groups(queue, groups)
         return groups[0]
 
     def policies(self, groups_by_queue: Mapping[str, str | None]) -> list[Policy]:
@@ -188,30 +203,26 @@ class Setup:
 
     def declare_later(self, queue: str, group: str | None, options: Options) -> None:
         check_options(options)
-        self._lazy.setdefault(queue, {}).setdefault((group, "tracked" in options), options)
+        effect = _Effect(group, "tracked" in options, tuple(options.items()) if "update" in options else ())
+        self._lazy.setdefault(queue, {}).setdefault(effect, options)
 
     def declare_if_lazy(self, queue: str) -> None:
         """Several threads may declare a queue at once, as several processes may."""
         pending = self._lazy.get(queue)
         if pending:
-            for (group, is_tracked), options in pending.copy().items():
-                self.declare(queue, group, options)
-                pending.pop((group, is_tracked), None)
+            for effect, options in pending.copy().items():
+                self.declare(queue, effect.group, options)
+                pending.pop(effect, None)
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""
         self._check_level()
-        commands: list[Command] = []
+        if "keeplast" in options:
+            self.level.require(LEVEL_0_10, "keep_dead")
+        update = QueueUpdate(self._reads, queue, options)
         settings = self._config(queue)
-        groups = unless("forbidden", lambda: self.groups(queue)) if settings else []
-        if groups is not None:
-            group = named_group or (groups[0] if groups else "workers")
-            if group not in groups:
-                if "unordered" in options:
-                    self._require_new_level("a limit without strict order")
-                commands += _new_group(queue, group, options)
-            elif named_group or len(groups) == 1:
-                self._log_differences(queue, group, options)
+        groups = self._visible_groups(queue, options, update) if settings else []
+        commands = [] if groups is None else self._plan_group(queue, named_group, groups, options, update)
         config = unless("forbidden", lambda: self._config(scheduled_stream(queue)))
         # After DEL, a scheduled job creates the stream again, but without its settings.
         was_deleted = config and groups == [] and "trimacked" not in settings
@@ -224,12 +235,43 @@ class Setup:
         elif config is not None:
             commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
         tracking = self._tracking(queue, [named_group] if named_group else groups, options, settings)
-        if not self._create(queue, commands, tracking):
+        if self._create(queue, commands, tracking, update):
+            update.log_changes()
+            if tracking:
+                log.info("the queue %r now tracks jobs", queue)
+        else:
             self.declare(queue, named_group, options)
-        elif tracking:
-            log.info("the queue %r now tracks jobs", queue)
         if "tracked" in options or "jobs-group" in settings:
             self.key_cancellation.note_tracked(queue)
+
+    def _visible_groups(self, queue: str, options: Options, update: QueueUpdate) -> list[str] | None:
+        """Returns None if the user may not list them. An update must not be skipped for that reason."""
+        try:
+            return self.groups(queue)
+        except JobsError as error:
+            if error.kind != "forbidden":
+                raise
+            if "update" in options:
+                raise update.with_remedy(error) from error
+            return None
+
+    def _plan_group(
+        self, queue: str, named_group: str | None, groups: list[str], options: Options, update: QueueUpdate
+    ) -> list[Command]:
+        """Returns the commands that create a missing group. The changes to an existing one go to the update."""
+        group = named_group or (groups[0] if groups else "workers")
+        if group not in groups:
+            if "unordered" in options:
+                self.level.require(LEVEL_0_8, "a limit without strict order")
+            update.plan_new_group()
+            return _new_group(queue, group, options)
+        if named_group or len(groups) == 1:
+            policy = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
+            self._log_differences(queue, group, options, policy)
+            update.plan_existing_group(group, policy)
+        elif "update" in options:
+            raise _several_groups(queue, groups)
+        return []
 
     def _tracking(
         self, queue: str, groups: list[str] | None, options: Options, settings: dict[str, Any]
@@ -247,19 +289,21 @@ class Setup:
             raise JobsError(OLD_CLUSTER)
         return _new_tracking(queue, groups or ["workers"], options)
 
-    def _create(self, queue: str, commands: list[Command], tracking: list[Command]) -> bool:
+    def _create(self, queue: str, commands: list[Command], tracking: list[Command], update: QueueUpdate) -> bool:
         """Returns False if another process has created the group first. With XREQUIRE, nothing has run then."""
-        if not commands and not tracking:
+        if not commands and not tracking and not update.commands:
             return True
         self._reads.forget(queue)
         try:
-            self._link.transaction([*commands, *tracking, ["XREQUIRE", queue]])
+            self._link.transaction([*commands, *update.commands, *tracking, ["XREQUIRE", queue]])
         except JobsError as error:
             if has_code(error, "BUSYGROUP"):
                 return False
             if tracking and error.kind == "forbidden":
                 remedy = f"grant manage on {queue} and {queue}:*, or run: queue create {queue} --tracked"
                 raise JobsError(f"{error}; to turn tracking on, {remedy}", kind="forbidden") from error
+            if update.commands and error.kind == "forbidden":
+                raise update.with_remedy(error) from error
             raise
         return True
 
@@ -269,17 +313,11 @@ class Setup:
         if chosen is None:
             return "skip-if-waiting" if self.known_level >= LEVEL_0_8 else "allow"
         if chosen != "allow":
-            self._require_new_level("skipping runs")
+            self.level.require(LEVEL_0_8, "skipping runs")
         return chosen
 
-    def _require_new_level(self, feature: str) -> None:
-        if self.known_level < LEVEL_0_8:
-            remedy = f"upgrade all members to 0.8 or later, and run: level {LEVEL_0_8}"
-            raise JobsError(f"{feature} needs feature level {LEVEL_0_8}; {remedy}")
-
     def _check_level(self) -> None:
-        level = self._reads.call("LEVEL")[0]
-        self.known_level = level
+        level = self.level.read()
         if level == 1:
             remedy = f"start all members of a new cluster, or else run: level {_LEVEL}"
             raise JobsError(
@@ -295,10 +333,10 @@ class Setup:
     def groups(self, queue: str) -> list[str]:
         return [setting_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
 
-    def _log_differences(self, queue: str, group: str, options: Options) -> None:
-        actual = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
+    def _log_differences(self, queue: str, group: str, options: Options, policy: dict[str, Any]) -> None:
+        actual = dict(policy)
         if "rate" in options:
             actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
         for name, wanted in options.items():
-            if name not in _OF_STREAM:
+            if name not in _OUTSIDE_GROUP and not ("update" in options and name in OF_RETRIES):
                 log_difference(queue, name, wanted, actual)

@@ -5,22 +5,26 @@ from functools import partial
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._setup.setup import Setup
+from .._setup.feature_level import LEVEL_0_10, FeatureLevel
+from .._setup.setup import Setup, unless
 from .._values.errors import JobsError, has_code
-from .._values.fields import Command, Word
+from .._values.fields import Command, Word, scheduled_stream
+from .._values.job_output import decode_progress
 from .._values.reference import Reference
+from .history import FailedAttempt, History
 from .job_record import CANCELABLE, JobRecord, JobState, parse_record
-from .job_store import CHANGED, MAX_RECORDS, UNCERTAIN, JobStore, Verdict
-from .remedies import explained, with_remedy
+from .job_store import CHANGED, LEVEL_TOO_LOW, MAX_RECORDS, UNCERTAIN, JobStore, Verdict
+from .remedies import REFUSALS, explained, with_remedy
 
 _FIRST_AND_LAST_CURSOR = b"0"
 
 
 class ClusterStore(JobStore):
-    def __init__(self, queue: str, link: Link, setup: Setup) -> None:
+    def __init__(self, queue: str, group: str | None, link: Link, setup: Setup) -> None:
         super().__init__(queue)
         self._link = link
         self._setup = setup
+        self._history = History(queue, group, link, setup)
 
     def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
         options = ["FULL"] if is_full else []
@@ -39,20 +43,42 @@ class ClusterStore(JobStore):
             if cursor == _FIRST_AND_LAST_CURSOR:
                 return
 
+    def failures(self, job: Reference | str) -> list[FailedAttempt]:
+        return self._history.failures(job)
+
+    def last_progress(self, job_id: Reference) -> object:
+        """A copy of a tracked job's message may run in a queue that is not tracked, where it has no progress."""
+        self._link.retry(lambda: self._setup.level.require(LEVEL_0_10, "last_progress"))
+        records = unless("missing", lambda: self.get([job_id], is_full=True))
+        return decode_progress(records[0].last_progress) if records else None
+
+    def scheduled_position(self, key: Reference) -> Reference | None:
+        rows = self._link.ask("XINFO", "SCHEDULED", scheduled_stream(self.queue), "KEY", key.name)
+        return Reference("scheduled", rows[0][0]) if rows else None
+
     def _read(self, command: str, *arguments: Word) -> Any:
         self._setup.declare_if_lazy(self.queue)
         with explained(self.queue, "read"):
             return self._link.call(command, self.queue, *arguments)
 
     def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
-        is_for_producers = all(each.is_id for each in references) and set(states) <= set(CANCELABLE)
         commands: list[Command] = [["XJOBCANCEL", self.queue, bytes(each), *states] for each in references]
-        return self._apply(_Changes(commands, may_repeat=True), "add" if is_for_producers else "manage")
+        return self._apply(_Changes(commands, may_repeat=True), _right_to_cancel(references, states))
+
+    def cancel_with_earlier(self, reference: Reference, states: Sequence[JobState]) -> Verdict:
+        """By key, it is not repeated after a lost reply, because the repeat could reach a later job."""
+        cancellation = _CancellationWithEarlier(self.queue, reference, states, self._setup.level)
+        return self._apply(cancellation, _right_to_cancel([reference], states))[0]
 
     def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
         """It is not repeated after a lost reply, because the job may have run and died again."""
         commands: list[Command] = [["XJOBRETRY", self.queue, bytes(each), *states] for each in references]
         return self._apply(_Changes(commands, may_repeat=False), "manage")
+
+    def run_now(self, rule: Reference) -> Verdict:
+        if not self._link.retry(lambda: self._setup.level.has_now(LEVEL_0_10)):
+            return LEVEL_TOO_LOW
+        return self._apply(_Changes([["XJOBRETRY", self.queue, bytes(rule), "NOW"]], may_repeat=False), "manage")[0]
 
     def _apply(self, changes: "_Changes", right: str) -> list[Verdict]:
         def attempt() -> None:
@@ -64,6 +90,11 @@ class ClusterStore(JobStore):
         except JobsError as error:
             changes.verdicts |= dict.fromkeys(changes.undecided(), with_remedy(error, self.queue, right))
         return [changes.verdicts[index] for index in sorted(changes.verdicts)]
+
+
+def _right_to_cancel(references: Sequence[Reference], states: Sequence[JobState]) -> str:
+    is_for_producers = all(each.is_id or each.is_key for each in references) and set(states) <= set(CANCELABLE)
+    return "add" if is_for_producers else "manage"
 
 
 class _Changes:
@@ -90,7 +121,7 @@ class _Changes:
         match reply:
             case [1, _]:
                 self.verdicts[index] = CHANGED
-            case [0, b"canceled" | b"unknown"] if index in self._unanswered:
+            case [0, reason] if index in self._unanswered and self._may_follow_change(reason.decode()):
                 self.verdicts[index] = UNCERTAIN
             case [0, reason]:
                 self.verdicts[index] = reason.decode()
@@ -98,3 +129,34 @@ class _Changes:
                 self._unanswered.add(index)
                 if not self._may_repeat:
                     self.verdicts[index] = UNCERTAIN
+
+    def _may_follow_change(self, reason: str) -> bool:
+        """Returns whether a repeat can get this answer although the first transmission has changed something."""
+        return reason in ("canceled", "unknown")
+
+
+class _CancellationWithEarlier(_Changes):
+    """Each attempt chooses its command by the feature level."""
+
+    def __init__(self, queue: str, reference: Reference, states: Sequence[JobState], level: FeatureLevel) -> None:
+        super().__init__([["XJOBCANCEL", queue, bytes(reference), *states]], may_repeat=reference.is_id)
+        self._plain = self._commands
+        self._with_earlier: list[Command] = [["XJOBCANCEL", queue, bytes(reference), "EARLIER", *states]]
+        self._is_by_key = reference.is_key
+        self._level = level
+
+    def attempt(self, link: Link) -> None:
+        if self._level.reaches_earlier_jobs():
+            self._commands = self._with_earlier
+            try:
+                super().attempt(link)
+            except JobsError as error:
+                raise self._level.on_refused(error) from None
+        elif self._is_by_key:
+            self.verdicts[0] = "unknown"
+        else:
+            self._commands = self._plain
+            super().attempt(link)
+
+    def _may_follow_change(self, reason: str) -> bool:
+        return super()._may_follow_change(reason) if self._commands is self._plain else reason not in REFUSALS

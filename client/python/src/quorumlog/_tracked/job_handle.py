@@ -9,17 +9,19 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._producer.awaitables import awaitable
+from .._setup.feature_level import LEVEL_0_10, needs_level
 from .._values.errors import JobRefused, JobsError, _restore, checked
-from .._values.fields import Duration, seconds
+from .._values.fields import Duration, scheduled_stream, seconds
 from .._values.job import Job
+from .._values.job_output import decode_progress
 from .._values.reference import Reference
+from .history import FailedAttempt
 from .job_record import RETRIABLE, JobRecord, JobState, check_states
-from .job_store import CHANGED, UNCERTAIN, Verdict
+from .job_store import CHANGED, LEVEL_TOO_LOW, UNCERTAIN, Verdict
+from .recurring_jobs import RecurringJobs
 from .remedies import REFUSALS
 from .tracked_queue import TrackedQueue
 from .wait import Wait
-
-_Action = Callable[[Sequence[Reference], Sequence[JobState]], list[Verdict]]
 
 
 class JobStatus:
@@ -27,6 +29,9 @@ class JobStatus:
 
     `progress` is that of the running attempt, and `error` the last failure of a dead or retrying job. What does not
     apply or is not known is None. A plain job has its message's ID.
+
+    From feature level 12, `started_at` and `worker` describe the latest attempt, `max_attempts` is an unfinished job's
+    limit, and `last_progress` is a tracked job's last stored progress, from any attempt.
     """
 
     __slots__ = ("__dict__", "_job", "_record", "handle")  # Serializers that use vars() see only the plain values.
@@ -37,16 +42,21 @@ class JobStatus:
         self._record = record
         self._job = Job(handle._queue.name, record.reference.id or "", record.stored, lambda: record.attempts)
         self._job._has_ended = True
+        self._job._last_progress = lambda: decode_progress(record.last_progress)
         self.handle = handle
         self.id = record.reference.id
         self.key = record.reference.key or self._job.key
         self.state: JobState = record.state
         self.attempts = record.attempts
-        self.progress: Any = None if record.progress is None else _json_or_text(record.progress)
+        self.progress: Any = decode_progress(record.progress)
         self.error = record.error
         self.submitted_at = record.submitted_at
         self.next_run = record.next_run
         self.ended_at = record.ended_at
+        self.started_at = record.started_at
+        self.worker = record.worker
+        self.max_attempts = record.max_attempts
+        self.last_progress: Any = decode_progress(record.last_progress)
 
     @property
     def type(self) -> str | None:
@@ -155,9 +165,16 @@ class JobHandle:
         return self._added
 
     def status(self) -> JobStatus:
-        """Asks the cluster for the job. If there is none, the state is "unknown"."""
+        """Asks the cluster for the job. If there is none, the state is "unknown". A recurring job is "scheduled"."""
         [record] = self._queue._job_store.find([self._reference], is_full=True)
-        return status_of(self._queue, record)
+        return status_of(self._queue, self._find_rule() if record.state == "untracked" else record)
+
+    def failures(self) -> list[FailedAttempt]:
+        """Lists the job's failed attempts, oldest first; see `Queue.failures`."""
+        if not self._reference.is_key:
+            return self._queue._job_store.failures(self._reference)
+        latest = self._find_latest()
+        return self._queue._job_store.failures(latest.reference) if latest.reference.is_id else []
 
     def wait(self, timeout: Duration | None = None) -> JobStatus:
         """Waits through any outage until the job is done.
@@ -180,16 +197,23 @@ class JobHandle:
 
         It returns whether it has done so, or None if a reply was lost. It raises JobRefused for a running job, unless
         that state is given. With the state of an ended job, it deletes what is left of that.
+
+        From feature level 12, a key's handle also cancels the key's unfinished earlier jobs in those states, and
+        returns True if it has canceled any job.
         """
         check_states(states)
-        return self._change("canceled", self._queue._job_store.cancel, states)
+        return self._change("canceled", lambda: self._cancel(states))
 
     def retry(self, *states: JobState) -> bool | None:
-        """Makes a scheduled or retrying job due, or requeues a dead one. It returns and raises as `cancel` does."""
+        """Makes a scheduled or retrying job due, or requeues a dead one. It returns and raises as `cancel` does.
+
+        From feature level 12, it adds one run of a recurring job, and returns False if the rule's overlap skips that.
+        """
         check_states(states, RETRIABLE)
-        return self._change("retried", self._queue._job_store.retry, states)
+        return self._change("retried", lambda: self._retry(states))
 
     astatus = awaitable(status)
+    afailures = awaitable(failures)
     acancel = awaitable(cancel)
     aretry = awaitable(retry)
 
@@ -214,19 +238,51 @@ class JobHandle:
             outage = "; the leader is silent, or this client has too many waits"
         return WaitTimeout(f"the wait for {self} has timed out, and {state}{outage}{wait.store.timeout_advice}", status)
 
-    def _change(self, participle: str, action: _Action, states: Sequence[JobState]) -> bool | None:
-        verdict = checked(self._producer.calls.track(lambda: self._apply(action, states)))
+    def _change(self, participle: str, action: Callable[[], Verdict]) -> bool | None:
+        verdict = checked(self._producer.calls.track(action))
+        if verdict == LEVEL_TOO_LOW:
+            cause = needs_level(LEVEL_0_10, "running a recurring job now")
+            reason = "untracked" if self._reference.is_key else "recurring"
+            raise JobRefused(f"{self} can't be {participle}, because {cause}", reason)
         if verdict in REFUSALS:
             raise JobRefused(f"{self} can't be {participle}, because {REFUSALS[verdict]}", verdict)
         return None if verdict == UNCERTAIN else verdict == CHANGED
 
-    def _apply(self, action: _Action, states: Sequence[JobState]) -> Verdict:
-        """It acts by ID, because a repeat by key could reach the job's successor."""
+    def _cancel(self, states: Sequence[JobState]) -> Verdict:
+        store = self._queue._job_store
         if not self._reference.is_key:
-            return action([self._reference], states)[0]
+            return store.cancel([self._reference], states)[0]
+        latest = self._find_latest()
+        if latest.state == "untracked":
+            return latest.state
+        if latest.reference.name != self._reference.name:  # The key was a job's ID.
+            return store.cancel([latest.reference], states)[0]
+        return store.cancel_with_earlier(latest.reference, states)
+
+    def _retry(self, states: Sequence[JobState]) -> Verdict:
+        store = self._queue._job_store
+        if not self._reference.is_key:
+            [verdict] = store.retry([self._reference], states)
+            return RecurringJobs(store).run(self._reference, states) if verdict == "recurring" else verdict
+        latest = self._find_latest()
+        if latest.state == "untracked":
+            return RecurringJobs(store).run_by_key(self._reference, states)
+        return store.retry([latest.reference], states)[0] if latest.reference.is_id else latest.state
+
+    def _find_latest(self) -> JobRecord:
+        """A key's handle then acts by ID, because a repeat by key could reach the job's successor."""
         [record] = self._queue._job_store.find([self._reference], is_full=False)
         _warn_of_id_as_key(self._queue, record)
-        return action([record.reference], states)[0] if record.reference.is_id else record.state
+        return record
+
+    def _find_rule(self) -> JobRecord:
+        try:
+            return RecurringJobs(self._queue._job_store).find(self._reference)
+        except JobsError as error:
+            if error.kind != "forbidden":
+                raise
+            remedy = f"grant read={scheduled_stream(self._queue.name)} for the status of a recurring job"
+            raise JobsError(f"{self} has no status, because {REFUSALS['untracked']}, or {remedy}") from error
 
     def __repr__(self) -> str:
         return f"job {self._reference} of {self._queue.name!r}"
@@ -240,11 +296,3 @@ def status_of(queue: TrackedQueue, record: JobRecord) -> JobStatus:
 def _warn_of_id_as_key(queue: TrackedQueue, record: JobRecord) -> None:
     if record.state == "unknown" and record.reference.is_key:
         queue._producer.warnings.on_unknown_key(queue.name, str(record.reference.key))
-
-
-def _json_or_text(value: bytes) -> Any:
-    text = value.decode(errors="replace")
-    try:
-        return json.loads(text)
-    except ValueError:
-        return text

@@ -45,6 +45,12 @@ class JobRecord:
     has_dropped_fields: bool = False
     result: bytes | int | None = None  # A number is the size of a dropped result.
 
+    # Only a full record at feature level 12 has these.
+    started_at: datetime | None = None
+    worker: str | None = None
+    max_attempts: int | None = None
+    last_progress: bytes | None = None
+
 
 def parse_record(reply: Sequence[Any], asked: Reference | None = None) -> JobRecord:
     values = as_map(reply)
@@ -59,11 +65,15 @@ def parse_record(reply: Sequence[Any], asked: Reference | None = None) -> JobRec
         order=tuple(map(int, position.name.split(b"-"))),
         attempts=values.get("attempts", 0),
         progress=values.get("progress"),
-        error=_text(values.get("error")),
-        submitted_at=_time(values.get("submitted")),
-        next_run=_time(values.get("next-run")),
-        ended_at=_time(values.get("ended")),
+        error=optional_text(values.get("error")),
+        submitted_at=optional_time(values.get("submitted")),
+        next_run=optional_time(values.get("next-run")),
+        ended_at=optional_time(values.get("ended")),
         is_full="message" in values,
+        started_at=optional_time(values.get("started")),
+        worker=optional_text(values.get("worker")),
+        max_attempts=values.get("max-attempts"),
+        last_progress=values.get("last-progress"),
     )
     if record.is_full:
         _read_message(record, values["message"][1])
@@ -88,15 +98,18 @@ def _read_message(record: JobRecord, words: Sequence[bytes]) -> None:
 def _read_outcome(record: JobRecord, outcome: dict[str, bytes]) -> None:
     record.attempts = int(outcome["job-attempts"])
     record.result = int(outcome["job-result-dropped"]) if "job-result-dropped" in outcome else outcome.get("job-result")
+    if "job-started" in outcome:
+        record.started_at = utc(int(outcome["job-started"]))
+    record.worker = optional_text(outcome.get("job-worker")) or record.worker
     record.has_dropped_fields = "job-fields-dropped" in outcome
     for name, value in outcome.items():
         if name in (KEY, TYPE) or name.startswith(_FIELD_PREFIX):
             record.stored[name.removeprefix(_FIELD_PREFIX)] = value
 
 
-def _text(value: bytes | None) -> str | None:
+def optional_text(value: bytes | None) -> str | None:
     return None if value is None else value.decode(errors="replace")
 
 
-def _time(unix_ms: int | None) -> datetime | None:
+def optional_time(unix_ms: int | None) -> datetime | None:
     return None if unix_ms is None else utc(unix_ms)

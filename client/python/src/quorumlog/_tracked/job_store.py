@@ -6,14 +6,16 @@ from collections.abc import Iterator, Sequence
 
 from .._values.errors import JobsError, is_retriable
 from .._values.reference import MAX_KEY_BYTES, Reference
+from .history import FailedAttempt
 from .job_record import JobRecord, JobState
 
 MAX_RECORDS = 100  # The most that one command returns.
 
 CHANGED = "changed"
 UNCERTAIN = "uncertain"
+LEVEL_TOO_LOW = "level"
 
-# One of those two words, the reason for which a job is unchanged, or an error.
+# One of those words, the reason for which a job is unchanged, or an error.
 Verdict = str | JobsError
 
 
@@ -63,4 +65,20 @@ class JobStore(ABC):
     def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]: ...
 
     @abstractmethod
+    def cancel_with_earlier(self, reference: Reference, states: Sequence[JobState]) -> Verdict:
+        """Also cancels the unfinished earlier jobs of its key. A reference that is a key has named no job just now."""
+
+    @abstractmethod
     def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]: ...
+
+    @abstractmethod
+    def scheduled_position(self, key: Reference) -> Reference | None:
+        """Finds the scheduled or recurring job with this key."""
+
+    @abstractmethod
+    def run_now(self, rule: Reference) -> Verdict:
+        """Adds a run of the recurring job at this position."""
+
+    @abstractmethod
+    def failures(self, job: Reference | str) -> list[FailedAttempt]:
+        """Text is a plain job's ID, for which the queue need not be tracked."""

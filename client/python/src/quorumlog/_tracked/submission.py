@@ -1,6 +1,8 @@
 """Describes a tracked job that is to be added."""
 
+import dataclasses
 import uuid
+from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
@@ -58,6 +60,7 @@ class NewTrackedJob(NewJob):
     key: str = ""
     until: Until = "ended"
     replace: bool = False
+    replaces_retrying: bool = False
 
     @property
     def stream(self) -> str:
@@ -67,10 +70,13 @@ class NewTrackedJob(NewJob):
     def size(self) -> int:
         return super().size() + len(self.key.encode())
 
+    def for_level(self, reaches_earlier_jobs: Callable[[], bool]) -> NewJob:
+        return dataclasses.replace(self, replaces_retrying=True) if self.replace and reaches_earlier_jobs() else self
+
     def command(self, *options: Word) -> Command:
         words: list[Word] = ["XJOBADD", self.queue, self.key]
         if self.replace:
-            words.append("REPLACE")
+            words += ["REPLACE", "RETRYING"] if self.replaces_retrying else ["REPLACE"]
         elif self.until == "started":
             words += ["UNTIL", "STARTED"]
         if self.time is not None:

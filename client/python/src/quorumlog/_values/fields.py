@@ -2,7 +2,8 @@
 
 import json
 import math
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -85,6 +86,15 @@ def time_text(when: datetime | Duration) -> str:
     return when.isoformat() if when.year > 2001 else "0"
 
 
+def is_rule(time: str) -> bool:
+    """Returns whether a job with this time recurs."""
+    return time.strip().lower().startswith(("cron", "every"))
+
+
+def without_overlap(rule: str) -> str:
+    return re.sub(r" skip-if-\w+$", "", rule)
+
+
 def scheduled_stream(queue: str) -> str:
     return queue + ":scheduled"
 
@@ -109,6 +119,10 @@ class NewJob:
     def size(self) -> int:
         """An upper bound on the bytes of its command."""
         return 512 + sum(32 + 4 * len(name) + len(value) for name, value in self.fields.items())
+
+    def for_level(self, reaches_earlier_jobs: Callable[[], bool]) -> "NewJob":
+        """Returns the job itself, unless its command should have an option of feature level 12."""
+        return self
 
     def command(self, *options: Word) -> Command:
         words: list[Word] = ["XADD", self.stream, "NOMKSTREAM", *options]

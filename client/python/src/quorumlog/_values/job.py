@@ -74,6 +74,8 @@ class Job:
 
     death: Death | None = None  # Only a job in on_dead has it.
 
+    _last_progress: Callable[[], object] | None = None  # The run of a tracked job sets this.
+
     # The dispatcher sets these.
     _retry: RetryPolicy | None = None
     _time_limit = math.inf
@@ -104,8 +106,12 @@ class Job:
 
     @staticmethod
     def of(fields: Fields, attempt: int = 1, *, is_last_attempt: bool = False) -> "Job":
-        """Returns a job with which a test can call a handler without a cluster."""
+        """Returns a job with which a test can call a handler without a cluster.
+
+        Its `last_progress` returns what was last passed to `set_progress`.
+        """
         job = Job("test", "0-1", encode(fields), lambda: attempt)
+        job._last_progress = lambda: job.progress
         if is_last_attempt:
             job._queue_attempts = attempt
         return job
@@ -182,12 +188,24 @@ class Job:
     def set_progress(self, value: object) -> None:
         """Sets `JobStatus.progress` without blocking. A plain job ignores it.
 
-        It is sent as JSON, at most once per second. Above 256 bytes, it is skipped with a warning.
+        It is sent as JSON, at most once per second, and before a failure or a release is reported. Above 256 bytes, it
+        is skipped with a warning.
         """
         encoded = encode_json("the progress", value)
         self.progress = value
         if self._output is not None:
             self._output.set_progress(encoded)
+
+    def last_progress(self) -> Any:
+        """Asks the cluster for a tracked job's last stored progress, from any attempt. That needs feature level 12.
+
+        It is None if there is none. After a crash, it can be older than the last `set_progress`.
+        """
+        return None if self._last_progress is None else self._last_progress()
+
+    async def alast_progress(self) -> Any:
+        """Like `last_progress`, but it does not block the event loop."""
+        return await in_own_thread(self.last_progress)
 
     def follow_up(self, queue: str, fields: Fields, *, delay: Duration | None = None) -> None:
         """Adds a job if the handler returns. That is atomic with finishing this job, so it happens once.

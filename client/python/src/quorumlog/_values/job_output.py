@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable
+from typing import Any
 
 from .log import log
 from .payloads import to_json
@@ -16,6 +17,17 @@ def encode_json(subject: str, value: object) -> bytes:
     except TypeError as error:
         raise TypeError(f"{subject} has no form in JSON; convert this {type(value).__name__} first") from error
     return text.encode(errors="backslashreplace")  # That is also JSON's escape for a lone surrogate.
+
+
+def decode_progress(encoded: bytes | None) -> Any:
+    """A handler in Java may have stored text that is not JSON."""
+    if encoded is None:
+        return None
+    text = encoded.decode(errors="replace")
+    try:
+        return json.loads(text)
+    except ValueError:
+        return text
 
 
 class JobOutput:

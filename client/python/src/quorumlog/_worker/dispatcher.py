@@ -56,7 +56,8 @@ class Dispatcher:
             limit = f"on_dead is called at most {policy.attempts} times"
         else:
             command = f"queue create {policy.queue} --group {policy.group} --attempts {retry.attempts}"
-            limit = f"the queue {policy.queue!r} allows only {policy.attempts}; to raise that, run: {command}"
+            remedy = f"declare it with attempts {retry.attempts} and the option update, or run: {command}"
+            limit = f"the queue {policy.queue!r} allows only {policy.attempts}; {remedy}"
         log.warning("the retry policy of %s has %s attempts, but %s", owner, retry.attempts, limit)
 
     def call(self, job: Job, policy: Policy) -> None:

@@ -11,6 +11,7 @@ from .call_breaks import PROCESS_BREAKS
 from .held_job import HeldJob
 from .ledger import Ledger
 from .policies import Policies
+from .presence import Presence
 from .report import RELEASE
 
 _BLOCK = 1
@@ -26,6 +27,7 @@ class Fetcher:
         self._link = link
         self._ledger = ledger
         self._policies = policies
+        self._presence = Presence(link, ledger, policies)
         self._rotates = rotates
         self._order = policies.queues
         self._next_recovery = 0.0
@@ -37,6 +39,8 @@ class Fetcher:
         if self._policies.are_of_dead_letters:
             ledger.wait(lambda: not ledger.has_isolated_job() or ledger.is_closing, _BLOCK)
             ledger.wait(lambda: ledger.is_closing, self._next_isolated - time.monotonic())
+        else:
+            self._presence.show_if_due()
         ledger.wait(lambda: (ledger.free_slots() and self._readable_queues()) or ledger.is_closing, _BLOCK)
         if time.monotonic() >= self._next_recovery and not ledger.is_closing:
             self.recover()

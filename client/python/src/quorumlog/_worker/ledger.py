@@ -123,6 +123,11 @@ class Ledger:
             if len(sizes) >= _MAX_DEFERRED_JOBS or sum(sizes) >= _MAX_DEFERRED_BYTES
         }
 
+    def current_name(self) -> str | None:
+        """Returns the consumer's name, unless the worker closes."""
+        with self._changed:
+            return None if self.is_closing else self._consumer
+
     def begin_read(self) -> str:
         """Returns the consumer's name."""
         with self._changed:
@@ -362,7 +367,7 @@ class Ledger:
                     if pending.consumer == self._reads_as:
                         continue
                     if pending.job.ownership == "redelivered":
-                        pending = pending._replace(report=RELEASE)
+                        pending = pending._replace(report=RELEASE._replace(progress=pending.report.progress))
                 reports.append(pending)
         return reports
 

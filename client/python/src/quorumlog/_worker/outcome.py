@@ -8,6 +8,7 @@ from .._values.fields import millis
 from .._values.job import Job, Outcome
 from .._values.log import log
 from .._values.reasons import describe, with_details
+from .._values.stacks import stack_of
 from .held_job import Cancellation
 from .report import RELEASE, Report
 
@@ -20,21 +21,26 @@ def failure(job: Job, error: BaseException, cancellation: Cancellation | None) -
         return "lost", None
     outcome, report = _without_policy(error, cancellation)
     if report.reason:
-        report = report._replace(reason=with_details(report.reason, job._failure_details))
+        report = report._replace(reason=with_details(report.reason, job._failure_details), stack=stack_of(error))
     return _with_policy(job, error, outcome, report)
 
 
 def hang(job: Job, error: BaseException) -> tuple[Outcome, Report]:
-    return _with_policy(job, error, "failed", Report("fail", reason=HUNG_REASON))
+    return _with_policy(job, error, "failed", Report("fail", reason=HUNG_REASON, stack=stack_of(error)))
 
 
 def _with_policy(job: Job, error: BaseException, outcome: Outcome, report: Report) -> tuple[Outcome, Report]:
     # A job that this worker can't read keeps the queue's policy, so that a newer one can get it.
-    if job._retry is None or report.kind != "fail" or job._is_unreadable(error):
+    if job._retry is None or report.kind == "release" or job._is_unreadable(error):
         return outcome, report
-    if job._retry._rejects(error):
-        return "rejected", Report("reject", reason=report.reason)
-    return outcome, report._replace(for_attempt=partial(_under_policy, job._retry, job, error, report))
+    report = report._replace(policy_attempts=job._retry.attempts)
+    if report.kind == "reject" or job._retry._rejects(error):
+        return "rejected", _as_final(report)
+    return outcome, report._replace(for_attempt=partial(_under_policy, job._retry, job, error))
+
+
+def _as_final(report: Report) -> Report:
+    return report._replace(kind="reject", delay_ms=None)
 
 
 def _without_policy(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report]:
@@ -58,7 +64,7 @@ def _under_policy(
     retry: RetryPolicy, job: Job, error: BaseException, report: Report, attempt: int, random: float
 ) -> Report:
     if retry._is_exhausted(attempt):
-        return Report("reject", reason=report.reason)
+        return _as_final(report)
     if report.delay_ms is not None or attempt >= job._queue_attempts:
         return report
     try:

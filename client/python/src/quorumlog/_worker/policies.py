@@ -4,7 +4,8 @@ import math
 import time
 from collections.abc import Callable, Mapping
 
-from .._setup.setup import LEVEL_0_8, REFRESH, Policy, Setup
+from .._setup.feature_level import LEVEL_0_8
+from .._setup.setup import REFRESH, Policy, Setup
 from .._values.errors import JobsError
 from .dead_letter_groups import DeadLetterGroups
 

@@ -17,6 +17,7 @@ from .held_job import ACTIVE, IN_HANDLER, HeldJob
 from .ledger import Ledger
 from .outages import Outages
 from .policies import Policies
+from .progress_reporter import ProgressReporter
 from .renewer import Renewer
 from .reporter import Reporter
 from .source_queue import SourceQueue
@@ -64,7 +65,8 @@ class Receiver:
         self.ended = threading.Event()
         self.late_announcements = SerialTasks("results")
         self.fetcher = Fetcher(self.link, ledger, self.policies, rotates)
-        self._reporter = Reporter(self.link, ledger, self.policies)
+        self._reporter = Reporter(self.link, ledger, self.policies, self.setup.level)
+        self.progress = ProgressReporter(self.link, ledger, self.policies)  # Only a worker runs its loop.
         self._renewer = Renewer(self.link, ledger, self.policies)
         self.watchdog = Watchdog(ledger, self.policies, longest_hang)
         self._has_closed = False

@@ -21,16 +21,34 @@ class Report(NamedTuple):
     reason: str | None = None
     is_tracked: bool = False  # Such a completion has a command to itself.
     result: bytes | int | None = None  # A number is the size of a dropped result.
-    for_attempt: "Callable[[int, float], Report] | None" = None  # It applies a retry policy once the attempt is known.
+    # This applies a retry policy to the report once the attempt is known.
+    for_attempt: "Callable[[Report, int, float], Report] | None" = None
+    progress: bytes | None = None  # The run's last progress, unless the cluster has confirmed that.
+
+    # These are for the failure record, and need feature level 12.
+    stack: str | None = None
+    policy_attempts: int | None = None  # The limit of the retry policy that applies.
+    was_refused: bool = False  # Whether a node has refused the report with them.
+
+    @property
+    def has_details(self) -> bool:
+        return self.reason is not None and self.kind != "release" and not self.was_refused
+
+    @property
+    def size(self) -> int:
+        """About how many bytes its texts add to a request."""
+        if self.kind == "complete":
+            return len(self.result) if isinstance(self.result, bytes) else 0
+        return sum(len(text) for text in (self.progress, self.reason, self.stack) if text)
 
     def at(self, attempt: int, random: float) -> "Report":
         """Applies the retry policy, if there is one. The random number from 0 to 1 chooses the jitter."""
-        return self if self.for_attempt is None else self.for_attempt(attempt, random)
+        return self if self.for_attempt is None else self.for_attempt(self._replace(for_attempt=None), attempt, random)
 
     def is_final(self, attempt: int, most_attempts: int) -> bool:
         return self.kind == "reject" or (self.kind == "fail" and attempt >= most_attempts)
 
-    def command(self, policy: Policy, consumer: str, ids: Sequence[str]) -> Command:
+    def command(self, policy: Policy, consumer: str, ids: Sequence[str], with_details: bool = False) -> Command:
         if self.kind == "complete":
             # Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
             return self.completion(policy, consumer if policy.is_limited else None, ids)
@@ -39,6 +57,9 @@ class Report(NamedTuple):
             words += ["DELAY", self.delay_ms]
         if self.reason is not None:
             words += ["REASON", cut(self.reason).encode(errors="replace")]
+        if with_details:
+            words += [] if self.stack is None else ["STACK", self.stack]
+            words += ["ATTEMPTS", min(self.policy_attempts or policy.attempts, policy.attempts)]
         return [*words, "IFOWNER", consumer, "IDS", len(ids), *ids]
 
     def completion(self, policy: Policy, owner: str | None, ids: Sequence[str]) -> Command:

@@ -4,15 +4,18 @@ import random
 from collections import defaultdict
 
 from .._connection.link import Link
+from .._setup.feature_level import LEVEL_0_10, FeatureLevel
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.fields import Command
 from .held_job import PendingReport, parse_attempt
 from .ledger import Ledger
 from .policies import Policies
+from .progress_reporter import progress_command
+from .report import Report
 
 _MAX_REPORTS = 1000
 _MAX_REQUEST_BYTES = 256 * 1024
-_FRAMING_BYTES = 256  # This covers a usual XJOBDONE without its result.
+_FRAMING_BYTES = 256  # This covers a usual XJOBDONE or XNACK without its texts.
 
 
 def _next_batches(reports: list[PendingReport]) -> list[list[PendingReport]]:
@@ -24,8 +27,8 @@ def _next_batches(reports: list[PendingReport]) -> list[list[PendingReport]]:
     size = 0
     for pending in reports[:_MAX_REPORTS]:
         job, consumer, report, confirmation = pending
-        if report.is_tracked:
-            size += _FRAMING_BYTES + (len(report.result) if isinstance(report.result, bytes) else 0)
+        if report.is_tracked or report.kind != "complete":
+            size += _FRAMING_BYTES + report.size
         if size > _MAX_REQUEST_BYTES:
             break
         batches[job.queue, consumer, job.id if report.is_tracked or confirmation else report].append(pending)
@@ -44,8 +47,9 @@ def _note_attempt(pending: PendingReport, reply: object) -> None:
 
 
 class Reporter:
-    def __init__(self, link: Link, ledger: Ledger, policies: Policies) -> None:
+    def __init__(self, link: Link, ledger: Ledger, policies: Policies, level: FeatureLevel) -> None:
         self._link = link
+        self._level = level
         self._ledger = ledger
         self._policies = policies
 
@@ -85,16 +89,22 @@ class Reporter:
         return [pending for pending in self._ledger.reports() if not pending.report.for_attempt]
 
     def _send(self, batches: list[list[PendingReport]]) -> None:
+        """A job's last progress goes first, because the cluster takes it only from the job's owner."""
+        group = self._policies.group
+        may_have_details = any(batch[0].report.has_details for batch in batches) and self._level.has(LEVEL_0_10)
         failures = [batch[0] for batch in batches if _logs_attempt(batch[0])]
-        lookups = [pending.job.attempt_command(self._policies.group) for pending in failures]
-        replies = self._link.pipeline([*lookups, *map(self._command, batches)])
+        commands = [pending.job.attempt_command(group) for pending in failures]
+        for batch in batches:
+            if (progress := batch[0].report.progress) is not None:
+                commands += [progress_command(pending.job, group, pending.consumer, progress) for pending in batch]
+        replies = self._link.pipeline([*commands, *(self._command(batch, may_have_details) for batch in batches)])
         for pending, reply in zip(failures, replies, strict=False):
             _note_attempt(pending, reply)
         errors = []
-        for batch, reply in zip(batches, replies[len(lookups) :], strict=True):
-            job, report = batch[0].job, batch[0].report
-            if fallback := report.fallback(job, reply):
-                self._ledger.replace_report(job, fallback)
+        for batch, reply in zip(batches, replies[len(commands) :], strict=True):
+            if fallback := self._fallback(batch[0], reply, may_have_details):
+                for pending in batch:
+                    self._ledger.replace_report(pending.job, fallback)
                 continue
             if isinstance(reply, JobsError):
                 errors.append(reply)
@@ -105,7 +115,16 @@ class Reporter:
         if errors:
             raise errors[0]
 
-    def _command(self, batch: list[PendingReport]) -> Command:
+    def _fallback(self, pending: PendingReport, reply: object, may_have_details: bool) -> Report | None:
+        """Returns what to send instead of a refused report. No failure may be lost for the sake of its details."""
+        report = pending.report
+        if may_have_details and report.has_details and isinstance(reply, JobsError) and reply.kind == "other":
+            self._level.forget()
+            return report._replace(was_refused=True)
+        return report.fallback(pending.job, reply)
+
+    def _command(self, batch: list[PendingReport], may_have_details: bool) -> Command:
         first = batch[0]
         ids = [pending.job.id for pending in batch]
-        return first.report.command(self._policies.by_queue[first.job.queue], first.consumer, ids)
+        policy = self._policies.by_queue[first.job.queue]
+        return first.report.command(policy, first.consumer, ids, may_have_details and first.report.has_details)

@@ -7,10 +7,13 @@ from contextvars import copy_context
 from functools import partial
 
 from .._connection.link import back_off, despite_closing
+from .._tracked.cluster_store import ClusterStore
 from .._values.errors import JobsError, has_code, is_retriable
+from .._values.fields import KEY
 from .._values.job import Job, JobResult, Outcome
 from .._values.log import log
 from .._values.reasons import describe
+from .._values.reference import Reference
 from .announcement import Announcement, Listener, is_failure
 from .confirmation import Answer
 from .dispatcher import Dispatcher
@@ -26,6 +29,9 @@ class JobRun:
     ) -> None:
         self.job = dead_job or Job(held.queue, held.id, held.fields, attempt_reader(receiver, held), held.serial)
         self.targets: frozenset[str] = frozenset()  # The streams that the follow-ups of a deferred run go to.
+        if held.serial is not None:
+            job_id = Reference(held.serial, held.fields[KEY])
+            self.job._last_progress = partial(_last_progress, receiver, self.job.queue, job_id)
         self._held = held
         self._receiver = receiver
         self._listener = listener
@@ -92,6 +98,8 @@ class JobRun:
             elif self._error is not None:
                 self._report = self._decide(self._report)
                 self._on_decided(self._report, self._error)
+            if self._report is not None:
+                self._report = self._with_progress(self._report, waits=True)
             announcement = self._announcement(self._outcome, self._error)
             if announcement and self._report is None:
                 announcement.make(self._answer)
@@ -124,7 +132,7 @@ class JobRun:
         held, ledger = self._held, self._receiver.ledger
         error = TimeoutError(HUNG_REASON)
         outcome, undecided = hang(self.job, error)
-        report = self._decide(undecided)
+        report = self._with_progress(self._decide(undecided), waits=False)
         result = JobResult(self.job, outcome, time.monotonic() - held.started, error)
         announcement = None if held.is_overdue else Announcement(self._receiver, result, self._listener, False)
         if not ledger.fail_as_hung(held, report, announcement.confirmation if announcement else None):
@@ -134,6 +142,12 @@ class JobRun:
         else:
             log.warning("%s was delivered again, and fails because its earlier handler has not stopped", self.job)
         self._on_decided(report, error)
+
+    def _with_progress(self, report: Report, waits: bool) -> Report:
+        """The job's next run may continue from its last progress."""
+        if report.kind == "complete":
+            return report
+        return report._replace(progress=self._receiver.progress.unconfirmed(self._held, waits))
 
     def _decide(self, report: Report) -> Report:
         """Returns the report that the worker sends for an error."""
@@ -226,3 +240,8 @@ def attempt_reader(receiver: Receiver, held: HeldJob) -> Callable[[], int]:
     """The result does not refer to the held job, because a cycle would keep its fields in memory for longer."""
     command = held.attempt_command(receiver.policies.group)
     return lambda: parse_attempt(despite_closing(lambda: receiver.link.ask(*command)))
+
+
+def _last_progress(receiver: Receiver, queue: str, job_id: Reference) -> object:
+    store = ClusterStore(queue, None, receiver.link, receiver.setup)
+    return despite_closing(lambda: store.last_progress(job_id))

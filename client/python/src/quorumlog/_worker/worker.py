@@ -27,7 +27,6 @@ from .event_loop import HandlerCaller, running_loop
 from .gil_timer import GIL_TIMER
 from .held_job import ACTIVE, HeldJob
 from .ledger import Ledger
-from .progress_reporter import ProgressReporter
 from .receiver import LAST_RESULTS, Receiver
 from .run import JobRun
 from .source_queue import SourceQueue
@@ -69,7 +68,6 @@ class Worker:
         self._receiver.policies.before_first_read = self._before_first_read
         self._receiver.watchdog.fail_as_hung = self._fail_as_hung
         self._deferred_runs = DeferredRuns(self._ledger)
-        self._progress = ProgressReporter(self._receiver.link, self._ledger, self._receiver.policies)
         self._grace_period = options.grace_period
         self._ended = threading.Event()
         self._runs: SimpleQueue[JobRun | None] = SimpleQueue()
@@ -155,7 +153,7 @@ class Worker:
         for _ in range(self._options.concurrency):
             spawn("job", self._serve)
         spawn("follow-ups", self._serve_deferred_runs)
-        self._receiver.start_loop("progress", self._progress.step)
+        self._receiver.start_loop("progress", self._receiver.progress.step)
         reader = spawn("reader", lambda: self._receiver.repeat(self._receiver.fetcher.step, self._is_closing))
         spawn("closer", lambda: self._drain(reader))
 
@@ -278,7 +276,7 @@ class Worker:
         else:
             run = DeadJobRun(held, self._receiver, self._dead_letter_groups.job_group)
         if run.job._output is not None:
-            run.job._output.on_first_progress = self._progress.wake
+            run.job._output.on_first_progress = self._receiver.progress.wake
         self._runs_by_job[held] = run
         self._runs.put(run)
         return run.job

@@ -17,6 +17,7 @@ from .._connection.link import checked
 from .._values.job import Job
 from .._values.log import log
 from .._values.reasons import describe
+from .._values.stacks import stack_of
 from .._worker.held_job import HeldJob
 from .._worker.ledger import Ledger
 from .._worker.receiver import Receiver
@@ -38,6 +39,10 @@ def _end_run(ledger: Ledger, held: HeldJob, report: Report) -> None:
     if held.cancellation:
         log.warning("the canceled task of %s has ended, and the worker will %s the job", held, report.kind)
     ledger.end_run(held, report)
+
+
+def _rejection(cause: str, error: Exception) -> Report:
+    return Report("reject", reason=f"{cause}: {describe(error)}", stack=stack_of(error))
 
 
 class Deliveries:
@@ -143,7 +148,7 @@ class Deliveries:
                 message = self._parse(held)
             except Exception as error:
                 log.warning("%s is no Celery task, and becomes a dead letter: %s", held, describe(error))
-                receiver.ledger.end_run(held, Report("reject", reason=f"it is no Celery task: {describe(error)}"))
+                receiver.ledger.end_run(held, _rejection("it is no Celery task", error))
                 continue
             self._deliver(receiver, held, message)
             return True
@@ -166,7 +171,7 @@ class Deliveries:
             self._transport._deliver(message, held.queue.removeprefix(self._transport.options.prefix))
         except Exception as error:  # If it ended the worker, it would be given back and end the next one too.
             log.exception("Celery cannot handle %s, so it becomes a dead letter: %s", held, describe(error))
-            self.report(tag, Report("reject", reason=f"Celery cannot handle it: {describe(error)}"))
+            self.report(tag, _rejection("Celery cannot handle it", error))
 
     def on_task_ended(self) -> None:
         self._transport.wake()

@@ -13,6 +13,7 @@ from celery.worker import state
 
 from .._values.log import log
 from .._values.reasons import describe
+from .._values.stacks import stack_of
 from .._worker.report import RELEASE, Report
 from ._calls import TaskNotSentError, TaskTooLargeError, caller, give_up_at
 from ._deliveries import Deliveries
@@ -23,6 +24,7 @@ _TIME_LIMIT_MARGIN = 15  # One attempt to reach the cluster can take this many s
 
 class _FailedAttempt(NamedTuple):
     reason: str
+    stack: str | None = None
 
 
 def _run(
@@ -75,7 +77,7 @@ def _has_finished(result: Any, canceled_at: float) -> bool:
 
 
 def _failed_attempt(error: Exception) -> _FailedAttempt:
-    return _FailedAttempt(f"{type(error).__name__}: {error}")
+    return _FailedAttempt(f"{type(error).__name__}: {error}", stack_of(error))
 
 
 class TaskRun:
@@ -110,7 +112,7 @@ class TaskRun:
             try:
                 self._options["accept_callback"](*arguments)
             except Exception as error:  # The pool then neither runs the task nor calls another callback.
-                self._fail(_failed_attempt(error).reason)
+                self._fail(_failed_attempt(error))
                 raise
 
     def _on_returned(self, result: Any, **details: Any) -> None:
@@ -118,7 +120,7 @@ class TaskRun:
             if self._is_canceled() and not _has_finished(result, self._pool.canceled_at):
                 self._release()
             elif isinstance(result, _FailedAttempt):
-                self._fail(result.reason)
+                self._fail(result)
             elif isinstance(result, ExceptionInfo):  # A pool passes this too, as after sys.exit() in a thread.
                 self._options["error_callback"](result)
             else:
@@ -135,7 +137,7 @@ class TaskRun:
         with self._ending():
             self._options["timeout_callback"](soft, timeout)
             if not soft:  # Only the prefork pool calls another callback after this one.
-                self._fail(f"the task has exceeded its time limit of {timeout} seconds")
+                self._fail(_FailedAttempt(f"the task has exceeded its time limit of {timeout} seconds"))
 
     @contextlib.contextmanager
     def _ending(self) -> Iterator[None]:
@@ -143,7 +145,7 @@ class TaskRun:
             yield
         except Exception as error:
             log.exception("Celery cannot record the end of the task %s: %s", self._request, describe(error))
-            self._fail(_failed_attempt(error).reason)
+            self._fail(_failed_attempt(error))
         self._deliveries.on_task_ended()
 
     def _is_canceled(self) -> bool:
@@ -153,9 +155,9 @@ class TaskRun:
         state.task_ready(self._request)
         self._deliveries.report(self._tag, RELEASE)
 
-    def _fail(self, reason: str) -> None:
+    def _fail(self, attempt: _FailedAttempt) -> None:
         state.task_ready(self._request)
         if not self._request.acknowledged:
-            log.warning("the task %s has failed its attempt: %s", self._request, reason)
-            self._deliveries.report(self._tag, Report("fail", reason=reason))
+            log.warning("the task %s has failed its attempt: %s", self._request, attempt.reason)
+            self._deliveries.report(self._tag, Report("fail", reason=attempt.reason, stack=attempt.stack))
             self._request.reject(requeue=True)  # This only sends the event.

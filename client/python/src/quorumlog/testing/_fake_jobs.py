@@ -2,7 +2,6 @@
 
 import asyncio
 import math
-from collections import defaultdict
 from collections.abc import Callable, Sequence
 from contextvars import copy_context
 from datetime import datetime
@@ -46,16 +45,18 @@ class FakeJobs(Jobs):
     exists, and has no limits. Tracked jobs need `declare` with `tracked`. A wait runs no job, and times out
     within a second.
 
+    It has feature level 12. Its workers are named test-1, test-2 and so on, and `drain` runs jobs as test.
+
     Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
     """
 
     def __init__(self, *, middleware: Sequence[Middleware] = ()) -> None:
         self._assemble(_NoLink(), middleware)
         self._recorder = Recorder(self._link)
-        self._started_workers: defaultdict[str, list[FakeWorker]] = defaultdict(list)
+        self._started_workers: list[FakeWorker] = []
 
     def queue(self, name: str, group: str | None = None) -> Queue:
-        return FakeQueue(name, group, self, self._recorder)
+        return FakeQueue(name, group, self, self._recorder, self._started_workers)
 
     def recorded(self, queue: Queue | str) -> list[RecordedJob]:
         """Lists the jobs that have not been drained, replaced or canceled, in the order in which they were sent."""
@@ -87,13 +88,13 @@ class FakeJobs(Jobs):
         It retries a failed job at once, and passes a dead one to on_dead. An error of on_dead or on_result is raised.
         """
         name = _name_of(queue)
-        worker = next((each for each in reversed(self._started_workers[name]) if each.state == "running"), None)
+        worker = next((each for each in reversed(self._started_workers) if each._serves(name)), None)
         if worker is None:
             raise RuntimeError(f"no worker of {name!r} is running; start one with this test client first")
         if worker._loop is not None and worker._loop is running_loop():
             raise RuntimeError("run_worker would block the event loop that the handlers need; await arun_worker")
         attempts: list[RecordedAttempt] = []
-        self._run_due(name, until, lambda job: worker._run_to_end(job, attempts))
+        self._run_due(name, until, worker._name, lambda job: worker._run_to_end(job, attempts))
         return attempts
 
     async def arun_worker(self, queue: Queue | str, until: datetime | Duration = 0) -> list[RecordedAttempt]:
@@ -105,7 +106,7 @@ class FakeJobs(Jobs):
         self._recorder.plan_timeout()
 
     def clear(self) -> None:
-        """Forgets all jobs, deduplication IDs, pauses and planned failures. Tracked queues stay tracked."""
+        """Forgets all jobs, failures, deduplication IDs, pauses and planned failures. Declarations stay."""
         self._recorder.clear()
 
     def _new_worker(self, queues: Sequence[Queue], options: WorkerOptions) -> Worker:
@@ -121,14 +122,14 @@ class FakeJobs(Jobs):
     ) -> int:
         check_handler(handler)
         caller = HandlerCaller(handler, loop)
-        return self._run_due(queue, until, lambda job: self._run(job, caller.call))
+        return self._run_due(queue, until, "test", lambda job: self._run(job, caller.call))
 
-    def _run_due(self, queue: Queue | str, until: datetime | Duration, run: Callable[[Job], None]) -> int:
+    def _run_due(self, queue: Queue | str, until: datetime | Duration, worker: str, run: Callable[[Job], None]) -> int:
         """Returns the number of jobs."""
         end = parse_time(time_text(until), self._recorder.now())
         most = len(self.recorded(queue)) + _MAX_ADDED_RUNS
         for count in range(most + 1):
-            job = self._recorder.take(_name_of(queue), end)
+            job = self._recorder.take(_name_of(queue), end, worker)
             if job is None:
                 return count
             try:

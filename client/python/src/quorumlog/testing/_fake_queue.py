@@ -5,10 +5,12 @@ import math
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import timedelta
+from operator import attrgetter
 from typing import Any
 
 from .._client.jobs import Jobs
 from .._client.queue import Queue
+from .._client.workers import WorkerInfo
 from .._counts import JobCounts
 from .._producer.outbox_row import Row
 from .._setup.setup import Overlap
@@ -19,6 +21,7 @@ from .._values.errors import JobsError
 from .._values.fields import KEY, NewJob, as_text, encode, time_text
 from .._values.job import ScheduledJob
 from .._values.reference import Reference
+from ._fake_worker import FakeWorker
 from ._memory_store import MemoryStore
 from ._recorder import Recorder
 from ._recording import RecordedJob, is_scheduled
@@ -35,10 +38,13 @@ def _job_of(row: Row, fields: dict[str, Any]) -> NewJob:
 
 
 class FakeQueue(Queue):
-    def __init__(self, name: str, group: str | None, client: Jobs, recorder: Recorder) -> None:
+    def __init__(
+        self, name: str, group: str | None, client: Jobs, recorder: Recorder, started: list[FakeWorker]
+    ) -> None:
         super().__init__(name, group, client._link, client._setup, client._producer, client._chain, client._poller)
         self._job_store = MemoryStore(name, recorder)
         self._recorder = recorder
+        self._started = started
 
     def scheduled(self, most: int) -> list[ScheduledJob]:
         waiting = filter(self._is_scheduled, self._recorder.recorded(self.name))
@@ -48,8 +54,14 @@ class FakeQueue(Queue):
     def counts(self) -> JobCounts:
         recorded = self._recorder.recorded(self.name)
         scheduled = sum(map(self._is_scheduled, recorded))
-        running, dead = self._count("running"), self._count("dead")
-        return JobCounts(scheduled=scheduled, ready=len(recorded) - scheduled, running=running, dead=dead)
+        running, retrying, dead = self._count("running"), self._count("retrying"), self._count("dead")
+        return JobCounts(
+            scheduled=scheduled, ready=len(recorded) - scheduled, running=running, retrying=retrying, dead=dead
+        )
+
+    def workers(self) -> list[WorkerInfo]:
+        live = [each for each in self._started if each._serves(self.name)]
+        return sorted((WorkerInfo(each._name, each._jobs_by_queue[self.name]) for each in live), key=attrgetter("name"))
 
     def _count(self, state: JobState) -> int:
         if state == "running" and self.name not in self._recorder.tracked_queues:
@@ -91,7 +103,7 @@ class FakeQueue(Queue):
         return True
 
     def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
-        return rule
+        return rule if chosen == "allow" else f"{rule} {chosen or 'skip-if-waiting'}"
 
     def _may_be_id(self, text: str) -> bool:
         return True  # A test's clock may make a serial short.
@@ -99,7 +111,7 @@ class FakeQueue(Queue):
     def _cancel_key(self, key: str) -> bool:
         with self._recorder.lock:
             latest = Reference("key", as_text(key).encode())
-            verdict = self._recorder.recording(self.name).cancel_job(latest, CANCELABLE, self._recorder.now())
+            verdict = self._recorder.recording(self.name).cancel_with_earlier(latest, CANCELABLE, self._recorder.now())
             return self._unschedule(key) or verdict == CHANGED
 
     def _unschedule(self, key: str) -> bool:

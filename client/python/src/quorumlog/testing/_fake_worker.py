@@ -4,7 +4,8 @@ import asyncio
 import math
 import os
 import time
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Sequence
 from contextvars import copy_context
 from dataclasses import dataclass, replace
 
@@ -42,18 +43,25 @@ class FakeWorker(Worker):
         queues: Sequence[Queue],
         options: WorkerOptions,
         recorder: Recorder,
-        started: Mapping[str, list["FakeWorker"]],
+        started: list["FakeWorker"],
     ) -> None:
-        """When it starts, it adds itself to the list of each of its queues in `started`."""
+        """When it starts, it adds itself to `started`."""
         super().__init__(queues, replace(options, uses_processes=False))  # A test must see what its handlers do.
         self._recorder = recorder
         self._started = started
+        self._name = ""
+        self._jobs_by_queue: Counter[str] = Counter()  # How many it runs now.
 
     def _launch(self) -> None:
         self._pid = os.getpid()
         for queue in self._queues:
             self._dispatcher.check_attempts(self._recorder.policy(queue.name))
-            self._started[queue.name].append(self)
+        with self._recorder.lock:
+            self._started.append(self)
+            self._name = f"test-{len(self._started)}"
+
+    def _serves(self, queue: str) -> bool:
+        return self.state == "running" and any(each.name == queue for each in self._queues)
 
     def stop(self) -> None:
         super().stop()
@@ -68,7 +76,9 @@ class FakeWorker(Worker):
                 return
             number = attempt.attempt + 1 if attempt.outcome == "failed" else attempt.attempt
             with self._recorder.lock:
-                job = self._recorder.recording(job.queue).restart(job, number)
+                recording = self._recorder.recording(job.queue)
+                job = recording.restart(job, number)
+                recording.begin_attempt(job, self._name, self._recorder.now())
         raise RuntimeError(f"{job} has run {_MAX_RUNS} times; check whether it is always postponed")
 
     def _run_attempt(self, job: Job) -> RecordedAttempt:
@@ -83,26 +93,31 @@ class FakeWorker(Worker):
             self._recorder.finish(job)
         else:
             outcome, report = failure(job, error, self._cancellation(job))
-        if self._options.listener is not None:
-            self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
         delay = None
         if report is not None:
             report = report.at(number, 0)
-            if report.is_final(number, policy.attempts):
-                self._end_as_dead(job, report.reason)
-            else:
+            if not report.is_final(number, policy.attempts):
                 delay = policy.timeout_of(number) if report.delay_ms is None else report.delay_ms / 1000
+            with self._recorder.lock:
+                self._recorder.recording(job.queue).end_attempt(job, report, self._recorder.now(), delay is not None)
+        if self._options.listener is not None:
+            self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
+        if report is not None and delay is None:
+            self._end_as_dead(job, report.reason)
+            self._recorder.trim_dead(job.queue)
         time_limit = None if job._time_limit == math.inf else job._time_limit
         return RecordedAttempt(job, number, outcome, error, delay, time_limit)
 
     def _call(self, job: Job) -> BaseException | None:
         if self._recorder.take_planned_timeout():
             job.canceled.set()
+        self._jobs_by_queue[job.queue] += 1
         try:
             copy_context().run(self._dispatcher.call, job, self._recorder.policy(job.queue))
         except (Exception, SystemExit, asyncio.CancelledError) as error:  # Ctrl-C and pytest.fail end the test.
             return error
         finally:
+            self._jobs_by_queue[job.queue] -= 1
             job._has_ended = True
         return None
 

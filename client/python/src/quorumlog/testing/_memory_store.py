@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
 
+from .._tracked.history import FailedAttempt
 from .._tracked.job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
 from .._tracked.job_store import MAX_RECORDS, JobStore, Verdict
 from .._values.reference import Reference
@@ -22,14 +23,45 @@ class MemoryStore(JobStore):
 
     def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
         with self._locked() as (recording, now):
-            return [replace(recording.find(each, now), is_full=is_full) for each in references]
+            return [self._completed(recording.find(each, now), is_full) for each in references]
 
     def pages(
         self, states: Sequence[JobState], newest_first: bool = False, size: int = MAX_RECORDS
     ) -> Iterator[list[JobRecord]]:
         with self._locked() as (recording, now):
-            records = recording.select(states or (*UNFINISHED, "dead"), now)
+            records = [self._completed(each, True) for each in recording.select(states or (*UNFINISHED, "dead"), now)]
         yield records[::-1] if newest_first else records
+
+    def _completed(self, record: JobRecord, is_full: bool) -> JobRecord:
+        """Adds what only a full record has."""
+        if not is_full:
+            return replace(record, is_full=False, started_at=None, worker=None, max_attempts=None)
+        ceiling = self._recorder.policy(self.queue).attempts
+        limit = min(record.max_attempts or ceiling, ceiling) if record.state in UNFINISHED else None
+        last_progress = self._recorder.recording(self.queue).last_progress(record.reference)
+        return replace(record, max_attempts=limit, last_progress=last_progress)
+
+    def failures(self, job: Reference | str) -> list[FailedAttempt]:
+        with self._recorder.lock:
+            self._recorder.require_open()
+            if isinstance(job, str):
+                job = Reference("queue", job.encode())
+            else:
+                self._recorder.require_tracked(self.queue)
+            return self._recorder.recording(self.queue).history.failures(job)
+
+    def scheduled_position(self, key: Reference) -> Reference | None:
+        with self._locked() as (recording, now):
+            return recording.scheduled_position(key, now)
+
+    def run_now(self, rule: Reference) -> Verdict:
+        with self._locked() as (recording, now):
+            return recording.run_now(rule, now)
+
+    def cancel_with_earlier(self, reference: Reference, states: Sequence[JobState]) -> Verdict:
+        with self._locked() as (recording, now):
+            is_ordered = self.queue in self._recorder.ordered_queues
+            return recording.cancel_with_earlier(reference, states or CANCELABLE, now, is_ordered)
 
     def cancel(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
         with self._locked() as (recording, now):

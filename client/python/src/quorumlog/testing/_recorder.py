@@ -3,17 +3,21 @@
 import threading
 from collections import defaultdict, deque
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 
 from .._connection.link import Link
 from .._setup.options import Options, check_options
+from .._setup.queue_update import updated_policy
 from .._setup.setup import Policy, declared_policy
 from .._tracked.remedies import not_tracked
 from .._tracked.submission import NewTrackedJob
 from .._values.errors import ErrorKind, JobsError, send_error
-from .._values.fields import NewJob
+from .._values.fields import NewJob, millis
 from .._values.job import Job
 from .._values.reasons import describe, with_details
+from .._values.stacks import stack_of
+from .._worker.report import Report
 from ._recording import RecordedJob
 from ._tracked_recording import TrackedRecording
 
@@ -28,17 +32,39 @@ class Recorder:
         self._link = link
         self._recordings: defaultdict[str, TrackedRecording] = defaultdict(TrackedRecording)
         self._policies: dict[str, Policy] = {}
+        self._kept_dead: dict[str, int] = {}
         self._failures: deque[ErrorKind] = deque()
         self._planned_timeouts = 0
         self._skipped_time = timedelta()
 
     def declare(self, name: str, group: str | None, options: Options) -> None:
         check_options(options)
-        self._policies.setdefault(name, declared_policy(name, group, options))
+        if name not in self._policies:
+            self._policies[name] = declared_policy(name, group, options)
+            self._keep_dead(name, options)
+        elif "update" in options:
+            self._update_policy(name, options)
+            self._keep_dead(name, options)
         if "tracked" in options:
             self.tracked_queues.add(name)
         if "orderby" in options or (options.get("maxpending") == 1 and "unordered" not in options):
             self.ordered_queues.add(name)
+
+    def _update_policy(self, queue: str, options: Options) -> None:
+        old = self._policies[queue]
+        settings = {"redeliver": millis(old.timeout), "backoff": millis(old.backoff), "maxdeliver": old.attempts}
+        new = declared_policy(queue, old.group, updated_policy(queue, settings, options))
+        self._policies[queue] = replace(new, is_limited=old.is_limited)
+
+    def _keep_dead(self, queue: str, options: Options) -> None:
+        if "keeplast" in options:
+            self._kept_dead[queue] = int(options["keeplast"])
+            self.trim_dead(queue)
+
+    def trim_dead(self, queue: str) -> None:
+        with self.lock:
+            if queue in self._kept_dead:
+                self.recording(queue).trim_dead(self._kept_dead[queue], self.now())
 
     def policy(self, queue: str) -> Policy:
         return self._policies.get(queue) or declared_policy(queue, None, {})
@@ -104,7 +130,7 @@ class Recorder:
                 self.require_tracked(job.queue)
             self.recording(job.queue).check_key(job, self.now())
 
-    def take(self, queue: str, end: datetime) -> Job | None:
+    def take(self, queue: str, end: datetime, worker: str) -> Job | None:
         """Advances the clock to the job's time, until `reset_clock`."""
         with self.lock:
             now = self.now()
@@ -113,13 +139,17 @@ class Recorder:
                 return None
             ready_at, job = taken
             self._skipped_time += max(timedelta(), ready_at - now)
+            self.recording(queue).begin_attempt(job, worker, self.now())
             return job
 
     def fail(self, job: Job, error: BaseException) -> None:
         with self.lock:
             reason = with_details(describe(error), job._failure_details)
             is_kept = job.queue in self.tracked_queues
-            self.recording(job.queue).end_run(job, self.now(), "dead" if is_kept else "unknown", reason)
+            recording = self.recording(job.queue)
+            recording.end_attempt(job, Report("reject", reason=reason, stack=stack_of(error)), self.now(), False)
+            recording.end_run(job, self.now(), "dead" if is_kept else "unknown", reason)
+            self.trim_dead(job.queue)
 
     def finish(self, job: Job) -> None:
         with self.lock:

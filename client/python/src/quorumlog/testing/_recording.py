@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from .._values.errors import SendError
-from .._values.fields import KEY, TIME, NewJob
+from .._values.fields import KEY, TIME, NewJob, is_rule, without_overlap
 from .._values.job import Job, utc
 
 
@@ -105,8 +105,9 @@ def to_recorded(new: NewJob, job_id: str, now: datetime, serial: str | None = No
     stored = dict(new.fields)
     due_at = None
     rule = None
-    if new.time is not None and new.time.startswith(("cron", "every")):
-        rule = new.time
+    if new.time is not None and is_rule(new.time):
+        rule = without_overlap(new.time)
+        stored[TIME] = new.time.encode()
     elif new.time is not None:
         due_at = parse_time(new.time, now)
         stored[TIME] = b"%d" % round(due_at.timestamp() * 1000)

@@ -9,15 +9,20 @@ from .._tracked.job_record import UNFINISHED, JobRecord, JobState
 from .._tracked.job_store import CHANGED
 from .._tracked.submission import HolderId, NewTrackedJob
 from .._values.errors import JobsError
-from .._values.fields import KEY, TIME, NewJob
+from .._values.fields import KEY, TIME, NewJob, time_text
 from .._values.follow_ups import encoded_size
 from .._values.job import DeadJob, Job, utc
+from .._values.job_output import decode_progress
 from .._values.reference import Reference
+from .._worker.report import Report
+from ._recorded_history import RecordedHistory
 from ._recording import RecordedJob, Recording, is_scheduled, to_recorded
 
 _MAX_KEPT_FIELD_BYTES = 64 * 1024
 _SERIALS_PER_MS = 1000
 _HOLDING = {"ended": UNFINISHED, "started": ("scheduled", "ready")}
+_REPLACEABLE = ("scheduled", "ready", "retrying")
+_SKIPPING = {"skip-if-waiting": ("ready",), "skip-if-unfinished": UNFINISHED}
 
 
 class TrackedRecording(Recording):
@@ -26,10 +31,12 @@ class TrackedRecording(Recording):
     def __init__(self) -> None:
         super().__init__()
         self.canceled_runs: set[Job] = set()
+        self.history = RecordedHistory()
         self._taken: dict[int, JobRecord] = {}  # The jobs that run or have ended.
         self._runs: dict[int, Job] = {}
         self._numbers_by_reference: dict[Reference, int] = {}
         self._latest_by_key: dict[str, Reference] = {}
+        self._previous_runs: dict[str | None, Reference] = {}  # By the key of their recurring job.
         self._last_serial = 0
 
     # Adding.
@@ -51,12 +58,13 @@ class TrackedRecording(Recording):
             return self._submit(new, str(self._last_serial), now)
         if new.replace:
             self._remove(holder)
+            self.history.forget(holder.reference)
             self._submit(new, holder.reference.prefix, now)
         return HolderId(holder.reference)
 
     def _holder(self, new: NewTrackedJob, now: datetime) -> JobRecord | None:
         latest = self.find(Reference.of_key(new.key), now)
-        return latest if latest.state in _HOLDING[new.until] else None
+        return latest if latest.state in (_REPLACEABLE if new.replace else _HOLDING[new.until]) else None
 
     def _submit(self, new: NewTrackedJob, serial: str, now: datetime) -> str:
         number = next(self._numbers)
@@ -87,6 +95,15 @@ class TrackedRecording(Recording):
         records = (self._describe(number, now) for number in sorted([*self.jobs, *self._taken]))
         return [record for record in records if record and record.state in states]
 
+    def scheduled_position(self, key: Reference, now: datetime) -> Reference | None:
+        recorded = self._scheduled(key.name.decode(), now)
+        return None if recorded is None else _reference(recorded.job)
+
+    def last_progress(self, reference: Reference) -> bytes | None:
+        run = self._runs.get(self._numbers_by_reference.get(reference, 0))
+        own = run._output.progress if run and run._output else None
+        return own or self.history.progress.get(reference)
+
     def _describe(self, number: int, now: datetime) -> JobRecord | None:
         if number in self.jobs:
             recorded = self.jobs[number]
@@ -94,8 +111,9 @@ class TrackedRecording(Recording):
             if is_scheduled(recorded, now):
                 return replace(record, state="scheduled", next_run=recorded.due_at)
             return record
-        output = self._runs[number]._output if number in self._runs else None
-        return replace(self._taken[number], progress=output.progress) if output else self._taken.get(number)
+        taken = self._taken.get(number)
+        output = self._runs[number]._output if taken and taken.state == "running" else None
+        return replace(self._taken[number], progress=output.progress) if output else taken
 
     # Running.
 
@@ -105,14 +123,35 @@ class TrackedRecording(Recording):
         self._taken[number] = replace(_ready_record(number, job), state="running", attempts=1)
         return job
 
+    def begin_attempt(self, job: Job, worker: str, now: datetime) -> None:
+        number = self._numbers_by_reference[_reference(job)]
+        self._taken[number] = replace(self._taken[number], started_at=now, worker=worker)
+        self._connect_progress(job, _reference(job))
+
+    def _connect_progress(self, job: Job, reference: Reference) -> None:
+        job._last_progress = lambda: decode_progress(self.last_progress(reference))
+
+    def end_attempt(self, job: Job, report: Report, now: datetime, is_retried: bool) -> None:
+        """`restart` or `end_run` follows, unless the job is canceled or replaced meanwhile."""
+        if not self.is_running(job):
+            return
+        number = self._numbers_by_reference[_reference(job)]
+        running = self._taken[number]
+        if progress := self.last_progress(running.reference):
+            self.history.progress[running.reference] = progress
+        self._taken[number] = replace(running, state="retrying" if is_retried else "running")
+        if report.kind != "release":
+            self.history.add_failure(running, report, now)
+            self._taken[number] = replace(self._taken[number], error=report.reason, max_attempts=report.policy_attempts)
+
     def is_running(self, job: Job) -> bool:
-        """It is False if the job was canceled or cleared during its run."""
+        """It is False if the job was canceled, replaced or cleared since its run has begun."""
         return self._runs.get(self._numbers_by_reference.get(_reference(job), 0)) is job
 
     def restart(self, job: Job, attempt: int) -> Job:
         """Returns the next run of a running job."""
         number = self._numbers_by_reference[_reference(job)]
-        self._taken[number] = replace(self._taken[number], attempts=attempt)
+        self._taken[number] = replace(self._taken[number], state="running", attempts=attempt, error=None)
         self._runs[number] = Job(job.queue, job.id, self._taken[number].stored, lambda: attempt, _serial(job))
         return self._runs[number]
 
@@ -122,7 +161,9 @@ class TrackedRecording(Recording):
         number = self._numbers_by_reference[_reference(job)]
         record = self._taken[number]
         self.end_run(job, now, "dead", reason)
-        return DeadJob(Death(job.queue, f"0-{number}", record.attempts, reason), record.stored, lambda: 1, _serial(job))
+        dead = DeadJob(Death(job.queue, f"0-{number}", record.attempts, reason), record.stored, lambda: 1, _serial(job))
+        self._connect_progress(dead, record.reference)
+        return dead
 
     def end_run(self, job: Job, now: datetime, state: JobState, error: str | None = None) -> None:
         if not self.is_running(job):
@@ -133,18 +174,29 @@ class TrackedRecording(Recording):
 
     def _end(self, record: JobRecord, state: JobState, now: datetime) -> None:
         self._remove(record)
+        if state != "dead":
+            self.history.progress.pop(record.reference, None)
         if state != "dead" and not record.reference.is_id:
             return
         number = next(self._numbers)
         ended = replace(record, state=state, order=(number,), progress=None, next_run=None, ended_at=now)
+        if state == "canceled":
+            ended = replace(ended, error=None, started_at=None, worker=None)
         size = encoded_size([word for field in record.stored.items() for word in field])
         ended.has_dropped_fields = state != "dead" and size > _MAX_KEPT_FIELD_BYTES
         if state != "dead":
             ended.stored = {name: value for name, value in record.stored.items() if name != TIME}
         if not record.reference.is_id:
             ended.reference = Reference("dead", b"0-%d" % number)
+            self.history.share(record.reference, ended.reference)
         self._taken[number] = ended
         self._numbers_by_reference[ended.reference] = number
+
+    def trim_dead(self, kept: int, now: datetime) -> None:
+        dead = self.select(["dead"], now)
+        for record in dead[: max(0, len(dead) - kept)]:
+            self._remove(record)
+            self.history.progress.pop(record.reference, None)
 
     def _remove(self, record: JobRecord) -> None:
         number = self._numbers_by_reference.pop(record.reference)
@@ -172,16 +224,45 @@ class TrackedRecording(Recording):
             self._remove(record)
         return CHANGED
 
+    def cancel_with_earlier(
+        self, reference: Reference, states: Sequence[JobState], now: datetime, is_ordered: bool = False
+    ) -> str:
+        """An earlier job can only be one that has started, because otherwise it would still hold its key."""
+        verdict = self.cancel_job(reference, states, now, is_ordered)
+        if verdict == "ordered":
+            return verdict
+        for started in [self._taken[number].reference for number in self._runs]:
+            is_earlier = started.is_id and started.name == reference.name and started != reference
+            if is_earlier and self.cancel_job(started, states, now, is_ordered) == CHANGED:
+                verdict = CHANGED
+        return verdict
+
+    def run_now(self, rule: Reference, now: datetime) -> str:
+        recorded = self.jobs.get(self._numbers_by_reference.get(rule, 0))
+        if recorded is None:
+            return "unknown"
+        previous = self._previous_runs.get(recorded.key)
+        if previous and self.find(previous, now).state in _SKIPPING.get(recorded.job._time.split()[-1], ()):
+            return "overlap"
+        number = next(self._numbers)
+        run = to_recorded(NewJob(recorded.queue, recorded.job.fields, time_text(now), recorded.key), f"0-{number}", now)
+        self._insert(number, run, now)
+        self._previous_runs[recorded.key] = _reference(run.job)
+        return CHANGED
+
     def retry_job(self, queue: str, reference: Reference, states: Sequence[JobState], now: datetime) -> str:
         record = self.find(reference, now)
         if obstacle := self._obstacle(record, states):
             return obstacle
+        if record.state == "retrying":
+            return CHANGED  # Its worker retries it at once in any case.
         is_requeued_with_key = record.state == "dead" and reference.is_id
         if is_requeued_with_key and self.find(Reference.of_key(reference.key), now).state in UNFINISHED:
             return "taken"
         self._remove(record)
         number = next(self._numbers)
         job = Job(queue, f"0-{number}", record.stored, lambda: 1, reference.prefix if reference.is_id else None)
+        self.history.share(record.reference, _reference(job))
         self._insert(number, RecordedJob(queue, job, None, job.key, None), now)
         return CHANGED
 

@@ -1,6 +1,7 @@
 """The job that a handler gets in a child."""
 
 from functools import partial
+from typing import Any
 
 from ..._values.job import AttemptOptions, Job
 from ..._values.job_output import JobOutput
@@ -25,6 +26,9 @@ class ChildJob(Job):
 
     def is_last_attempt(self) -> bool:
         return bool(self._parent.ask(self, "is_last_attempt"))
+
+    def last_progress(self) -> Any:
+        return None if self._output is None else self._parent.ask(self, "last_progress")
 
     def set_progress(self, value: object) -> None:
         super().set_progress(value)

@@ -6,7 +6,7 @@ from ..._values.fields import NewJob
 from .copies import Copy
 from .references import Parcel
 
-JobMethod = Literal["attempt", "is_last_attempt"]
+JobMethod = Literal["attempt", "is_last_attempt", "last_progress"]
 
 
 class LoggerState(NamedTuple):
