@@ -212,6 +212,21 @@ final class OutboxSubmitIT extends OutboxFixture {
     }
 
     @Test
+    void heldQueueIsRetriedWithARowThatWaitsForNoOther() throws SQLException {
+        upgrade();
+        jobs.link.call("DEL", "mail", "mail:scheduled");
+        outbox.cancel("a");
+        outbox.submit(job("a", "a"));
+        outbox.send(Map.of("to", "plain"));
+        commitAndDrain();
+        jobs.link.call("XGROUP", "CREATE", "mail", "workers", 0, "MKSTREAM");
+        advanceSeconds(5);
+        relay.poll();
+        drain();
+        assertJobs("mail", "plain");
+    }
+
+    @Test
     void fullShareHoldsTheQueueUntilCancellationsFreeIt() {
         upgrade();
         sql("""
