@@ -57,15 +57,19 @@ final class KeyCancellations {
         return Replies.number(link.call("XCANCEL", NewJob.scheduledStream(queue), key)) > 0;
     }
 
-    private boolean cancelBoth(final String queue, final String key, final boolean reachesEarlier) {
+    /** Returns the commands that cancel the key's tracked jobs, and then its plain one. */
+    static List<List<Object>> commandsForBoth(final String queue, final String key, final boolean reachesEarlier) {
         final List<Object> tracked = new ArrayList<>(
                 List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()));
         if (reachesEarlier) {
             tracked.add("EARLIER");
         }
+        return List.of(tracked, List.of("XCANCEL", NewJob.scheduledStream(queue), key));
+    }
+
+    private boolean cancelBoth(final String queue, final String key, final boolean reachesEarlier) {
         try {
-            final List<Reply> replies =
-                    link.transaction(List.of(tracked, List.of("XCANCEL", NewJob.scheduledStream(queue), key)));
+            final List<Reply> replies = link.transaction(commandsForBoth(queue, key, reachesEarlier));
             return Replies.number(Replies.list(replies.get(0)).get(0)) > 0 || Replies.number(replies.get(1)) > 0;
         } catch (JobsException e) {
             // With EARLIER, the node may lack only that option.

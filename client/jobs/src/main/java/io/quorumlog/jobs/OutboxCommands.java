@@ -1,31 +1,35 @@
 package io.quorumlog.jobs;
 
+import static java.util.stream.Collectors.toSet;
+
+import io.quorumlog.jobs.OutboxTables.Batch;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Chooses the commands for a batch of rows, which depend on the outbox's format and on the cluster. Not thread-safe. */
 final class OutboxCommands {
     private final Jobs jobs;
+    private final Predecessors predecessors;
     private boolean hasWarnedOfId;
 
     OutboxCommands(final Jobs jobs) {
         this.jobs = jobs;
+        predecessors = new Predecessors(jobs.link, jobs.setup.level);
     }
 
-    List<List<Object>> of(final OutboxTables.Batch batch) {
-        // Tracking can be turned on at any time, so the answers last for only one batch.
-        final Map<String, Boolean> trackedByQueue = new HashMap<>();
+    List<List<Object>> of(final Batch batch) {
+        final Set<String> tracked = trackedQueuesWithCancellations(batch);
+        final boolean replaces = batch.rows().stream().anyMatch(row -> row.job().replaces());
+        final boolean reachesRetries = (replaces || !tracked.isEmpty()) && predecessors.areReachableNow();
         final List<List<Object>> commands = new ArrayList<>();
         for (final OutboxRow row : batch.rows()) {
             final NewJob job = row.job();
             if (!row.isCancellation()) {
-                commands.add(job.command());
-            } else if (batch.cancelsTrackedJobs()
-                    && trackedByQueue.computeIfAbsent(job.queue(), jobs.setup::isTracked)) {
-                commands.addAll(cancelInTrackedQueue(job.queue(), Objects.requireNonNull(job.key())));
+                commands.add((reachesRetries && job.replaces() ? job.replacingRetries() : job).command());
+            } else if (tracked.contains(job.queue())) {
+                commands.addAll(cancelInTrackedQueue(job.queue(), Objects.requireNonNull(job.key()), reachesRetries));
             } else {
                 commands.add(List.of("XCANCEL", job.stream(), Objects.requireNonNull(job.key())));
             }
@@ -33,8 +37,22 @@ final class OutboxCommands {
         return commands;
     }
 
+    /** Tracking can be turned on at any time, so it asks the cluster for each batch. */
+    private Set<String> trackedQueuesWithCancellations(final Batch batch) {
+        if (!batch.cancelsTrackedJobs()) {
+            return Set.of();
+        }
+        return batch.rows().stream()
+                .filter(OutboxRow::isCancellation)
+                .map(row -> row.job().queue())
+                .distinct()
+                .filter(jobs.setup::isTracked)
+                .collect(toSet());
+    }
+
     /** Does what {@link JobQueue#cancel} does. */
-    private List<List<Object>> cancelInTrackedQueue(final String queue, final String key) {
+    private List<List<Object>> cancelInTrackedQueue(
+            final String queue, final String key, final boolean reachesEarlier) {
         if (jobs.queue(queue).isOnlyAnId(key)) {
             return List.of(List.of("XJOBCANCEL", queue, key));
         }
@@ -43,8 +61,6 @@ final class OutboxCommands {
             Log.warn("the outbox cancels " + key + " as a key, although it looks like a job's ID;"
                     + " to find a job by its ID, the relay needs the right read=" + queue);
         }
-        return List.of(
-                List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()),
-                List.of("XCANCEL", NewJob.scheduledStream(queue), key));
+        return KeyCancellations.commandsForBoth(queue, key, reachesEarlier);
     }
 }

@@ -30,11 +30,24 @@ final class Predecessors {
             }
         }
         final T result = request.send(false);
+        warnOnce();
+        return result;
+    }
+
+    /** For a caller that repeats its own requests. It asks the cluster whenever the known level is lower. */
+    boolean areReachableNow() {
+        final boolean hasLevel = level.has12Now();
+        if (!hasLevel) {
+            warnOnce();
+        }
+        return hasLevel;
+    }
+
+    private void warnOnce() {
         if (!hasWarned.getAndSet(true)) {
             Log.warn("below feature level " + FeatureLevel.LEVEL_0_10 + ", replace and cancel miss a key's earlier job"
                     + " that waits for its retry, so that job still runs; " + FeatureLevel.upgradeTo12());
         }
-        return result;
     }
 
     private boolean isLevelLower() {

@@ -61,6 +61,10 @@ final class OutboxSubmitIT extends OutboxFixture {
                 Replies.map(jobs.link.call("XINFO", "STREAM", "mail")).get("last-generated-id"));
     }
 
+    private void failJob(final String id) {
+        jobs.link.call("XNACK", "mail", "workers", "FAIL", "DELAY", DAY.toMillis(), "IDS", 1, id);
+    }
+
     @Test
     void format1AbortsASubmissionsTransactionAndCancelsNoReadyJob() throws SQLException {
         mail.submit(job("a", "direct"));
@@ -152,6 +156,23 @@ final class OutboxSubmitIT extends OutboxFixture {
         assertJobs("mail", "first", "second", "again");
         assertJobs("mail:scheduled", "later");
         assertStates("ready scheduled canceled ready", "running", "moved", "gone", "again");
+    }
+
+    @Test
+    void replacingAndCancelingReachAJobThatWaitsForItsRetry() throws SQLException {
+        upgrade();
+        final JobHandle replaced = mail.submit(job("a", "old"));
+        failJob(startJob());
+        final JobHandle earlier = mail.submit(job("b", "earlier"));
+        final String id = startJob();
+        mail.submit(job("b", "latest").until(Until.STARTED));
+        failJob(id);
+        outbox.submit(job("a", "new").replace());
+        outbox.cancel("b");
+        commitAndDrain();
+        assertJobs("mail", "new");
+        assertEquals(JobState.READY, replaced.status().state());
+        assertEquals(JobState.CANCELED, earlier.status().state());
     }
 
     @Test

@@ -121,13 +121,14 @@ final class ReleasedOutboxIT extends Scenarios {
         submit("kept", "replace", "last");
         submit("gone", "started", "canceled");
         postgres.sql("INSERT INTO quorumlog_outbox (queue, job_key, cancel) VALUES ('" + queue + "', 'gone', true)");
-        startRelay(Version.TODAY);
+        final Driver relay = startRelay(Version.TODAY);
         if (release == Release.V0_8) {
             awaitEquals("t", () -> postgres.sql("SELECT held::text ~ 'level 11' FROM quorumlog_outbox_position"));
             awaitRows(4);
         } else {
             awaitRows(0);
             assertEquals(List.of("last"), values(queue, "to"));
+            assertEquals(1, relay.logged("below feature level 12"));
         }
     }
 
