@@ -137,13 +137,12 @@ sealed class JobRun permits DeadJobRun {
         final Ledger ledger = receiver.ledger;
         final Announcement announcement;
         try {
-            if (report != null && report.kind() != Report.Kind.COMPLETE) {
-                held.awaitProgress.run();
-                keepProgress();
-            }
             announcement = takeAnnouncement(new JobResult(job, outcome, duration, Optional.ofNullable(error)));
             if (report == null) {
                 announcement.make(mayBeStored ? Confirmation.Answer.UNKNOWN : Confirmation.Answer.CONFIRMED);
+            } else if (report.kind() != Report.Kind.COMPLETE) {
+                held.awaitProgress.run();
+                keepProgress();
             }
         } catch (Throwable thrown) {
             ledger.endRun(held, report, null);
