@@ -11,31 +11,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the jobs of {@link TestJobs} in memory. */
 final class Recorder implements Backend {
     record Run(RecordedJob recorded, Job job) {}
 
-    record StartedWorker(
-            String name,
-            List<String> queues,
-            WorkerOptions options,
-            Dispatcher dispatcher,
-            BooleanSupplier isStopped) {}
-
-    /** The name under which drain runs jobs. */
-    private static final String DRAIN_WORKER = "test";
+    final RecordedWorkers workers = new RecordedWorkers();
 
     private final Map<String, QueueOptions> declared = new HashMap<>();
     private final Map<String, Integer> defaultAttempts = new HashMap<>();
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
-    private final Deque<StartedWorker> startedWorkers = new ArrayDeque<>();
     private int plannedTimeouts;
-    private int workerCount;
     private long lastNumber;
     private long lastSerial;
     private boolean isClosed;
@@ -84,24 +73,6 @@ final class Recorder implements Backend {
 
     synchronized QueueSetup.Policy policy(final String queue) {
         return QueueOptions.policy(queue, optionsOf(queue).values, defaultAttempts.getOrDefault(queue, 0));
-    }
-
-    synchronized String nextWorkerName() {
-        workerCount++;
-        return DRAIN_WORKER + "-" + workerCount;
-    }
-
-    synchronized void onStarted(final StartedWorker worker) {
-        worker.queues().forEach(queue -> worker.dispatcher().checkAttempts(policy(queue)));
-        startedWorkers.push(worker);
-    }
-
-    /** Returns the queue's running worker that has started last. */
-    synchronized Optional<StartedWorker> workerOf(final String queue) {
-        startedWorkers.removeIf(worker -> worker.isStopped().getAsBoolean());
-        return startedWorkers.stream()
-                .filter(worker -> worker.queues().contains(queue))
-                .findFirst();
     }
 
     boolean isTracked(final String queue) {
@@ -250,10 +221,8 @@ final class Recorder implements Backend {
     public synchronized List<WorkerInfo> workers(final String queue, final @Nullable String group) {
         ping();
         final Set<RecordedJob> running = contents(queue).states.running.keySet();
-        return startedWorkers.stream()
-                .filter(worker ->
-                        worker.queues().contains(queue) && !worker.isStopped().getAsBoolean())
-                .map(StartedWorker::name)
+        return workers.of(queue).stream()
+                .map(RecordedWorkers.Started::name)
                 .sorted()
                 .map(name -> new WorkerInfo(
                         name,
@@ -295,7 +264,7 @@ final class Recorder implements Backend {
         }
         final RecordedJob recorded = first.get();
         runningAt = recorded.readyAt;
-        final Job job = start(recorded, 1, DRAIN_WORKER, middleware);
+        final Job job = start(recorded, 1, RecordedWorkers.DRAIN, middleware);
         contents(queue).remove(recorded);
         if (isTracked(queue)) {
             contents(queue).states.running.put(recorded, job);

@@ -91,7 +91,8 @@ public final class TestJobs {
 
     /** Does the same, and also runs the jobs that are due by a later time. */
     public List<RecordedAttempt> runWorker(final String queue, final Instant until) throws Exception {
-        final Recorder.StartedWorker started = recorder.workerOf(queue)
+        final RecordedWorkers.Started started = recorder.workers.of(queue).stream()
+                .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
                         "no worker of '" + queue + "' is running; start one with this test client first"));
         final TestWorker worker = new TestWorker(started, jobs.parts, recorder, queue);

@@ -21,7 +21,7 @@ final class TestWorker {
     private final QueueSetup.Policy policy;
 
     TestWorker(
-            final Recorder.StartedWorker started,
+            final RecordedWorkers.Started started,
             final ClientParts client,
             final Recorder recorder,
             final String queue) {

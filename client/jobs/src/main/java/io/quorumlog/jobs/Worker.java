@@ -63,8 +63,8 @@ public final class Worker implements AutoCloseable {
 
     private void start() {
         if (jobs.backend instanceof Recorder recorder) {
-            recorder.onStarted(new Recorder.StartedWorker(
-                    recorder.nextWorkerName(), policies.queues(), options, dispatcher, pool::isStopping));
+            policies.queues().forEach(queue -> dispatcher.checkAttempts(recorder.policy(queue)));
+            recorder.workers.add(policies.queues(), options, dispatcher, pool::isStopping);
             jobs.workers.add(this);
             return;
         }

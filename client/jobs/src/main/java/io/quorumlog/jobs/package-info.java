@@ -31,7 +31,7 @@
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},
  *       {@code RecordedStates}, {@code WaitOrder}, {@code History}, {@code Predecessors},
- *       {@code RecurringJobs}, {@code RecordedHistory}.
+ *       {@code RecurringJobs}, {@code RecordedHistory}, {@code RecordedWorkers}.
  *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
  *       start with {@code Outbox}.
  * </ul>
