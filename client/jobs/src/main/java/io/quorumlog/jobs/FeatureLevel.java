@@ -46,9 +46,10 @@ final class FeatureLevel {
     /** Asks the cluster only if the known level is lower, and more than a second old. */
     boolean has12() {
         final Reading reading = last;
-        final boolean isTrusted =
-                reading != null && (reading.level() >= LEVEL_0_10 || link.nowNs() - reading.trustedUntilNs() < 0);
-        return (isTrusted ? reading.level() : read()) >= LEVEL_0_10;
+        if (reading != null && link.nowNs() - reading.trustedUntilNs() < 0) {
+            return reading.level() >= LEVEL_0_10;
+        }
+        return has12Now();
     }
 
     /** Asks the cluster whenever the known level is lower, so that no call fails after the raise. */

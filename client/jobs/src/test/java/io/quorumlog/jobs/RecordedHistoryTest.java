@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ class RecordedHistoryTest {
         queue.repeat("r", Rule.every(Duration.ofHours(1)).overlap(Overlap.ALLOW), Map.of());
         queue.job("r").retry();
         queue.job("r").retry();
-        assertEquals(2, test.drain("mail", job -> job.dueAt().orElseThrow()));
+        assertEquals(2, test.drain("mail", job -> assertTrue(job.dueAt().isPresent())));
     }
 
     @Test
