@@ -20,6 +20,7 @@ _LAYERS = {
     "worker": ["_worker"],
     "client": ["_client", "_errors.py", "__init__.py"],
     "testing": ["testing"],
+    "command": ["_command", "__main__.py"],
     "frameworks": ["celery", "django"],
 }
 _HEIGHTS = {entry: height for height, entries in enumerate(_LAYERS.values()) for entry in entries}

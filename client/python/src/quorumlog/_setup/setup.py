@@ -206,6 +206,11 @@ class Setup:
         effect = _Effect(group, "tracked" in options, tuple(options.items()) if "update" in options else ())
         self._lazy.setdefault(queue, {}).setdefault(effect, options)
 
+    def adopt_lazy(self, other: "Setup") -> None:
+        """Copies another client's pending declarations."""
+        for queue, pending in other._lazy.copy().items():
+            self._lazy[queue] = pending | self._lazy.get(queue, {})
+
     def declare_if_lazy(self, queue: str) -> None:
         """Several threads may declare a queue at once, as several processes may."""
         pending = self._lazy.get(queue)

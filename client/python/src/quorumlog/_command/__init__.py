@@ -1,0 +1,1 @@
+"""The command `python -m quorumlog`, and what Django's worker command shares with it."""
