@@ -5,7 +5,7 @@ import socket
 import sys
 import traceback
 import uuid
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
@@ -26,6 +26,7 @@ from .._values.payloads import to_json
 from .._worker.event_loop import HandlerCaller
 from .._worker.router import JobRouter
 from ._results import UNKNOWN_WORKER, TrackedResult, UnusableValue, store_error, store_start, store_value, with_status
+from ._task_options import options_of
 
 
 @dataclass
@@ -82,20 +83,29 @@ def discover_tasks(modules: Sequence[str]) -> dict[str, Task]:
 
 def imported_tasks() -> dict[str, Task]:
     """Includes the tasks of other backends, because `using` can send those here."""
-    modules = [module for module in sys.modules.copy().values() if issubclass(type(module), ModuleType)]
-    tasks = {}
-    for module in modules:
-        # Both vars and isinstance would load lazy modules and objects.
-        for value in object.__getattribute__(module, "__dict__").copy().values():
-            if issubclass(type(value), Task):
-                tasks[value.module_path] = value
-    return tasks
+    return {task.module_path: task for _, task in _tasks_in_modules()}
+
+
+def task_modules() -> dict[str, str]:
+    """Returns, for each imported task's path, a module that has the task."""
+    modules: dict[str, str] = {}
+    for name, task in _tasks_in_modules():
+        modules.setdefault(task.module_path, name)
+    return modules
+
+
+def _tasks_in_modules() -> Iterator[tuple[str, Task]]:
+    for name, module in sys.modules.copy().items():
+        if issubclass(type(module), ModuleType):
+            # Both vars and isinstance would load lazy modules and objects.
+            values = object.__getattribute__(module, "__dict__").copy().values()
+            yield from ((name, value) for value in values if issubclass(type(value), Task))
 
 
 def task_router(alias: str, tasks: Mapping[str, Task]) -> JobRouter:
     router = JobRouter()
     for path, task in tasks.items():
-        router.on(JobType(path, _Call), partial(_run, alias, task))
+        router.on(JobType(path, _Call), partial(_run, alias, task), **options_of(task.func))
     return router
 
 

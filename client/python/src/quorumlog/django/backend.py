@@ -6,6 +6,9 @@
 Its OPTIONS are the arguments of `Jobs`, with "middleware" as dotted paths. "queues" maps a queue's name to the
 arguments of `Jobs.declare`, and "imports" lists further modules with tasks. With "tracked", tasks are tracked jobs,
 whose results `get_result` and `refresh` can read.
+
+The worker uses three more: "retry" and "on_dead" are the arguments of `Jobs.worker` or their dotted paths, and
+"recurring" maps names to recurring tasks.
 """
 
 import inspect
@@ -29,11 +32,14 @@ from .._setup.setup import unless
 from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError
 from .._values.fields import as_text
+from .._values.job import check_handler
+from .._worker.handler_options import HandlerOptions
 from ._connections import DatabaseConnections
+from ._recurring import RecurringTask, read_recurring
 from ._results import TrackedResult
 from ._tasks import discover_tasks, job_fields, new_result, stored_result
 
-_OWN_OPTIONS = ("imports", "middleware", "queues", "tracked")
+_OWN_OPTIONS = ("imports", "middleware", "on_dead", "queues", "recurring", "retry", "tracked")
 _MAX_ID_LENGTH = 63  # Django promises applications that a result's ID is no longer.
 _MAX_QUEUE_LENGTH = _MAX_ID_LENGTH - 33  # A tracked task's ID also has a colon and a key of 32 characters.
 
@@ -130,10 +136,28 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
     def _task(self, path: str) -> Task:
         """Like the worker, it never imports what a job names."""
         if path not in _tasks_by_path:
-            _tasks_by_path.update(discover_tasks(self.options.get("imports", ())))
+            _tasks_by_path.update(self._discover_tasks())
         if path not in _tasks_by_path:
             raise TaskResultDoesNotExist(f"the task {path!r} is unknown; add its module to the option 'imports'")
         return _tasks_by_path[path]
+
+    def _discover_tasks(self) -> dict[str, Task]:
+        self._recurring_tasks()  # This imports their modules.
+        return discover_tasks(self.options.get("imports", ()))
+
+    def _worker_arguments(self) -> dict[str, Any]:
+        """Returns the options that are arguments of `Jobs.worker`."""
+        return {name: self._imported_option(name) for name in ("retry", "on_dead")}
+
+    def _imported_option(self, name: str) -> object:
+        value = self.options.get(name)
+        try:
+            return import_string(value) if isinstance(value, str) else value
+        except ImportError as error:
+            raise ValueError(f"could not import {value!r} for {name!r}: {error}") from error
+
+    def _recurring_tasks(self) -> list[RecurringTask]:
+        return read_recurring(self.alias, self.options.get("recurring", {}), self.queues)
 
     def check(self, **kwargs: object) -> list[checks.Error]:
         """Finds wrong options without asking the cluster."""
@@ -169,3 +193,13 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
             if self.queues and name not in self.queues:
                 raise ValueError(f"the queue {name!r} has options, but is unknown; add it to QUEUES")
             self.queue(name)
+        self._recurring_tasks()
+        self._check_worker_arguments()
+
+    def _check_worker_arguments(self) -> None:
+        arguments = self._worker_arguments()
+        HandlerOptions(arguments["retry"], None, "the worker")
+        on_dead = arguments["on_dead"]
+        if on_dead is not None and not callable(on_dead):
+            raise TypeError(f"on_dead needs a function that takes the dead job, not {type(on_dead)}")
+        check_handler(on_dead)

@@ -1,20 +1,20 @@
 """The worker of the backend for django.tasks."""
 
-import os
-import threading
 from argparse import ArgumentParser
+from functools import partial
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 from django.db import connections
 from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 
-from quorumlog import JobsError, Worker
-from quorumlog._worker.worker import DEFAULT_GRACE_PERIOD
-from quorumlog.django._tasks import discover_tasks, task_router
+from quorumlog import JobRouter, JobsError, Worker
+from quorumlog._command.options import add_worker_options, limit_exit_time, worker_arguments
+from quorumlog.django._child import load_in_child
+from quorumlog.django._recurring import register
+from quorumlog.django._registration import Registration
+from quorumlog.django._tasks import task_modules, task_router
 from quorumlog.django.backend import Backend
-
-_EXIT_TIME = 5
 
 
 class Command(BaseCommand):  # type: ignore[misc]
@@ -23,36 +23,20 @@ class Command(BaseCommand):  # type: ignore[misc]
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("queues", nargs="*", help="The queues, most urgent first. The default is all of QUEUES.")
         parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="The backend's alias in TASKS.")
-        parser.add_argument("--concurrency", type=int, default=1, help="How many tasks run at once. The default is 1.")
-        parser.add_argument("--rotate", action="store_true", help="Lets the queues take turns.")
-        parser.add_argument(
-            "--time-limit",
-            type=float,
-            metavar="SECONDS",
-            help="Cancels async tasks after this time. The worker exits if overdue tasks hold every slot.",
-        )
-        parser.add_argument(
-            "--grace-period",
-            type=float,
-            default=DEFAULT_GRACE_PERIOD,
-            metavar="SECONDS",
-            help="How long running tasks may take after a signal. The default is %(default)s.",
-        )
+        add_worker_options(parser)
 
     def run_from_argv(self, argv: list[str]) -> None:
         try:
             super().run_from_argv(argv)
         finally:
-            # Python waits for thread pools when it exits, and a hung task may block one for ever.
-            timer = threading.Timer(_EXIT_TIME, os._exit, [1])
-            timer.daemon = True
-            timer.start()
+            limit_exit_time()
 
     def handle(self, **options: Any) -> None:
         backend = _backend(options["backend"])
         names = options["queues"] or backend.queue_names
-        worker = _worker(backend, names, options)
-        tasks = discover_tasks(backend.options.get("imports", ()))
+        tasks = backend._discover_tasks()
+        router = task_router(backend.alias, tasks)
+        worker = _worker(backend, names, router, options)
         if not tasks:
             raise CommandError("there are no tasks; define them in an app's tasks.py, or set the option 'imports'")
         connections.close_all()  # This thread runs no task.
@@ -60,30 +44,41 @@ class Command(BaseCommand):  # type: ignore[misc]
             self.stdout.write(f"Queues: {', '.join(names)}\nTasks: {', '.join(sorted(tasks))}")
             self.stdout.flush()
         try:
-            worker.run(task_router(backend.alias, tasks))
+            with Registration(worker, partial(self._register, backend, names, options["verbosity"])):
+                worker.run(router)
         except JobsError as error:
             raise CommandError(error) from error
+
+    def _register(self, backend: Backend, names: list[str], verbosity: int) -> None:
+        """A project without the option may lack the right to list scheduled jobs."""
+        if "recurring" not in backend.options:
+            return
+        recurring = backend._recurring_tasks()
+        register(backend.alias, recurring, [*backend.queue_names, *names], backend.queue)
+        if verbosity > 0:
+            self.stdout.write(f"Recurring: {', '.join(task.key for task in recurring) or 'none'}")
+            self.stdout.flush()
 
 
 def _backend(alias: str) -> Backend:
     backend = task_backends[alias] if alias in task_backends.settings else None
     if not isinstance(backend, Backend):
         raise CommandError(f"TASKS[{alias!r}] must have the BACKEND 'quorumlog.django.backend.Backend'")
+    try:
+        backend._check_options()  # The system checks may have been skipped.
+    except (ImportError, JobsError, OSError, TypeError, ValueError) as error:
+        raise CommandError(f"TASKS[{alias!r}] has wrong OPTIONS: {error}") from error
     return backend
 
 
-def _worker(backend: Backend, names: list[str], options: dict[str, Any]) -> Worker:
+def _worker(backend: Backend, names: list[str], router: JobRouter, options: dict[str, Any]) -> Worker:
     for name in names:
         if backend.queues and name not in backend.queues:
             raise CommandError(f"the queue {name!r} is unknown; use one of {backend.queue_names}, or add it to QUEUES")
     try:
-        return backend.jobs.worker(
-            *map(backend.queue, names),
-            concurrency=options["concurrency"],
-            rotate=options["rotate"],
-            time_limit=options["time_limit"],
-            fail_when_hung=options["time_limit"] is not None,
-            grace_period=options["grace_period"],
-        )
+        arguments = worker_arguments(options, router) | backend._worker_arguments()
+        worker = backend.jobs.worker(*map(backend.queue, names), **arguments)
     except ValueError as error:
         raise CommandError(error) from error
+    worker._child_loader = partial(load_in_child, backend.alias, task_modules())
+    return worker
