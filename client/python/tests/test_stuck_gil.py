@@ -128,6 +128,10 @@ class TimerTest(ScriptedTest):
         self.timeout_in_handler(Worker.run, time_limit=1e12)
         self.assertEqual([], self.calls)
 
+    def test_worker_with_processes_needs_no_timer(self) -> None:
+        with self.worker(time_limit=1, fail_when_hung=True, processes=True)._gil_timer():
+            self.assertEqual([], GIL_TIMER._margins)
+
     def test_router_inside_a_handler_extends_the_timer(self) -> None:
         def run(worker: Worker, handler: Callable[[Job], object]) -> None:
             worker.run(lambda job: JobRouter().otherwise(handler, time_limit=5000)(job))
