@@ -191,3 +191,12 @@ test('a worker without a free slot shows itself in all its queues every ten seco
     const sign = 'XREADGROUP GROUP workers c1 STREAMS mail other 18446744073709551615-0 18446744073709551615-0';
     assert.deepEqual([signs(), logged], [[sign, sign], []]);
 });
+
+test('a worker does not show itself with each read', async t => {
+    const {link, newWorker} = atLevel(t);
+    const skip = skipping(t, performance);
+    await newWorker().start(() => {});
+    skip(10_000);
+    await link.waitForMore('XREADGROUP .*BLOCK', 5);
+    assert.equal(link.requests('XREADGROUP GROUP workers c1 STREAMS').length, 1);
+});
