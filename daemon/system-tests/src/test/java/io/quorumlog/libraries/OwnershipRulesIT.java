@@ -85,7 +85,7 @@ final class OwnershipRulesIT extends WiredScenarios {
         app.await("canceled succeeds");
         app.tell("succeeds", "return");
         wire.once("XNACK", node -> {
-            steal(wire.requests("XNACK").get(0).replaceAll(".* ", ""));
+            steal(wire.requests("XNACK").get(0).replaceAll("(?s).* ", ""));
             return node.call();
         });
         app.tell("fails", "reject");

@@ -56,6 +56,7 @@ public final class Wire implements AutoCloseable {
     }
 
     private static final int PEEKED_BYTES = 64;
+    private static final String END_OF_HISTORY = " 18446744073709551615-0";
 
     private final ServerSocket server = new ServerSocket(FreePorts.nextRun(1), 500, InetAddress.getLoopbackAddress());
     private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -161,8 +162,7 @@ public final class Wire implements AutoCloseable {
             boolean isSilent = false;
             while (true) {
                 final String frame = frame(fromClient);
-                final String request =
-                        frame.replaceAll("(^\\*\\d+)?\r\n\\$\\d+\r\n", " ").strip();
+                final String request = textOf(frame);
                 final Fault fault = faults.entrySet().stream()
                         .filter(entry -> request.startsWith(entry.getKey()))
                         .map(Map.Entry::getValue)
@@ -199,6 +199,12 @@ public final class Wire implements AutoCloseable {
         } catch (Exception closed) {
             // The program, the node or the test has ended.
         }
+    }
+
+    /** A worker's sign of life gets a name of its own, or a test that takes ten seconds would mistake it for a read. */
+    private static String textOf(final String frame) {
+        final String text = frame.replaceAll("(^\\*\\d+)?\r\n\\$\\d+\r\n", " ").strip();
+        return text.startsWith("XREADGROUP") && text.endsWith(END_OF_HISTORY) ? "PRESENCE " + text : text;
     }
 
     private static String peek(final InputStream in) throws IOException {

@@ -88,7 +88,10 @@ final class WorkerRulesIT extends WiredScenarios {
         assertFinds(
                 "Error: outer; caused by .*Error: inner$",
                 values(dead, "dead-letter-reason").get(1));
-        wire.requests("XNACK").forEach(request -> assertTrue(request.length() < 5000));
+        for (final String request : wire.requests("XNACK")) {
+            final String stack = request.replaceAll("(?s).* STACK (.*) ATTEMPTS .*", "$1");
+            assertTrue(stack.length() <= 8192 && request.length() - stack.length() < 5000, request);
+        }
         assertEquals("RUNNING", app.call("state"));
     }
 
