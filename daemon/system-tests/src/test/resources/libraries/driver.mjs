@@ -16,10 +16,11 @@ const say = (...words) => console.log(words.join(' '));
 const field = (job, name, otherwise) => name in job.fields ? job.text(name) : otherwise;
 const overflow = () => 1 + overflow();
 const raise = error => Promise.reject(error);
+const describeFailure = one => `${one.attempt} ${one.worker} ${one.timedOut ? 'timed-out' : one.errorClass}`;
 
 const options = given => Object.fromEntries(Object.entries(given).map(([name, value]) => [
     {limit: 'timeLimit', grace: 'gracePeriod'}[name] ?? name,
-    {group: value, orderBy: value, lazy: true, tracked: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
+    {group: value, orderBy: value, lazy: true, tracked: true, update: true, rotate: true, failWhenHung: true, strictOrder: value === 'yes', rate: {jobs: +value, per: 1000}}[name] ?? +value,
 ]));
 
 function workerOptions({retry, onDead: steps, ...others}) {
@@ -66,6 +67,9 @@ function call(words) {
         pause: () => queue.pause(),
         resume: () => queue.resume(),
         paused: async () => await queue.isPaused() ? 'yes' : 'no',
+        workers: async () => (await queue.workers()).map(info => `${info.name} ${info.running}`).join(', '),
+        failures: async () => (await queue.failures(first)).map(describeFailure).join(', '),
+        stack: async () => (await queue.failures(first))[0].stack.replaceAll('\n', ' '),
         watch: () => words.slice(2).forEach(key => watch(queue, key)),
         ...trackedCalls(queue, first, second, fields),
     }[command]();
@@ -76,6 +80,7 @@ function trackedCalls(queue, first, second, fields) {
     return {
         submit: () => queue.submit(fields, {key: first}).then(submitted),
         replace: () => queue.submit(fields, {key: first, replace: true}).then(submitted),
+        replaceLater: () => queue.submit(fields, {key: first, replace: true, delay: 3_600_000}).then(submitted),
         submitLater: () => queue.submit(fields, {key: first, delay: 3_600_000}).then(submitted),
         submitAll: async () => {
             const handles = await queue.submitAll(first.split(',').map(key => ({fields: {n: key}, key})));
@@ -157,6 +162,7 @@ async function perform(job, name, steps) {
             followLater: () => job.followUp(argument, {n: name}, {delay: 3_600_000}),
             result: () => job.setResult({account: argument}),
             progress: () => job.setProgress({account: argument}),
+            checkpoint: async () => say('checkpoint', name, (await job.lastProgress())?.account ?? '-'),
             id: () => say('id', name, job.id),
             attempt: async () => say('attempt', name, await job.attempt()),
             last: async () => say('last', await job.isLastAttempt() ? 'yes' : 'no'),

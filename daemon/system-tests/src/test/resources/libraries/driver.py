@@ -67,6 +67,8 @@ def options(given):
         "maxInFlight": ("max_in_flight", int),
         "strictOrder": ("strict_order", lambda value: value == "yes"),
         "keepEnded": ("keep_ended", int),
+        "keepDead": ("keep_dead", int),
+        "update": ("update", bool),
         "orderBy": ("order_by", str),
         "rate": ("rate", lambda count: (int(count), 1)),
         "concurrency": ("concurrency", int),
@@ -134,9 +136,16 @@ def call(words):
         "pause": queue.pause,
         "resume": queue.resume,
         "paused": lambda: "yes" if queue.is_paused() else "no",
+        "workers": lambda: ", ".join(f"{one.name} {one.running}" for one in queue.workers()),
+        "failures": lambda: ", ".join(map(describe_failure, queue.failures(first))),
+        "stack": lambda: queue.failures(first)[0].stack.replace("\n", " "),
         "watch": lambda: threading.Thread(target=asyncio.run, args=[watch_all(queue, words[2:])]).start(),
         **tracked_calls(queue, first, words[3:], fields),
     }[command]()
+
+
+def describe_failure(failure):
+    return f"{failure.attempt} {failure.worker} {'timed-out' if failure.timed_out else failure.error_class}"
 
 
 def tracked_calls(queue, first, rest, fields):
@@ -146,6 +155,7 @@ def tracked_calls(queue, first, rest, fields):
     return {
         "submit": lambda: submitted(queue.submit(fields, key=first)),
         "replace": lambda: submitted(queue.submit(fields, key=first, replace=True)),
+        "replaceLater": lambda: submitted(queue.submit(fields, key=first, replace=True, delay=3600)),
         "submitLater": lambda: submitted(queue.submit(fields, key=first, delay=3600)),
         "submitAll": lambda: submitted(*queue.submit_all(Submission({"n": key}, key=key) for key in first.split(","))),
         "status": lambda: queue.job(first).status().state,
@@ -244,6 +254,8 @@ def perform(job, name, steps):
                 job.set_result({"account": text})
             case ["progress", text]:
                 job.set_progress({"account": text})
+            case ["checkpoint"]:
+                say("checkpoint", name, (job.last_progress() or {}).get("account", "-"))
             case ["id"]:
                 say("id", name, job.id)
             case ["attempt"]:

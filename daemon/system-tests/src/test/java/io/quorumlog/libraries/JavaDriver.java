@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.jobs.Death;
+import io.quorumlog.jobs.FailedAttempt;
 import io.quorumlog.jobs.HandlerOptions;
 import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.JobCodec;
@@ -78,6 +79,12 @@ final class JavaDriver {
 
     private static String describe(final JobsException error) {
         return "kind=" + error.kind() + " " + error.getMessage();
+    }
+
+    private static String describeFailure(final FailedAttempt failure) {
+        final String cause =
+                failure.timedOut() ? "timed-out" : failure.errorClass().orElseThrow();
+        return failure.attempt() + " " + failure.worker() + " " + cause;
     }
 
     private static void say(final String line) {
@@ -155,6 +162,16 @@ final class JavaDriver {
             case "pause" -> queue.pause();
             case "resume" -> queue.resume();
             case "paused" -> result = queue.isPaused() ? "yes" : "no";
+            case "workers" ->
+                result = queue.workers().stream()
+                        .map(info -> info.name() + " " + info.running())
+                        .collect(Collectors.joining(", "));
+            case "failures" ->
+                result = queue.failures(words[2]).stream()
+                        .map(JavaDriver::describeFailure)
+                        .collect(Collectors.joining(", "));
+            case "stack" ->
+                result = queue.failures(words[2]).get(0).stack().orElseThrow().replace('\n', ' ');
             case "watch" -> Stream.of(words).skip(2).forEach(key -> watch(queue, key));
             default -> result = callTracked(queue, words, fields);
         }
@@ -169,6 +186,9 @@ final class JavaDriver {
             case "submit" -> submitted(queue.submit(Submission.of(fields).key(first)));
             case "replace" ->
                 submitted(queue.submit(Submission.of(fields).key(first).replace()));
+            case "replaceLater" ->
+                submitted(
+                        queue.submit(Submission.of(fields).key(first).replace().delay(Duration.ofHours(1))));
             case "submitLater" ->
                 submitted(queue.submit(Submission.of(fields).key(first).delay(Duration.ofHours(1))));
             case "submitAll" -> submitAll(queue, first.split(",", -1));
@@ -249,6 +269,8 @@ final class JavaDriver {
                 case "maxInFlight" -> options.maxInFlight(Integer.parseInt(value));
                 case "strictOrder" -> options.strictOrder(value.equals("yes"));
                 case "keepEnded" -> options.keepEnded(Integer.parseInt(value));
+                case "keepDead" -> options.keepDead(Integer.parseInt(value));
+                case "update" -> options.update();
                 case "lazy" -> options.lazy();
                 case "tracked" -> options.tracked();
                 case "orderBy" -> options.orderBy(value);
@@ -341,6 +363,9 @@ final class JavaDriver {
                 case "followLater" -> job.followUpIn(words[1], Duration.ofHours(1), Map.of("n", name));
                 case "result" -> job.setResult(new Welcome(words[1]), CODEC);
                 case "progress" -> job.setProgress(new Welcome(words[1]), CODEC);
+                case "checkpoint" ->
+                    say("checkpoint " + name + " "
+                            + job.lastProgress(CODEC).map(Welcome::account).orElse("-"));
                 case "id" -> say("id " + name + " " + job.id());
                 case "attempt" -> say("attempt " + name + " " + job.attempt());
                 case "last" -> say(job.isLastAttempt() ? "last yes" : "last no");
