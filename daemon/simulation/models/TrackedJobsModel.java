@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * one atomic batch, so a failover adds no state. The clock stands still, which is the worst case for serials.
  *
  * <p>In every reachable state, the key and each job's ID must show what has really happened to that job. A submission must be
- * a duplicate exactly if the latest job holds the key, and a repeated one must have one effect and one answer.
+ * a duplicate exactly if the latest job holds the key, and a repeated one must have one effect and one answer. A job that waits
+ * must not run after it was replaced, or after its key was canceled.
  *
  * <p>Run it with {@code java daemon/simulation/models/TrackedJobsModel.java}. It checks the rules, not their implementation.
  */
@@ -36,29 +37,47 @@ final class TrackedJobsModel {
         /** A move changes a row only if that points at the moved message. */
         ROW_MATCHES_EXACTLY,
         /** A serial is not used again after its row was removed. */
-        SERIALS_NEVER_REPEAT
+        SERIALS_NEVER_REPEAT,
+        /** A replacement removes the message of a job that waits for its retry. */
+        REPLACE_REACHES_A_RETRY,
+        /** Canceling a key also visits its earlier rows. */
+        CANCEL_REACHES_PREDECESSORS
     }
 
     private enum State {
         SCHEDULED,
         READY,
-        /** Running or retrying. */
-        STARTED,
+        RUNNING,
+        RETRYING,
         DEAD,
         DONE,
         CANCELED,
         /** The message exists, but is neither unread nor pending. */
         PASSED,
-        UNKNOWN
+        UNKNOWN;
+
+        boolean isWaiting() {
+            return this == SCHEDULED || this == READY || this == RETRYING;
+        }
     }
 
     private enum Mode {
         UNTIL_ENDED,
         UNTIL_STARTED,
-        REPLACE;
+        REPLACE,
+        REPLACE_RETRYING;
 
         boolean isHeldBy(final State state) {
-            return state == State.SCHEDULED || state == State.READY || (state == State.STARTED && this == UNTIL_ENDED);
+            return switch (state) {
+                case SCHEDULED, READY -> true;
+                case RETRYING -> this == UNTIL_ENDED || this == REPLACE_RETRYING;
+                case RUNNING -> this == UNTIL_ENDED;
+                default -> false;
+            };
+        }
+
+        boolean replaces() {
+            return this == REPLACE || this == REPLACE_RETRYING;
         }
     }
 
@@ -144,6 +163,7 @@ final class TrackedJobsModel {
             steps.put("schedule " + mode, next -> next.submit(mode, State.SCHEDULED));
             steps.put("submit with IDMP " + mode, next -> next.submitOnce(mode));
         }
+        steps.put("cancel the key", TrackedJobsModel::cancelKey);
         for (final int serial : rows.keySet()) {
             if (lookUp(serial) == State.UNKNOWN) {
                 steps.put("sweep serial " + serial, next -> next.sweep(serial));
@@ -165,10 +185,15 @@ final class TrackedJobsModel {
         switch (message.state()) {
             case SCHEDULED -> steps.put("make due " + at, next -> next.move(at, State.READY));
             case READY -> {
-                steps.put("deliver " + at, next -> next.set(at, State.STARTED));
+                steps.put("deliver " + at, next -> next.set(at, State.RUNNING));
                 steps.put("skip " + at, next -> next.set(at, State.PASSED));
             }
-            case STARTED -> {
+            case RETRYING -> {
+                steps.put("deliver " + at, next -> next.set(at, State.RUNNING));
+                steps.put("late XJOBDONE " + at, next -> next.move(at, State.DONE));
+            }
+            case RUNNING -> {
+                steps.put("fail " + at, next -> next.set(at, State.RETRYING));
                 steps.put("XJOBDONE " + at, next -> next.move(at, State.DONE));
                 steps.put("XACK " + at, next -> next.set(at, State.PASSED));
                 steps.put("release " + at, next -> next.set(at, State.READY));
@@ -185,10 +210,32 @@ final class TrackedJobsModel {
         require(isHeld == mode.isHeldBy(truth(latestJob)), "the submission is wrong about the holder");
         if (!isHeld) {
             add(state);
-        } else if (mode == Mode.REPLACE) {
-            move(rows.get(latestSerial), state);
+        } else if (mode.replaces()) {
+            replace(state);
         }
-        return !isHeld || mode == Mode.REPLACE;
+        return !isHeld || mode.replaces();
+    }
+
+    private void replace(final State state) {
+        final int at = rows.get(latestSerial);
+        if (lookUp(latestSerial) == State.RETRYING && !rules.contains(Rule.REPLACE_REACHES_A_RETRY)) {
+            add(state);
+        } else {
+            move(at, state);
+        }
+        require(!messages.get(at).state().isWaiting(), "a replaced job still waits");
+    }
+
+    private void cancelKey() {
+        for (final int serial : List.copyOf(rows.keySet())) {
+            final boolean isReached = serial == latestSerial || rules.contains(Rule.CANCEL_REACHES_PREDECESSORS);
+            if (isReached && lookUp(serial).isWaiting()) {
+                move(rows.get(serial), State.CANCELED);
+            }
+        }
+        for (int job = 1; job <= serials.size(); job++) {
+            require(!truth(job).isWaiting(), "a job of a canceled key still waits");
+        }
     }
 
     private void submitOnce(final Mode mode) {

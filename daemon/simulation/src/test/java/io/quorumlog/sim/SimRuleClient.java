@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.invariant.AllIsInLogOrder.text;
 import static io.quorumlog.sim.invariant.RunsFollowTheirMode.GROUPS;
 import static io.quorumlog.sim.invariant.RunsFollowTheirMode.SOURCE;
 import static io.quorumlog.sim.invariant.RunsFollowTheirMode.TARGET;
@@ -8,18 +9,27 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
 import io.quorumlog.sim.invariant.RunsFollowTheirMode;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Registers rules with changing modes, while two groups slowly work on their runs. */
+/** Registers rules with changing modes, and runs them outside their times, while two groups slowly work on their runs. */
 final class SimRuleClient {
     private static final int PIPELINE = 8;
     private static final int KEYS = 8;
     private static final List<String> MODES = List.of("", "\tskip-if-waiting", "\tskip-if-unfinished");
+    private static final String OUTCOMES = TARGET + ":outcomes";
+
+    /** The setting JOBS needs them. No run has that many attempts. */
+    private static final String DEAD_LETTERS = " MAXDELIVER 1000 DEADLETTER " + TARGET + ":dead";
+
+    /** This client also deletes the parts of the tracked queue. */
+    private static final String MISSING_PART = "ERR (the schedule must lead|JOBS needs a group).*";
 
     private final Simulation simulation;
     private final SimRandom random;
     private final SimCaller caller;
     private final RunsFollowTheirMode invariant;
     private int registrations;
+    private boolean mustTrack;
 
     SimRuleClient(final Simulation simulation, final int id, final SimRandom random) {
         this.simulation = simulation;
@@ -56,14 +66,19 @@ final class SimRuleClient {
 
     private void sendAny(final char group) {
         if (!invariant.hasSource()) {
-            call("XCFGSET " + SOURCE + " SCHEDULE at " + TARGET + " REPLACEBY k");
+            call("XCFGSET " + SOURCE + " SCHEDULE job-at " + TARGET + " REPLACEBY job-key");
+        }
+        if (mustTrack) {
+            track();
         }
         final List<Message> runs = invariant.runs();
         final String run = runs.isEmpty() ? "1-0" : pick(runs).id();
         final String inGroup = TARGET + " " + group;
         final int choice = random.below(100);
-        if (choice < 45) {
+        if (choice < 30) {
             register();
+        } else if (choice < 45) {
+            runNow();
         } else if (choice < 55) {
             call("XGROUP CREATE " + inGroup + " 0 MKSTREAM");
         } else if (choice < 70) {
@@ -75,7 +90,7 @@ final class SimRuleClient {
         } else if (choice < 97) {
             call("XDEL " + TARGET + " " + run);
         } else if (choice < 99) {
-            call("XGROUP POLICY " + inGroup + " REDELIVER 700 ORDERBY k");
+            call("XGROUP POLICY " + inGroup + " REDELIVER 700 ORDERBY job-key" + DEAD_LETTERS);
         } else {
             call(pick(List.of("XGROUP DESTROY " + inGroup, "DEL " + TARGET)));
         }
@@ -84,19 +99,51 @@ final class SimRuleClient {
     private void register() {
         registrations++;
         final String rule = "every\t1s" + pick(MODES);
-        call("XADD " + SOURCE + " NOMKSTREAM * 999 rule" + registrations + " k " + random.below(KEYS) + " at " + rule);
+        call("XADD " + SOURCE + " NOMKSTREAM * 999 rule" + registrations + " job-key " + random.below(KEYS) + " job-at "
+                + rule);
+    }
+
+    private void runNow() {
+        if (invariant.rules().isEmpty()) {
+            return;
+        }
+        final Message rule = pick(invariant.rules());
+        final int since = invariant.now();
+        call("XJOBRETRY " + TARGET + " scheduled:" + rule.id() + " NOW", reply -> {
+            if (reply instanceof Reply.Failure failure) {
+                mustTrack |= failure.code().equals("NOGROUP");
+            } else if (SimWorker.first(reply).equals("1")) {
+                simulation.reached(Outcome.RECURRING_RUN_ADDED_NOW);
+            } else if (text(SimWorker.values(reply).get(1)).equals("overlap")) {
+                invariant.onOverlap(since, rule);
+            }
+        });
+    }
+
+    private void track() {
+        mustTrack = false;
+        final String inGroup = TARGET + " " + GROUPS.get(0);
+        call("XGROUP CREATE " + inGroup + " 0 MKSTREAM");
+        call("XGROUP POLICY " + inGroup + DEAD_LETTERS);
+        call("XCFGSET " + TARGET + " JOBS " + GROUPS.get(0) + " " + SOURCE + " " + OUTCOMES);
     }
 
     private void call(final String request) {
+        call(request, reply -> {});
+    }
+
+    private void call(final String request, final Consumer<Reply> onReply) {
         if (!caller.checkConnection()) {
             return;
         }
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (reply instanceof Reply.Failure failure
                     && !SimGroupClient.isExpected(failure)
+                    && !failure.text().matches(MISSING_PART)
                     && !caller.redirect(failure)) {
                 throw new AssertionError(request + " is told " + failure.text());
             }
+            onReply.accept(reply);
         });
     }
 
@@ -107,7 +154,7 @@ final class SimRuleClient {
         }
         if (invariant.hasSource()) {
             final SimStreamClient client = simulation.streamClientAt(simulation.leader());
-            ScheduleLiveness.call("DEL " + SOURCE + " " + TARGET, client, simulation);
+            ScheduleLiveness.call("DEL " + SOURCE + " " + TARGET + " " + OUTCOMES, client, simulation);
             simulation.comeToRest();
         }
     }

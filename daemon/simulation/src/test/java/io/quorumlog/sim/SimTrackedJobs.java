@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The clients of the tracked queue. Once the faults end, a sweep must remove the rows of unknown jobs, and of no others. */
 final class SimTrackedJobs {
-    static final int CLIENTS = 3;
+    private static final int JOB_CLIENTS = 3;
+
+    /** One more trims a stream like the queue's dead letters. */
+    static final int CLIENTS = JOB_CLIENTS + 1;
 
     /** A sweep starts each minute, and clocks drift. */
     private static final int SWEEP_SECONDS = 70;
@@ -23,6 +26,7 @@ final class SimTrackedJobs {
     private final JobsKeepTheirIdentity rule;
     private final TrackedQueue queue;
     private final List<SimTrackedClient> clients = new ArrayList<>();
+    private final SimHistoryClient history;
 
     SimTrackedJobs(final Simulation simulation, final int firstId, final SimRandom random) {
         this.simulation = simulation;
@@ -33,17 +37,19 @@ final class SimTrackedJobs {
             rule.replies().allowDroppingDeadJobs();
         }
         queue = new TrackedQueue(random);
-        for (int id = firstId; id < firstId + CLIENTS; id++) {
+        for (int id = firstId; id < firstId + JOB_CLIENTS; id++) {
             clients.add(new SimTrackedClient(simulation, queue, id, random.split()));
         }
+        history = new SimHistoryClient(simulation, firstId + JOB_CLIENTS, random.split());
     }
 
     void start() {
         clients.forEach(client -> simulation.queue().at(0, client::step));
+        simulation.queue().at(0, history::step);
     }
 
     boolean isAnswered() {
-        return clients.stream().allMatch(SimTrackedClient::isAnswered);
+        return clients.stream().allMatch(SimTrackedClient::isAnswered) && history.isAnswered();
     }
 
     /** Also deletes the queue, because the checks of other features expect no scheduled messages. */
@@ -51,6 +57,7 @@ final class SimTrackedJobs {
         if (simulation.plan().disks.isFinite() || simulation.leader().log().level() < Level.STREAMS) {
             return;
         }
+        history.finish();
         if (rule.hasUnusedRows() && simulation.mix().workloads() == 1 && random.percent(SWEEP_PERCENT)) {
             awaitSweep();
         }

@@ -8,6 +8,7 @@ import static io.quorumlog.sim.TrackedQueue.WITH_GROUP;
 import static io.quorumlog.sim.invariant.AllIsInLogOrder.text;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.sim.invariant.CancelsReachPredecessors.Cancellation;
 import io.quorumlog.sim.invariant.JobsKeepTheirIdentity;
 import io.quorumlog.sim.invariant.ObservedJob;
 import io.quorumlog.sim.invariant.ObservedJob.Place;
@@ -91,7 +92,25 @@ final class TrackedControl {
 
     JobRequest cancel() {
         final String reference = random.percent(50) ? "key:" + queue.anyKey(random) : queue.recentJobId(random);
-        return act("XJOBCANCEL", reference, random.percent(50) ? "" : " scheduled ready running retrying");
+        final String states = random.percent(50) ? "" : " scheduled ready running retrying";
+        return random.percent(50) ? cancelWithEarlier(reference, states) : act("XJOBCANCEL", reference, states);
+    }
+
+    private JobRequest cancelWithEarlier(final String reference, final String states) {
+        final int since = rule.history().now();
+        final Cancellation request = new Cancellation(reference, true, since);
+        rule.cancellations().onSent(request);
+        return new JobRequest("XJOBCANCEL " + NAME + " " + reference + " EARLIER" + states, reply -> {
+            final String state = text(values(reply).get(1));
+            if (first(reply).equals("1")) {
+                rule.replies().onAnyCanceled(since, reference.substring(reference.indexOf(':') + 1), state);
+            } else {
+                rule.replies().onAction(since, reference, state);
+            }
+            if (!state.equals("ordered") && rule.cancellations().onAnswer(request)) {
+                simulation.reached(Outcome.TRACKED_PREDECESSOR_CANCELED);
+            }
+        });
     }
 
     JobRequest delete() {
@@ -113,7 +132,14 @@ final class TrackedControl {
     private JobRequest act(final String command, final String reference, final String options) {
         final int since = rule.history().now();
         final boolean cancels = command.equals("XJOBCANCEL");
+        final Cancellation cancellation = new Cancellation(reference, false, since);
+        if (cancels) {
+            rule.cancellations().onSent(cancellation);
+        }
         return new JobRequest(command + " " + NAME + " " + reference + options, reply -> {
+            if (cancels) {
+                rule.cancellations().onAnswer(cancellation);
+            }
             final String state = text(values(reply).get(1));
             rule.replies().onAction(since, reference, state);
             if (state.equals("taken")) {

@@ -43,7 +43,8 @@ public final class Invariants {
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
     private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
-    private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(tables, streams);
+    private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(committed, tables, streams);
+    private final HistoriesKeepTheirNewest histories = new HistoriesKeepTheirNewest(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -107,6 +108,7 @@ public final class Invariants {
             keys,
             modes,
             trackedJobs,
+            histories,
             messages,
         };
     }
@@ -145,6 +147,10 @@ public final class Invariants {
 
     public RunsFollowTheirMode modes() {
         return modes;
+    }
+
+    public HistoriesKeepTheirNewest histories() {
+        return histories;
     }
 
     public JobsKeepTheirIdentity trackedJobs() {

@@ -104,9 +104,18 @@ public final class JobHistory {
     }
 
     private static ObservedJob inGroup(final ObservedJob job, final ObservedGroup group) {
-        final boolean hasStarted =
-                group.deliveries().getOrDefault(job.position().id(), 0L) > 0;
-        return job.at(job.position(), hasStarted ? State.STARTED : State.READY);
+        return job.at(job.position(), stateOf(job.position().id(), group));
+    }
+
+    private static State stateOf(final String messageId, final ObservedGroup group) {
+        final long deliveries = group.deliveries().getOrDefault(messageId, 0L);
+        if (deliveries == 0) {
+            return State.READY;
+        }
+        if (deliveries == Long.MAX_VALUE || (group.maxDeliveries() > 0 && deliveries >= group.maxDeliveries())) {
+            return State.RUNNING;
+        }
+        return ObservedGroup.RELEASED.equals(group.pending().get(messageId)) ? State.RETRYING : State.STARTED;
     }
 
     private Set<String> plainKeys(final Map<String, ObservedJob> jobs) {

@@ -42,6 +42,16 @@ public final class JobRepliesAreTrue extends SimulationInvariant {
                                 .isPresent());
     }
 
+    /** XJOBCANCEL with EARLIER has returned the previous state of any job of this key. */
+    public void onAnyCanceled(final int since, final String key, final String text) {
+        check(
+                since,
+                JobSnapshot.BY_KEY + key,
+                text,
+                state -> state.jobs().values().stream()
+                        .anyMatch(job -> job.key().equals(key) && job.state().isCalled(text)));
+    }
+
     /** An action has succeeded for a job's ID, so the job must have left that state. */
     public void onChanged(final int since, final String jobId, final String previous) {
         check(
@@ -79,7 +89,7 @@ public final class JobRepliesAreTrue extends SimulationInvariant {
     private static boolean fits(final ObservedJob job, final String text, final JobSnapshot state) {
         return switch (text) {
             case "taken" -> job.state() == State.DEAD && state.isUnfinished(job.key());
-            case "ordered" -> job.state() == State.STARTED;
+            case "ordered" -> job.state().isCalled("running");
             default -> job.state().isCalled(text);
         };
     }

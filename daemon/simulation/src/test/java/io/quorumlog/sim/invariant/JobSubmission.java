@@ -12,7 +12,12 @@ public record JobSubmission(String name, String payload, String key, Mode mode, 
     public enum Mode {
         UNTIL_ENDED,
         UNTIL_STARTED,
-        REPLACE
+        REPLACE,
+        REPLACE_RETRYING;
+
+        boolean replaces() {
+            return this == REPLACE || this == REPLACE_RETRYING;
+        }
     }
 
     /** What the code of the reply says. */

@@ -19,6 +19,7 @@ import java.util.SortedMap;
  * An ID names one job, which leaves its old message in the batch of each move, and ends once, with its newest payload.
  */
 public final class JobsKeepTheirIdentity extends SimulationInvariant {
+    private final CommittedLog committed;
     private final TableIsReplay tables;
     private final StreamsAreLinearizable streams;
     private final JobHistory history;
@@ -29,6 +30,8 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private final CopiesStayPlain copies;
     private final JobRepliesAreTrue replies;
     private final TrackingSparesOtherJobs tracking;
+    private final CancelsReachPredecessors cancellations;
+    private final ProgressIsKept progress;
 
     /** The submissions that have not stored a message, by their payload. */
     private final Map<String, JobSubmission> sent = new HashMap<>();
@@ -38,7 +41,9 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private boolean isUsed;
     private int rowCount;
 
-    JobsKeepTheirIdentity(final TableIsReplay tables, final StreamsAreLinearizable streams) {
+    JobsKeepTheirIdentity(
+            final CommittedLog committed, final TableIsReplay tables, final StreamsAreLinearizable streams) {
+        this.committed = committed;
         this.tables = tables;
         this.streams = streams;
         history = new JobHistory(streams);
@@ -48,6 +53,8 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         copies = new CopiesStayPlain(history);
         replies = new JobRepliesAreTrue(history);
         tracking = new TrackingSparesOtherJobs(history);
+        cancellations = new CancelsReachPredecessors(history);
+        progress = new ProgressIsKept(history);
     }
 
     public void use() {
@@ -69,6 +76,10 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
 
     public TrackingSparesOtherJobs tracking() {
         return tracking;
+    }
+
+    public CancelsReachPredecessors cancellations() {
+        return cancellations;
     }
 
     /** Whether the table has more rows of jobs than there are jobs. */
@@ -117,7 +128,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
             }
         }
         if (isUsed && !entry.hasMore() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.MESSAGE)) {
-            onBatch(tables.rowsAfter(entry.index(), entry.term()));
+            onBatch(tables.rowsAfter(entry.index(), entry.term()), committed.level(entry.index() - 1));
         }
     }
 
@@ -158,6 +169,8 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         }
         if (ended.state() == State.DONE) {
             successes.onDone(old, outcome);
+        } else {
+            cancellations.onCanceled(old);
         }
         onMoved(old, old.at(ended.position(), ended.state()));
     }
@@ -172,7 +185,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         }
     }
 
-    private void onBatch(final SortedMap<byte[], byte[]> rows) {
+    private void onBatch(final SortedMap<byte[], byte[]> rows, final int level) {
         history.onBatch(rows);
         repeats.onBatch(rows, history.current().queueNumber());
         final List<ObservedJobRow> jobRows = ObservedJobRow.allOf(rows);
@@ -188,5 +201,6 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
             usedIds.add(history.current().queueNumber() + "/" + job.id());
             history.onBatch(rows); // Only the group says whether the job has started.
         });
+        progress.onBatch(jobRows, level);
     }
 }

@@ -15,14 +15,15 @@ final class KeysAreHeldByJobs extends SimulationInvariant {
 
     /** Checks a submission whose message is being committed, and returns the reply that it must get. */
     Answer onStored(final JobSubmission submission, final ObservedJob job) {
-        final Optional<ObservedJob> holder = holder(submission, history.current());
+        final Optional<ObservedJob> holder =
+                holder(submission, history.current()).or(() -> timedOut(submission, job));
         if (holder.isEmpty()) {
             if (history.current().jobs().containsKey(job.id())) {
                 throw broken(submission + " takes the place of " + job.id() + ", which does not hold the key");
             }
             return new Answer(Effect.ADDED, job.serial());
         }
-        if (submission.mode() != Mode.REPLACE || !holder.get().id().equals(job.id())) {
+        if (!submission.mode().replaces() || !holder.get().id().equals(job.id())) {
             throw broken(submission + " adds " + job + " beside " + holder.get());
         }
         return new Answer(Effect.REPLACED, job.serial());
@@ -32,7 +33,7 @@ final class KeysAreHeldByJobs extends SimulationInvariant {
         final boolean wasHeld = history.wasEver(
                 submission.since(),
                 state -> holder(submission, state).map(ObservedJob::serial).equals(Optional.of(serial)));
-        if (!wasHeld || submission.mode() == Mode.REPLACE) {
+        if (!wasHeld || submission.mode().replaces()) {
             throw broken(submission + " is a duplicate of " + serial + ", but its key names "
                     + history.current().latestOf(submission.key()));
         }
@@ -51,9 +52,19 @@ final class KeysAreHeldByJobs extends SimulationInvariant {
     }
 
     private static Optional<ObservedJob> holder(final JobSubmission submission, final JobSnapshot state) {
-        return state.latestOf(submission.key())
-                .filter(job -> submission.mode() == Mode.UNTIL_ENDED
-                        ? job.state().isUnfinished()
-                        : job.state().isWaiting());
+        return state.latestOf(submission.key()).filter(job -> switch (submission.mode()) {
+            case UNTIL_ENDED -> job.state().isUnfinished();
+            case UNTIL_STARTED, REPLACE -> job.state().isUnstarted();
+            case REPLACE_RETRYING -> job.state().isWaiting();
+        });
+    }
+
+    /** The job that a submission has replaced, if only the leader's clock can tell whether that was right. */
+    private Optional<ObservedJob> timedOut(final JobSubmission submission, final ObservedJob stored) {
+        return history.current()
+                .latestOf(submission.key())
+                .filter(job -> submission.mode() == Mode.REPLACE_RETRYING
+                        && job.state() == ObservedJob.State.STARTED
+                        && job.id().equals(stored.id()));
     }
 }

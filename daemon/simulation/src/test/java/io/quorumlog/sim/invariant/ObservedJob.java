@@ -37,6 +37,10 @@ public record ObservedJob(String serial, String key, String payload, Position po
         READY,
         /** Running or retrying, which only the leader's clock tells apart. */
         STARTED,
+        /** Its worker has released it for another attempt. */
+        RETRYING,
+        /** It gets no further attempt, so it is not retrying even after a timeout. */
+        RUNNING,
         DEAD,
         DONE,
         CANCELED;
@@ -45,12 +49,17 @@ public record ObservedJob(String serial, String key, String payload, Position po
             return this == STARTED ? text.equals("running") || text.equals("retrying") : name().equalsIgnoreCase(text);
         }
 
-        boolean isWaiting() {
+        boolean isUnstarted() {
             return this == SCHEDULED || this == READY;
         }
 
+        /** Whether it certainly waits for an attempt. */
+        boolean isWaiting() {
+            return isUnstarted() || this == RETRYING;
+        }
+
         boolean isUnfinished() {
-            return isWaiting() || this == STARTED;
+            return isWaiting() || this == STARTED || this == RUNNING;
         }
     }
 

@@ -14,7 +14,8 @@ import java.util.SortedMap;
  * @param queue the number of the queue's own stream
  * @param stream the number of the stream that has its message
  */
-record ObservedJobRow(long queue, String serial, boolean isLatest, long stream, Position position) {
+record ObservedJobRow(
+        long queue, String serial, boolean isLatest, long stream, Position position, boolean hasProgress) {
     private static final int LATEST_KEY_LENGTH = 25;
     private static final List<Place> BY_CODE =
             List.of(Place.SCHEDULED, Place.QUEUE, Place.DEAD, Place.OUTCOME, Place.OUTCOME);
@@ -32,7 +33,8 @@ record ObservedJobRow(long queue, String serial, boolean isLatest, long stream, 
         final Place place = BY_CODE.get(value.get());
         final long stream = value.getLong();
         final Position position = new Position(place, value.getLong() + "-" + value.getLong());
-        return new ObservedJobRow(queue, serial, key.length == LATEST_KEY_LENGTH, stream, position);
+        return new ObservedJobRow(
+                queue, serial, key.length == LATEST_KEY_LENGTH, stream, position, value.hasRemaining());
     }
 
     /** Whether neither its queue nor its message's stream has been deleted. */

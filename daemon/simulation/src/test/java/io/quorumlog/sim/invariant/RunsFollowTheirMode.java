@@ -11,7 +11,8 @@ import java.util.SortedMap;
 
 /**
  * With the committed log as the witness: a rule skips a run exactly if its mode says so for its last run, in every group of the target,
- * and it counts those runs. A message's value is {@code text k key at rule}, and all rules have the same period.
+ * and it counts those runs. XJOBRETRY NOW obeys the same mode, and keeps the rule's next time. A message's value is
+ * {@code text job-key key job-at rule}, and all rules have the same period.
  */
 public final class RunsFollowTheirMode extends SimulationInvariant {
     public static final String SOURCE = QueuesKeepTheirPromises.PREFIX + "rules";
@@ -29,6 +30,9 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
         boolean mustKnowLastRun;
 
         long skipped;
+
+        /** The last batch after which the mode forbade a run. */
+        int overlapsAfter = -1;
     }
 
     private final TableIsReplay tables;
@@ -36,11 +40,12 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
 
     // By key.
     private final Map<String, Series> allSeries = new HashMap<>();
-    private final Map<String, String> ranInBatch = new HashMap<>();
+    private final Map<String, Message> ranInBatch = new HashMap<>();
 
     private boolean isUsed;
     private long sourceNumber;
     private int skips;
+    private int batches;
 
     RunsFollowTheirMode(final TableIsReplay tables, final StreamsAreLinearizable streams) {
         this.tables = tables;
@@ -64,6 +69,23 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
         return streams.stream(streams.now(), TARGET).messages();
     }
 
+    public List<Message> rules() {
+        return streams.stream(streams.now(), SOURCE).messages();
+    }
+
+    /** The number of the current state. */
+    public int now() {
+        return batches;
+    }
+
+    /** XJOBRETRY NOW has declined a run because of the rule's mode. */
+    public void onOverlap(final int since, final Message rule) {
+        final Series series = allSeries.get(keyOf(rule));
+        if (series != null && series.overlapsAfter < since) {
+            throw broken(rule + " is told overlap, but its last run " + series.lastRun + " was not open");
+        }
+    }
+
     private static String keyOf(final Message message) {
         return message.value().split(" ", -1)[2];
     }
@@ -73,7 +95,7 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
         if (isUsed && entry.kind() == RecordKind.MESSAGE) {
             final Message message = Message.of(entry);
             if (message.stream().equals(TARGET)) {
-                ranInBatch.put(keyOf(message), message.id());
+                ranInBatch.put(keyOf(message), message);
             }
         }
         if (isUsed && !entry.hasMore() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.MESSAGE)) {
@@ -84,6 +106,7 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
 
     /** The scheduler ends its batch and changes no group, so the groups are still as it has seen them. */
     private void checkBatch(final SortedMap<byte[], byte[]> rows) {
+        batches++;
         final long number = ObservedStream.number(SOURCE, rows);
         if (number != sourceNumber) {
             allSeries.clear();
@@ -96,7 +119,7 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
                 rowsById.put(value.getLong(Long.BYTES) + "-" + value.getLong(2 * Long.BYTES), value);
             }
         });
-        for (final Message rule : streams.stream(streams.now(), SOURCE).messages()) {
+        for (final Message rule : rules()) {
             final ByteBuffer row = rowsById.get(rule.id());
             if (row == null) {
                 throw broken(rule + " has no row");
@@ -107,13 +130,17 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
 
     private void checkRule(final Message rule, final ByteBuffer row, final SortedMap<byte[], byte[]> rows) {
         final Series series = allSeries.computeIfAbsent(keyOf(rule), unused -> new Series());
-        final String run = ranInBatch.get(keyOf(rule));
+        final Message run = ranInBatch.get(keyOf(rule));
         final long dueMs = row.getLong(0);
         if (run != null) {
             if (series.mustKnowLastRun && shouldSkip(rule, series, rows)) {
                 throw broken(rule + " adds " + run + " beside " + series.lastRun);
             }
-            series.lastRun = run;
+            final boolean isExtra = series.dueMs < HELD && !run.value().endsWith(" " + series.dueMs);
+            if (isExtra && dueMs != series.dueMs) {
+                throw broken(run + " moves the next time of " + rule);
+            }
+            series.lastRun = run.id();
             series.targetNumber = ObservedStream.number(TARGET, rows);
             series.mustKnowLastRun = hasMode(rule);
             series.skipped = 0;
@@ -125,6 +152,9 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
             skips++;
         }
         series.dueMs = dueMs;
+        if (shouldSkip(rule, series, rows)) {
+            series.overlapsAfter = batches;
+        }
         final long counted = row.capacity() > SKIPPED_IN_ROW ? row.getLong(SKIPPED_IN_ROW) : 0;
         if (counted != series.skipped) {
             throw broken(rule + " counts " + counted + " of " + series.skipped + " skipped runs");
