@@ -63,6 +63,12 @@ class JobForwardingTest {
         return replies.replaceAll("\\d{13,}(-\\d+)?", "TIME");
     }
 
+    /** A new leader does not know when a running attempt has started, which also shortens the maps. */
+    private static String withoutStarts(final String replies) {
+        return replies.replaceAll(" \\$7 started :TIME| \\$11 job-started \\$13 TIME", "")
+                .replaceAll("\\*1[46] ", "* ");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void followerAnswersLikeTheLeader(final int protocol) {
@@ -87,7 +93,7 @@ class JobForwardingTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void clientDoesNotNoticeAFailoverAtAnyMoment(final boolean isKilled) {
-        final String expected = answers(start().awaitAllFollow(), 2);
+        final String expected = withoutStarts(answers(start().awaitAllFollow(), 2));
         boolean wasBusy = true;
         for (int ms = 0; wasBusy; ms++) {
             final ScriptedCluster cluster = start();
@@ -101,7 +107,7 @@ class JobForwardingTest {
             } else {
                 assertEquals("+OK", leader.ask("TRANSFER " + follower.id));
             }
-            assertEquals(expected, withoutTimes(follower.ask()), "after " + ms + " ms");
+            assertEquals(expected, withoutStarts(withoutTimes(follower.ask())), "after " + ms + " ms");
         }
     }
 
