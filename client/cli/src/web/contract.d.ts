@@ -117,6 +117,8 @@ interface Job extends Message {
     error?: Bytes;
     rule: string | null;
     attempts: number;
+    /** The limit that its last failure has reported, or 0. */
+    maxAttempts: number;
     addedMs: number;
     failedMs: number;
     dueMs: number;
@@ -128,6 +130,21 @@ interface Job extends Message {
     /** The deliveries are text, because they can exceed a safe integer. */
     pending?: {state: Delivery['state']; idleMs: number; deliveries: string};
 }
+
+interface FailedAttempt {
+    attempt: number;
+    /** The limit that its worker has reported, or 0. */
+    maxAttempts: number;
+    worker: Bytes;
+    endedMs: number;
+    durationMs?: number;
+    hasTimedOut: boolean;
+    error?: Bytes;
+    stack?: Bytes;
+}
+
+/** A job's failed attempts, oldest first. */
+type JobHistory = {attempts: FailedAttempt[]} | Problem;
 
 /** What a request for jobs has reported so far. */
 interface Listing {
@@ -245,6 +262,7 @@ interface GroupPage {
     expiresInMs?: number;
     idmp?: {seconds: number; size: number};
     trimAcked?: number;
+    keepLast?: number;
     schedule?: {field: Bytes; target: Bytes; keyField?: Bytes; rightsOnTarget: Right[]; nextMs: number; overdueMs: number; errors: number};
 }
 

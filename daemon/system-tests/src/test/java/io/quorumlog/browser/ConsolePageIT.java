@@ -563,7 +563,7 @@ final class ConsolePageIT {
         open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
         link("Queues").click();
         link("emails / mailer").click();
-        assertThat(page.locator("#failure-list")).hasText("The leader has no reasons.");
+        assertThat(page.locator("#failure-list")).hasText("No failure is recorded.");
         assertThat(page.locator("#throughput-chart")).containsText("Added 0Finished 0Failed 0");
 
         for (int id = 1; id <= 9; id++) {
@@ -573,15 +573,106 @@ final class ConsolePageIT {
         run("XACK emails mailer 1 2 3 4 5 6 7");
         client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "8", "DELAY", "3600000", "REASON", "<b>full");
 
-        assertThat(page.locator("#failure-list li")).hasText(Pattern.compile("^<b>full.*, attempt 1 of 5, job 8-0$"));
-        assertThat(page.locator("#job-list")).containsText("Next is attempt 2 of 5, due at ");
-        assertThat(page.locator("#group-view")).containsText("lost at a failover");
+        assertThat(page.locator("#failure-list li"))
+                .hasText(Pattern.compile("^<b>full.*, attempt 1 of at most 5, job 8-0$"));
+        assertThat(page.locator("#job-list")).containsText("Next is attempt 2 of at most 5, due at ");
         for (final String line : List.of("added", "finished", "failed")) {
             // The path of a line that has stayed at 0 has no other height than 110.
             assertThat(page.locator("#throughput-chart ." + line + ".line"))
                     .hasAttribute("d", Pattern.compile(" (?!110[Lh])"));
         }
         inspect("failures");
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void openedJobListsItsAttemptsAsText() {
+        final String markup = "<img/src=x/onerror=alert(1)><b>";
+        final String stack = "<script>alert(1)</script>\n\tat " + markup + "Mailer.send(Mailer.java:17)\n\tat \u202e"
+                + "w".repeat(200);
+        run("XGROUP CREATE q g 0 MKSTREAM");
+        run("XGROUP POLICY q g REDELIVER 1 MAXDELIVER 5 DEADLETTER q:dead");
+        run("XADD q 1 job-type " + markup + " " + markup + " " + markup);
+        run("XREADGROUP GROUP g " + markup + "crashed STREAMS q >");
+        run("XREADGROUP GROUP g " + markup + " BLOCK 30000 STREAMS q >");
+        run("XGROUP POLICY q g REDELIVER 600000 MAXDELIVER 5 DEADLETTER q:dead");
+        client.command(
+                "XNACK",
+                "q",
+                "g",
+                "FAIL",
+                "IDS",
+                "1",
+                "1",
+                "DELAY",
+                "0",
+                "REASON",
+                markup + "full",
+                "STACK",
+                stack,
+                "ATTEMPTS",
+                "3");
+        run("XREADGROUP GROUP g w STREAMS q >");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        link("Queues").click();
+        link("q / g").click();
+        assertThat(page.locator("#running-jobs")).containsText("with w, attempt 3 of 3.");
+
+        page.locator("#running-jobs .message-id").click();
+        final Locator attempts = page.locator(".attempts li");
+        assertThat(attempts).hasCount(2);
+        assertThat(attempts.first())
+                .hasText(Pattern.compile("^Attempt 1 of at most 5 timed out at .*, with <img.*<b>crashed\\.$"));
+        assertThat(attempts.last())
+                .hasText(Pattern.compile(
+                        "^Attempt 2 of 3 failed at .*, after \\d+ m?s, with <img.*<b>\\.<img.*<b>fullStack"));
+        assertThat(page.locator(".stack")).isHidden();
+        page.locator(".attempts summary").click();
+        assertThat(page.locator(".stack")).hasText(stack.replace("\u202e", "\\u202e"));
+        assertThat(page.locator("main img, main script, .rows b")).hasCount(0);
+        inspect("attempts");
+
+        run("XNACK q g FAIL IDS 1 1 DELAY 3600000 REASON again");
+        page.locator("#retrying-jobs .message-id").click();
+        assertThat(attempts).hasCount(3);
+        run("XNACK q g FATAL IDS 1 1");
+        page.locator("#dead-jobs .message-id").click();
+        assertThat(page.locator("#dead-jobs .attempts")).containsText("again");
+    }
+
+    @Test
+    void deletingAKeysLatestJobCancelsTheOneThatWaitsForItsRetry() {
+        run("XGROUP CREATE q g 0 MKSTREAM");
+        run("XGROUP POLICY q g REDELIVER 600000 MAXDELIVER 5 DEADLETTER q:dead");
+        run("XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key");
+        run("XCFGSET q JOBS g q:scheduled q:outcomes");
+        for (int i = 0; i < 3; i++) {
+            run("XJOBADD q k REPLACE FIELDS");
+            run("XREADGROUP GROUP g w STREAMS q >");
+            run("XNACK q g FAIL IDS 1 " + trackedJob("k").messageId() + " DELAY 3600000 REASON failure" + i);
+        }
+        run("XJOBADD q k REPLACE AT +1h FIELDS");
+        link("Queues").click();
+        link("q / g").click();
+
+        final Locator retrying = page.locator("#retrying-jobs .job");
+        retrying.nth(1)
+                .getByText("Delete", new Locator.GetByTextOptions().setExact(true))
+                .click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).hasText("Deleted 1 of 1 job.");
+        assertThat(retrying).hasCount(2);
+        page.locator("#scheduled-jobs")
+                .getByText("Delete", new Locator.GetByTextOptions().setExact(true))
+                .click();
+        page.locator("#confirm-yes").click();
+        assertThat(page.locator("#outcome")).containsText("are canceled too.");
+        assertThat(retrying).hasCount(0);
+
+        link("Canceled").click();
+        page.locator("#canceled-jobs .message-id").first().click();
+        assertThat(page.locator(".attempt-error")).containsText("failure");
+        assertThat(page.locator("#canceled-jobs")).not().containsText("job-message");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the reasons of the dead letters that an operator makes: each job's last error, if the leader knows it. */
+/** Chooses the reasons of the dead letters that an operator makes: each job's last error, if that is known. */
 final class DeadLetterReasons {
     private static final byte[] NO_KNOWN_ERROR = "An operator has moved it here.".getBytes(StandardCharsets.US_ASCII);
 

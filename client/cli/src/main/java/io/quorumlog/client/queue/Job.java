@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Job {
     private static final byte[] TYPE_FIELD = "job-type".getBytes(StandardCharsets.US_ASCII);
     private static final String OUTCOME_PREFIX = "field:";
+    private static final String FAILED_MESSAGE_FIELD = "job-message";
 
     public final JobState state;
 
@@ -35,6 +36,10 @@ public final class Job {
     public byte @Nullable [] worker;
     public byte @Nullable [] error;
     public long attempts;
+
+    /** The limit that the job's last failure has reported. */
+    public long maxAttempts;
+
     public long failedMs;
     public long dueMs;
     public long runningMs;
@@ -85,10 +90,17 @@ public final class Job {
         return job;
     }
 
+    /** The ID that an outcome's job had in the queue; null unless it has failed there. */
+    static @Nullable MessageId failedMessageOf(final Message outcome) {
+        final byte[] id = valueOf(FAILED_MESSAGE_FIELD.getBytes(StandardCharsets.US_ASCII), outcome.fields());
+        return id == null ? null : MessageId.parse(new String(id, StandardCharsets.US_ASCII));
+    }
+
     private void readOutcomeField(final byte[] field, final byte[] value) {
         final String text = new String(field, StandardCharsets.ISO_8859_1);
         switch (text) {
-            case "job-state" -> {}
+            case "job-state", "job-started", FAILED_MESSAGE_FIELD -> {}
+            case "job-worker" -> worker = value;
             case "job-attempts" -> attempts = count(value);
             case "job-result" -> result = value;
             case "job-result-dropped" -> droppedResultBytes = count(value);
@@ -107,8 +119,12 @@ public final class Job {
     }
 
     public byte @Nullable [] type() {
+        return valueOf(TYPE_FIELD, fields);
+    }
+
+    private static byte @Nullable [] valueOf(final byte[] name, final List<byte[]> fields) {
         for (int at = 0; at < fields.size(); at += 2) {
-            if (Arrays.equals(fields.get(at), TYPE_FIELD)) {
+            if (Arrays.equals(fields.get(at), name)) {
                 return fields.get(at + 1);
             }
         }

@@ -26,6 +26,7 @@ final class PendingPages {
     private final List<String> states;
     private final Consumer<String> onGap;
     private boolean hasDetails = true;
+    private boolean hasLimits = true;
     private List<FailedAttempt> latestFailures = List.of();
 
     PendingPages(final QueueReader queue, final Set<JobState> wanted, final Consumer<String> onGap) {
@@ -54,7 +55,7 @@ final class PendingPages {
 
     private @Nullable Reply askLeader(final MessageId id) {
         try {
-            final Reply reply = ask("JOBS", id);
+            final Reply reply = askForDetails(id);
             if (!GroupCounts.isRefused(reply)) {
                 return reply;
             }
@@ -66,10 +67,21 @@ final class PendingPages {
         return null;
     }
 
-    private Reply ask(final String subcommand, final MessageId after) {
+    /** FULL needs feature level 12. */
+    private Reply askForDetails(final MessageId id) {
+        final Reply full = hasLimits ? ask("JOBS", id, "FULL") : null;
+        if (full != null && !(full instanceof Reply.Failure)) {
+            return full;
+        }
+        hasLimits = false;
+        return ask("JOBS", id);
+    }
+
+    private Reply ask(final String subcommand, final MessageId after, final String... options) {
         final List<Object> request =
                 new ArrayList<>(List.of("XINFO", subcommand, queue.stream, queue.group, "(" + after, LENGTH));
         request.addAll(states);
+        request.addAll(List.of(options));
         return queue.client.command(words(request.toArray()));
     }
 
@@ -109,6 +121,7 @@ final class PendingPages {
             final List<Reply> failure = array(parts.get(7), 4);
             job.failedMs = number(failure.get(0));
             job.error = StreamReplies.bytes(failure.get(2));
+            job.maxAttempts = failure.size() > 4 ? number(failure.get(4)) : 0;
             final byte[] reporter = StreamReplies.bytes(failure.get(3));
             if (job.worker == null && reporter.length > 0) {
                 job.worker = reporter;

@@ -36,6 +36,9 @@ public final class QueueSummaries {
         /** Null if the user may not read them. */
         public DeadLetterCounts.@Nullable Count deadLetters = DeadLetterCounts.Count.NONE;
 
+        /** The KEEPLAST of its dead-letter stream. Null if there is none, or if the user may not read it. */
+        public @Nullable Long keptLetters;
+
         /** Of its on-dead group. Null if it has none, or if the user may not read that. */
         public @Nullable GroupCounts onDead;
 
@@ -57,6 +60,8 @@ public final class QueueSummaries {
 
     private final Map<byte[], StreamSettings.Jobs> tracked = new TreeMap<>(Arrays::compareUnsigned);
 
+    private final Map<byte[], Long> keepLast = new TreeMap<>(Arrays::compareUnsigned);
+
     private QueueSummaries(final QuorumLogClient client) {
         this.client = client;
     }
@@ -75,6 +80,9 @@ public final class QueueSummaries {
             final StreamSettings ofStream = StreamSettings.of(settings.get(i));
             if (ofStream.jobs() != null) {
                 tracked.put(streams.get(i), ofStream.jobs());
+            }
+            if (ofStream.keepLast() != null) {
+                keepLast.put(streams.get(i), ofStream.keepLast());
             }
             final byte[] target = ofStream.scheduleTarget();
             if (target != null) {
@@ -107,6 +115,7 @@ public final class QueueSummaries {
             }
             final byte[] target = policy.deadLetters();
             if (target != null) {
+                summary.keptLetters = keepLast.get(target);
                 byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(summary);
             }
         }

@@ -7,12 +7,13 @@ import io.quorumlog.codec.resp.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The settings that make a stream a queue or a list of delayed messages. The names are null without SCHEDULE. */
+/** The settings that make a stream a queue or a list of delayed messages. The names are null without SCHEDULE, as is keepLast without KEEPLAST. */
 @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
 public record StreamSettings(
         long maxAgeMs,
         boolean trimsAcknowledged,
         long keptMessages,
+        @Nullable Long keepLast,
         byte @Nullable [] scheduleField,
         byte @Nullable [] scheduleTarget,
         byte @Nullable [] keyField,
@@ -40,6 +41,7 @@ public record StreamSettings(
                 optional(map, "maxage") instanceof Reply.Number age ? age.value() : 0,
                 optional(map, "trimacked") != null,
                 optional(map, "trimacked") instanceof Reply.Number kept ? kept.value() : 0,
+                optional(map, "keeplast") instanceof Reply.Number last ? last.value() : null,
                 optional(map, "schedule-field") instanceof Reply.Bulk field ? field.bytes() : null,
                 optional(map, "schedule-target") instanceof Reply.Bulk target ? target.bytes() : null,
                 optional(map, "replaceby") instanceof Reply.Bulk key ? key.bytes() : null,

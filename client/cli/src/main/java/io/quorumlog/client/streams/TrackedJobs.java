@@ -5,6 +5,7 @@ import static io.quorumlog.client.streams.StreamReplies.words;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,6 +78,21 @@ public final class TrackedJobs {
         final List<Object> request = new ArrayList<>(List.of("XJOBCANCEL", queue, reference));
         request.addAll(List.of(options));
         return JobVerdict.of(new StreamActions(client).change(request.toArray()));
+    }
+
+    /** Whether the cluster's feature level has the option EARLIER. */
+    public boolean reachesPredecessors() {
+        return StreamReplies.level(client.command("LEVEL")) >= Level.VERSION_0_10;
+    }
+
+    /** After a key's latest job was canceled, this cancels its earlier jobs that wait. Returns whether there were any. */
+    public boolean cancelPredecessors(final JobName canceled) {
+        if (!reachesPredecessors()) {
+            return false;
+        }
+        final JobRecord latest = get(JobName.latestOf(canceled.key()));
+        final boolean hasSuccessor = latest.isTracked() && !latest.serial().equals(Long.toString(canceled.serial()));
+        return !hasSuccessor && cancel(canceled.id(), "EARLIER").isChanged();
     }
 
     static boolean isAborted(final Reply outcome) {

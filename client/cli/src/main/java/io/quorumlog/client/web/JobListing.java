@@ -156,6 +156,7 @@ final class JobListing {
         StreamJson.shortText(json, "error", job.error);
         json.writeStringField("rule", job.rule);
         json.writeNumberField("attempts", job.attempts);
+        json.writeNumberField("maxAttempts", job.maxAttempts);
         json.writeNumberField("addedMs", job.addedMs());
         json.writeNumberField("failedMs", job.failedMs);
         json.writeNumberField("dueMs", job.dueMs);

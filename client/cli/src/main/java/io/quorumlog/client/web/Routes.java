@@ -83,6 +83,7 @@ final class Routes {
             case "GET /messages" -> streamPages.messages(request);
             case "GET /lag" -> streamPages.lag(request);
             case "GET /group" -> streamPages.group(request);
+            case "GET /attempts" -> streamPages.attempts(request);
             case "GET /jobs" -> streamPages.jobs(request);
             case "POST /select-jobs" -> jobEdits.selectJobs(request);
             case "POST /select-dead-letters" -> jobEdits.selectDeadLetters(request);

@@ -2,6 +2,7 @@ package io.quorumlog.client.web;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.json.JsonSpaces;
+import io.quorumlog.client.queue.FailureRecord;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.FailedAttempt;
 import io.quorumlog.client.streams.FailureGroup;
@@ -99,6 +100,21 @@ final class StreamJson {
         json.writeNumberField("deliveries", pending.deliveries());
         json.writeStringField("state", job.state());
         json.writeNumberField("nextAttemptMs", job.nextAttemptMs());
+    }
+
+    static void attempt(final JsonGenerator json, final FailureRecord failure) throws IOException {
+        json.writeNumberField("attempt", failure.attempt());
+        json.writeNumberField("maxAttempts", failure.maxAttempts());
+        name(json, "worker", failure.worker());
+        json.writeNumberField("endedMs", failure.endedMs());
+        if (failure.durationMs().isPresent()) {
+            json.writeNumberField("durationMs", failure.durationMs().getAsLong());
+        }
+        json.writeBooleanField("hasTimedOut", failure.hasTimedOut());
+        shortText(json, "error", failure.error());
+        if (failure.stack() != null) {
+            value(json, "stack", failure.stack());
+        }
     }
 
     /** What only a leader from version 0.7 on knows about a group. */

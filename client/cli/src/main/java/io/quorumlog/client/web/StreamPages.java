@@ -5,6 +5,8 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.queue.JobHistory;
+import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
@@ -277,6 +279,18 @@ final class StreamPages {
     void jobs(final Request request) throws IOException, Refusal {
         final JobListing listing = new JobListing(request, client.get());
         ProgressAnswer.serve(request, answer -> listing.run(answer, survey));
+    }
+
+    /** The failed attempts in {@code group} of the job that has {@code id} in the stream {@code holder}. */
+    void attempts(final Request request) throws IOException, Refusal {
+        final byte[] stream = request.name("stream");
+        final byte[] group = request.name("group");
+        final byte[] holder = request.name("holder");
+        final MessageId id = request.id("id");
+        answer(request, json -> {
+            final JobHistory history = new JobHistory(new QueueReader(client.get(), stream, group));
+            StreamJson.objects(json, "attempts", history.at(holder, id), each -> StreamJson.attempt(json, each));
+        });
     }
 
     /** The lag of a group of {@code stream} after a reset to {@code id}. */

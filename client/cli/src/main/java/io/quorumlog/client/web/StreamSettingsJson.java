@@ -40,6 +40,9 @@ final class StreamSettingsJson {
         if (optional(settings, "trimacked") instanceof Reply.Number kept) {
             json.writeNumberField("trimAcked", kept.value());
         }
+        if (optional(settings, "keeplast") instanceof Reply.Number kept) {
+            json.writeNumberField("keepLast", kept.value());
+        }
         if (optional(settings, "schedule-field") instanceof Reply.Bulk field
                 && optional(settings, "schedule-target") instanceof Reply.Bulk target) {
             final Waiting.Schedule schedule = Waiting.Schedule.of(client.command(words("XINFO", "WAITING", stream)));

@@ -97,7 +97,7 @@ function workerList({members, policy}) {
 /** @param {GroupDetails} page @param {import('./route.js').Route} target */
 function failureList({failures, policy}, target) {
     if (!failures?.length) {
-        return note(failures ? 'The leader has no reasons.' : TOO_OLD);
+        return note(failures ? 'No failure is recorded.' : TOO_OLD);
     }
     const rows = failures.map(({count, id, atMs, attempt, reason}) => make('li', {class: 'failure'},
         make('bdi', {class: 'reason'}, shown(reason, 'text')),

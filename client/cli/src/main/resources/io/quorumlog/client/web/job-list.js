@@ -4,6 +4,7 @@ import {actionButton} from './actions.js';
 import {$, button, fill, make} from './dom.js';
 import {whole} from './format.js';
 import {bulkActions, jobActions, pendingActions} from './job-actions.js';
+import {JobHistories, rowKey} from './job-history.js';
 import {jobRow} from './job-row.js';
 import {counted, link, loading, note, PAGE_LENGTH, render, searchAdvice} from './lists.js';
 import {Poll} from './poll.js';
@@ -26,6 +27,7 @@ export class JobList {
     #source;
     #onChange;
     #poll;
+    #histories;
     #query = $('job-query', HTMLInputElement);
     #request = new AbortController();
     #listing = emptyListing();
@@ -37,7 +39,13 @@ export class JobList {
     constructor(source, onChange) {
         this.#source = source;
         this.#onChange = onChange;
-        this.#poll = new Poll($('jobs'), () => this.#load(), () => this.#show());
+        this.#histories = new JobHistories(source, () => this.#show());
+        this.#poll = new Poll($('jobs'), () => this.#load(), () => {
+            this.#show();
+            this.#followOpenRows();
+        });
+        // The event does not bubble.
+        $('job-list').addEventListener('toggle', () => this.#followOpenRows(), {capture: true});
         $('job-search').addEventListener('submit', event => {
             event.preventDefault();
             const {stream, group} = here();
@@ -50,6 +58,7 @@ export class JobList {
         this.#query.value = textOf(here().text ?? '');
         this.#listing = emptyListing();
         this.#show();
+        this.#followOpenRows();
         this.#reload();
     }
 
@@ -89,6 +98,11 @@ export class JobList {
             this.#listing = listing;
             this.#isLive = text ? !!listing.isLookup : !!listing.problem || (!PAST_STATES.includes(state ?? '') && !isSlow());
         }
+    }
+
+    #followOpenRows() {
+        const keys = [...$('job-list').querySelectorAll('.job:has(> div > [open])')].map(row => row.getAttribute('data-key'));
+        this.#histories.follow(here(), this.#listing.jobs.filter(job => keys.includes(rowKey(job))));
     }
 
     #stop() {
@@ -148,7 +162,7 @@ export class JobList {
         const count = this.#listing.counts[state];
         const heading = make('h3', {}, text ? `${title}: ${whole.format(count)}` : title);
         const forAll = count > 1 ? bulkActions(this.#source, details, jobs, text) : [];
-        const rows = jobs.map(job => jobRow(job, details,
+        const rows = jobs.map(job => jobRow(job, details, this.#histories.of(job),
             this.#buttons(jobActions(this.#source, details, job)), this.#buttons(pendingActions(this.#source, details, job))));
         return make('div', {id: `${state}-jobs`, class: 'job-section', 'data-key': state},
             make('div', {class: 'bar'}, heading, make('div', {class: 'buttons'}, ...this.#buttons(forAll))),

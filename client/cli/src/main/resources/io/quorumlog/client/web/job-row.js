@@ -2,6 +2,7 @@
 
 import {make} from './dom.js';
 import {duration, moment} from './format.js';
+import {attemptList, rowKey} from './job-history.js';
 import {attemptOf, counted, isSilent, named} from './lists.js';
 import {fieldList, formatted, preview} from './message-row.js';
 import {shown} from './payload.js';
@@ -17,8 +18,12 @@ const NAME_WORDS = 4;
 /** @param {Words} words */
 const warning = (...words) => make('strong', {class: 'diagnosis'}, ...words);
 
-/** The rare buttons appear when the row is open. @type {(job: Job, group: GroupDetails, buttons: Node[], rareButtons: Node[]) => HTMLElement} */
-export function jobRow(job, group, buttons, rareButtons) {
+/**
+ * The history and the rare buttons appear when the row is open.
+ *
+ * @type {(job: Job, group: GroupDetails, history: JobHistory | undefined, buttons: Node[], rareButtons: Node[]) => HTMLElement}
+ */
+export function jobRow(job, group, history, buttons, rareButtons) {
     const fields = job.fields.slice(job.tracked ? NAME_WORDS : 0);
     const payload = fields.filter((_, i) => !OWN_FIELDS.includes(fields[i - i % 2].payload));
     const summary = make('summary', {},
@@ -26,9 +31,10 @@ export function jobRow(job, group, buttons, rareButtons) {
         job.type ? make('strong', {class: 'job-type'}, named(job.type)) : '',
         make('span', {class: 'payload'}, ...job.fields.length ? preview(payload) : ['(deleted)']));
     const added = job.addedMs ? ` Added at ${moment(job.addedMs)}.` : '';
-    return make('li', {class: 'job', 'data-key': `${job.stream.payload} ${job.id}`},
+    return make('li', {class: 'job', 'data-key': rowKey(job)},
         make('div', {},
-            make('details', {}, summary, trackedDetails(job), ...fieldList({...job, fields}), make('p', {class: 'delivery'}, ...rareButtons)),
+            make('details', {}, summary, trackedDetails(job), ...fieldList({...job, fields}),
+                attemptList(history, group), make('p', {class: 'delivery'}, ...rareButtons)),
             lastError(job),
             report(job),
             make('p', {class: 'more'}, ...situation(job, group), added)),
@@ -75,7 +81,7 @@ function situation(job, group) {
     case 'running':
         return run(job, group);
     case 'retrying':
-        return [...lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy)}`, ...nextAttempt(job, group)];
+        return [...lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy, job.maxAttempts)}`, ...nextAttempt(job, group)];
     case 'dead':
         return [...lastAttempt(job), job.attempts ? ` It has had ${counted(job.attempts, 'attempt')}.` : ''];
     case 'done':
@@ -87,10 +93,10 @@ function situation(job, group) {
 }
 
 /** @type {(job: Job, group: GroupDetails) => Words} */
-function run({runningMs, isRunningTimeExact, worker, attempts, pending}, {policy}) {
+function run({runningMs, isRunningTimeExact, worker, attempts, maxAttempts, pending}, {policy}) {
     const time = `Running for ${isRunningTimeExact ? '' : 'at least '}${duration(runningMs)}`;
     const idleMs = pending?.idleMs ?? 0;
-    return [runningMs >= LONG_RUN_MS ? warning(time) : time, ...worker ? [' with ', named(worker)] : [], `, ${attemptOf(attempts, policy)}.`,
+    return [runningMs >= LONG_RUN_MS ? warning(time) : time, ...worker ? [' with ', named(worker)] : [], `, ${attemptOf(attempts, policy, maxAttempts)}.`,
         isSilent(idleMs, policy) ? warning(` Its worker has been silent about it for ${duration(idleMs)}.`) : ''];
 }
 

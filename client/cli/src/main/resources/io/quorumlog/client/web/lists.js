@@ -81,8 +81,21 @@ export function pager(total, what) {
 export const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_MS && note(`These figures are up to ${duration(staleMs)} old.`)
     : note('Not all streams have been examined yet.');
 
-/** @type {(attempt: number, policy: Group['policy']) => string} */
-export const attemptOf = (attempt, {maxDeliveries}) => `attempt ${whole.format(attempt)}${attempt <= maxDeliveries ? ` of ${whole.format(maxDeliveries)}` : ''}`;
+/**
+ * A worker's retry policy can end a job before the queue's limit, so only a limit that a worker has reported is exact.
+ *
+ * @param {number} attempt
+ * @param {Group['policy']} policy
+ * @param {number} [reported] 0 if there is none
+ */
+export function attemptOf(attempt, {maxDeliveries}, reported = 0) {
+    const name = `attempt ${whole.format(attempt)}`;
+    const limit = Math.min(reported, maxDeliveries || reported);
+    if (attempt <= limit) {
+        return `${name} of ${whole.format(limit)}`;
+    }
+    return attempt <= maxDeliveries ? `${name} of at most ${whole.format(maxDeliveries)}` : name;
+}
 
 /** Who has a pending message. @param {Delivery} delivery @param {Group['policy']} policy */
 function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, policy) {

@@ -239,6 +239,11 @@ export class Source {
         return this.#poll(`messages?${parameters(query)}`);
     }
 
+    /** @param {Route} query @returns {Promise<JobHistory>} */
+    attempts(query) {
+        return this.#poll(`attempts?${parameters(query)}`);
+    }
+
     /** @param {Route} query @returns {Promise<{lag: number} | Problem>} */
     lag(query) {
         return this.#poll(`lag?${parameters(query)}`);

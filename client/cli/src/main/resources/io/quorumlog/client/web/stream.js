@@ -190,7 +190,8 @@ export class StreamView {
             consequence: 'The target stream gets it now, even if an earlier run is unfinished. A recurring job also keeps its next time, and any other job does not run again.',
         })] : [], this.#button({
             verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
-            consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.',
+            consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.'
+                + " From feature level 12 on, canceling a tracked job also cancels its key's earlier jobs that wait for a retry.",
         })];
     }
 }
@@ -204,12 +205,13 @@ function trackingLoss(page) {
 }
 
 /** @param {GroupPage} page */
-function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, schedule, tracking, outcomesOf}) {
+function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, keepLast, schedule, tracking, outcomesOf}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
         ...outcomesOf ? [' They are the done and canceled jobs of the queue ', queueLink(outcomesOf), '.'] : [],
-        !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && !schedule ? ' No setting removes them.' : '',
+        !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && keepLast === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
+        keepLast === undefined ? '' : ` KEEPLAST keeps only the newest ${counted(keepLast, 'message')}, and those that a group still needs.`,
         ...schedule ? [' SCHEDULE moves each to ', streamLink(schedule.target), ' at the time in its field ', named(schedule.field), '.'] : [],
         ...schedule?.keyField ? [' A message replaces the one with the same value in ', named(schedule.keyField), '.'] : [],
         schedule && schedule.nextMs > 0 ? ` The next is due at ${dateAndTime(schedule.nextMs)}.` : '',

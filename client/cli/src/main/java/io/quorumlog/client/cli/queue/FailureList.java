@@ -11,6 +11,8 @@ import io.quorumlog.client.streams.FailedAttempt;
 import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -57,10 +59,14 @@ final class FailureList {
         }
         if (isTable) {
             printer.flush();
-            session.errors()
-                    .line(
-                            "the leader keeps a limited number of reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed");
+            session.errors().line(limits(session));
         }
+    }
+
+    private static String limits(final Session session) {
+        return StreamReplies.level(session.client().command("LEVEL")) < Level.VERSION_0_10
+                ? "below feature level 12, the leader keeps a limited number of reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed"
+                : "the cluster keeps a limited number of failures; --id ID prints a job's attempts, with their stacks and timeouts";
     }
 
     private static List<FailureGroup> ungrouped(final List<FailedAttempt> failures) {

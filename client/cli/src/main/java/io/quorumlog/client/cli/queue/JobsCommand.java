@@ -12,8 +12,10 @@ import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.json.JsonSpaces;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.queue.ActionResult;
+import io.quorumlog.client.queue.FailureRecord;
 import io.quorumlog.client.queue.JobAction;
 import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobHistory;
 import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
@@ -23,6 +25,8 @@ import io.quorumlog.client.streams.MessageId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,11 +34,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code queue jobs}, and {@code queue retry}, {@code requeue} and {@code delete}, which change the jobs that it finds. */
+/** {@code queue jobs} and {@code queue failures --id}, and {@code queue retry}, {@code requeue} and {@code delete}, which change the jobs that it finds. */
 final class JobsCommand {
     static final String ALL = "--all";
 
-    private static final String STATE = "--state";
+    static final String STATE = "--state";
     private static final String MATCH = "--match";
     private static final String ID = ScheduledCommand.ID;
     private static final String KEY = ScheduledCommand.KEY;
@@ -74,6 +78,28 @@ final class JobsCommand {
             session.errors().line("no job was found; " + queue.retention());
             explainMatching();
         }
+    }
+
+    /** Prints the failed attempts of the job that the options name. */
+    void listAttempts() {
+        final JobHistory history = new JobHistory(queue);
+        final List<FailureRecord> failures = reference == null ? attemptsById(history) : history.of(reference);
+        failures.forEach(failure -> AttemptLines.print(failure, printer));
+        if (failures.isEmpty()) {
+            session.errors()
+                    .line(
+                            "no failed attempt is recorded for this job; records expire after seven days, or sooner if many jobs fail");
+        }
+    }
+
+    private List<FailureRecord> attemptsById(final JobHistory history) {
+        final JobState state = options.has(STATE) ? states().iterator().next() : null;
+        final List<List<FailureRecord>> found = history.allWith(Objects.requireNonNull(id()), state);
+        if (found.size() > 1) {
+            throw new CommandFailure(
+                    "jobs in different states have this ID, so add " + STATE + " as queue jobs prints it");
+        }
+        return found.isEmpty() ? List.of() : found.get(0);
     }
 
     void change(final JobAction action) {

@@ -74,16 +74,37 @@ public final class QueueCommand {
                 jobs(session, words, options, printer)
                         .change(JobAction.parse(subcommand).orElseThrow());
             }
-            case "failures" -> {
-                final NamedOptions options = new NamedOptions(words, Set.of(FailureList.BY_REASON), Set.of(GROUP));
-                final byte[] stream = stream(session, words, options);
-                final GroupReader reader = new GroupReader(session.client(), stream);
-                final byte[] group = group(session, stream, reader, options).name();
-                FailureList.print(session, reader, group, options.has(FailureList.BY_REASON), printer);
-            }
+            case "failures" -> failures(session, words, printer);
             case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
             default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
         }
+    }
+
+    private static void failures(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+        final NamedOptions options = new NamedOptions(
+                words,
+                Set.of(FailureList.BY_REASON),
+                Set.of(GROUP, ScheduledCommand.ID, ScheduledCommand.KEY, JobsCommand.STATE));
+        final boolean namesJob = ONE_JOB.stream().anyMatch(options::has);
+        if (namesJob && options.has(FailureList.BY_REASON)) {
+            throw new CommandFailure(
+                    "nothing was sent: " + FailureList.BY_REASON
+                            + " groups the failures of all jobs, so it takes neither --id nor --key",
+                    Options.WRONG);
+        }
+        if (options.has(JobsCommand.STATE) && !options.has(ScheduledCommand.ID)) {
+            throw new CommandFailure(
+                    "nothing was sent: " + JobsCommand.STATE + " only tells jobs with the same ID apart, so add --id",
+                    Options.WRONG);
+        }
+        if (namesJob) {
+            jobs(session, words, options, printer).listAttempts();
+            return;
+        }
+        final byte[] stream = stream(session, words, options);
+        final GroupReader reader = new GroupReader(session.client(), stream);
+        final byte[] group = group(session, stream, reader, options).name();
+        FailureList.print(session, reader, group, options.has(FailureList.BY_REASON), printer);
     }
 
     private static String hint(final String subcommand) {

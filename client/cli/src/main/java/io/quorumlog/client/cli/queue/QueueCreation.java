@@ -67,7 +67,8 @@ final class QueueCreation {
             ORDER_BY,
             DELAY_STREAM,
             KEEP_ENDED,
-            KEEP_RESULTS);
+            KEEP_RESULTS,
+            KeepDeadPlan.OPTION);
 
     private static final long DEFAULT_TIMEOUT_MS = 30_000;
     private static final long DEFAULT_BACKOFF_MS = 600_000;
@@ -147,6 +148,12 @@ final class QueueCreation {
             neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
             commands.addAll(new OnDeadPlan(client, new GroupName(stream, group), policy).commands());
         }
+        options.value(KeepDeadPlan.OPTION)
+                .flatMap(value -> KeepDeadPlan.command(client, policy, value))
+                .ifPresent(command -> {
+                    neededLevel = Level.VERSION_0_10;
+                    commands.add(command);
+                });
         if (commands.isEmpty() && keepResults.isEmpty()) {
             session.errors().line("nothing was sent, because the queue has these settings already");
             return;
@@ -359,7 +366,9 @@ final class QueueCreation {
                 level >= neededLevel,
                 (neededLevel > Level.VERSION_0_5 ? "with these options, " : "") + "a queue needs feature level "
                         + neededLevel + ", and the cluster has level " + level
-                        + (options.has(TRACKED) ? "; upgrade all members, and run level " + neededLevel : ""));
+                        + (neededLevel >= Level.VERSION_0_9 || options.has(TRACKED)
+                                ? "; upgrade all members, and run level " + neededLevel
+                                : ""));
         final List<Reply> replies = StreamReplies.array(
                 StreamWrites.checked(List.of(words("exec")), client.transaction(batch)), batch.size());
         batch.forEach(command -> printer.line(typed(command)));

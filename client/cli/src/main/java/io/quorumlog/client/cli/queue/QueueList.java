@@ -68,6 +68,9 @@ final class QueueList {
                         if (summary.outcomes != null) {
                             JsonLine.bytes(json, "outcomes", summary.outcomes);
                         }
+                        if (summary.keptLetters != null) {
+                            json.writeNumberField("keep_dead", summary.keptLetters);
+                        }
                         if (counts.rate().isOn()) {
                             json.writeNumberField("rate", counts.rate().messages());
                             json.writeNumberField("rate_ms", counts.rate().spanMs());
@@ -84,6 +87,7 @@ final class QueueList {
             }
             printer.line(COLUMNS.formatted(columns)
                     + (counts.rate().isOn() ? ", rate " + counts.rate().text() : "")
+                    + (summary.keptLetters == null ? "" : ", keeps " + summary.keptLetters + " dead")
                     + (summary.outcomes == null ? "" : ", tracked, outcomes in " + escaped(summary.outcomes)));
             if (summary.onDead != null) {
                 printOnDead(summary.name().onDead().group(), summary.onDead);

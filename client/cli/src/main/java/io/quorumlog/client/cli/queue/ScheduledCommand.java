@@ -11,10 +11,12 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.JobName;
+import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.client.streams.StreamReplies;
@@ -88,20 +90,60 @@ final class ScheduledCommand {
         printer.line("canceled");
     }
 
-    /** A tracked job can be canceled after it has left the schedule. Returns false unless the options name an unfinished one. */
+    /** A tracked job can be canceled after it has left the schedule. Returns false if it leaves the command to a plain job. */
     private boolean cancelTracked() {
         final TrackedJobs tracked = TrackedJobs.of(session.client(), queue);
         final byte[] reference = reference();
-        if (tracked == null || reference == null || !tracked.get(reference).isUnfinished()) {
+        if (tracked == null || reference == null) {
             return false;
         }
-        tracked.cancel(reference).require("the job");
-        if (options.has(KEY)
-                && schedules.stream()
-                        .anyMatch(schedule -> schedule.withKey(key()).isPresent())) {
-            session.errors().line("another scheduled job has this key; to cancel it too, repeat the command");
+        final JobRecord job = tracked.get(reference);
+        if (!job.isUnfinished()) {
+            return options.has(KEY) && cancelPredecessors(tracked, reference) && !isKeyScheduled();
+        }
+        if (options.has(KEY)) {
+            cancelKey(tracked, reference, job);
+        } else {
+            tracked.cancel(reference).require("the job");
         }
         return true;
+    }
+
+    private void cancelKey(final TrackedJobs tracked, final byte[] reference, final JobRecord latest) {
+        if (tracked.reachesPredecessors()) {
+            tracked.cancel(reference, "EARLIER").require("the job");
+            final JobRecord after = tracked.get(reference);
+            if (after.isUnfinished() && after.serial().equals(latest.serial())) {
+                session.errors()
+                        .line("only earlier jobs with this key were canceled, because its latest one is running");
+            }
+        } else {
+            tracked.cancel(reference).require("the job");
+            session.errors()
+                    .line(
+                            "warning: below feature level 12, an earlier job with this key that waits for its retry still runs");
+        }
+        if (isKeyScheduled()) {
+            session.errors().line("another scheduled job has this key; to cancel it too, repeat the command");
+        }
+    }
+
+    /** Of a key whose latest job has ended. */
+    private static boolean cancelPredecessors(final TrackedJobs tracked, final byte[] reference) {
+        try {
+            return tracked.reachesPredecessors()
+                    && tracked.cancel(reference, "EARLIER").isChanged();
+        } catch (StreamException e) {
+            // Canceling a plain scheduled job needs no right on the queue.
+            if (String.valueOf(e.getMessage()).startsWith("NOPERM")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private boolean isKeyScheduled() {
+        return schedules.stream().anyMatch(schedule -> schedule.withKey(key()).isPresent());
     }
 
     private boolean cancelScheduled() {

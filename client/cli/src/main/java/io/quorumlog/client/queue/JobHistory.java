@@ -1,0 +1,104 @@
+package io.quorumlog.client.queue;
+
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.streams.JobPlace;
+import io.quorumlog.client.streams.JobRecord;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.resp.Reply;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the failed attempts of a queue's jobs, oldest first. They belong to the message that a job has had in the queue's own stream. */
+public final class JobHistory {
+    private final QueueReader queue;
+
+    /** Throws a {@link StreamException} if the cluster keeps no such records. */
+    public JobHistory(final QueueReader queue) {
+        this.queue = queue;
+        final long level = StreamReplies.level(queue.client.command("LEVEL"));
+        if (level < Level.VERSION_0_10) {
+            throw new StreamException("a job's attempts are recorded from feature level " + Level.VERSION_0_10
+                    + " on, and the cluster has level " + level
+                    + "; upgrade all members to 0.10 or later, and run level "
+                    + Level.VERSION_0_10);
+        }
+    }
+
+    /** Takes the ID of a message in the queue's own stream, or the reference to a tracked job. */
+    public List<FailureRecord> of(final Object job) {
+        final Reply reply = queue.client.command(words("XINFO", "FAILURES", queue.stream, queue.group, job));
+        return array(reply, 0).stream().map(FailureRecord::of).toList();
+    }
+
+    /** Of the job that has this ID in the queue, its dead letters or its outcomes. A scheduled job has none. */
+    public List<FailureRecord> at(final byte[] holder, final MessageId id) {
+        final Optional<MessageId> message;
+        if (Arrays.equals(holder, queue.stream)) {
+            message = Optional.of(id);
+        } else if (Arrays.equals(holder, queue.policy.deadLetters())) {
+            message = ofLetter(id);
+        } else {
+            message = queue.placeOf(holder) == JobPlace.OUTCOME ? ofOutcome(id) : Optional.empty();
+        }
+        return message.map(this::of).orElse(List.of());
+    }
+
+    /**
+     * Returns the history of each job that has this ID and has failed. Each stream has its own IDs, so there can be several.
+     *
+     * @param state null if the job may have any
+     */
+    public List<List<FailureRecord>> allWith(final MessageId id, final @Nullable JobState state) {
+        return messagesWith(id, state)
+                .flatMap(Optional::stream)
+                .distinct()
+                .map(this::of)
+                .filter(history -> !history.isEmpty())
+                .toList();
+    }
+
+    private Stream<Optional<MessageId>> messagesWith(final MessageId id, final @Nullable JobState state) {
+        if (state == null) {
+            return Stream.of(Optional.of(id), mayReadLetters() ? ofLetter(id) : Optional.empty(), ofOutcome(id));
+        }
+        return switch (state) {
+            case SCHEDULED -> Stream.empty();
+            // A dead job stays in the queue until its letter can be added.
+            case DEAD -> Stream.of(ofLetter(id).or(() -> Optional.of(id)));
+            case DONE, CANCELED -> Stream.of(ofOutcome(id));
+            case READY, RUNNING, RETRYING, ENDED -> Stream.of(Optional.of(id));
+        };
+    }
+
+    private boolean mayReadLetters() {
+        final byte[] letters = queue.policy.deadLetters();
+        return letters != null && !(queue.client.command(words("XLEN", letters)) instanceof Reply.Failure);
+    }
+
+    private Optional<MessageId> ofLetter(final MessageId id) {
+        final byte[] letters = queue.policy.deadLetters();
+        if (letters == null) {
+            return Optional.empty();
+        }
+        final Message letter = new StreamReader(queue.client, letters).message(id);
+        return Optional.ofNullable(letter == null ? null : queue.deadJob(letters, letter))
+                .map(job -> job.originalId);
+    }
+
+    private Optional<MessageId> ofOutcome(final MessageId id) {
+        final JobRecord record = queue.tracked == null ? null : queue.tracked.getFull(JobPlace.OUTCOME.at(id));
+        return record == null || !record.isTracked()
+                ? Optional.empty()
+                : Optional.ofNullable(Job.failedMessageOf(record.message()));
+    }
+}
