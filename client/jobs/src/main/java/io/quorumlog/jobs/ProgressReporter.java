@@ -48,12 +48,10 @@ final class ProgressReporter {
 
     /** An older value must not overtake the final one. The wait is short, because a silent node must not hold up the report. */
     private synchronized void awaitAnswer(final Run run) {
-        final long startNs = System.nanoTime();
+        final long endNs = link.nowNs() + LONGEST_FLUSH_NS;
         try {
-            for (long leftNs = LONGEST_FLUSH_NS;
-                    run.isInFlight && leftNs > 0;
-                    leftNs = LONGEST_FLUSH_NS - (System.nanoTime() - startNs)) {
-                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            while (run.isInFlight && endNs - link.nowNs() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, endNs - link.nowNs());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -95,6 +95,7 @@ class FailureReportsTest extends TrackedScriptedTest {
 
     @Test
     void theLastProgressFollowsTheRequestInFlightAndPrecedesEachRepeatOfTheReport() {
+        link.clock = () -> 0;
         final CountDownLatch isInFlight = new CountDownLatch(1);
         final List<Thread> handlers = new CopyOnWriteArrayList<>();
         link.onPipeline = requests -> {
@@ -155,6 +156,7 @@ class FailureReportsTest extends TrackedScriptedTest {
 
     @Test
     void aWorkerWithoutAFreeSlotShowsItselfInAllItsQueuesUntilItCloses() {
+        link.clock = () -> 0;
         link.always(SIGN_OF_LIFE, error("ERR no"));
         link.deliver("1-0");
         final Worker worker =
