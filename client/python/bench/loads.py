@@ -68,6 +68,26 @@ def run_celery_worker(queue: str, notes: Path, count: int) -> list[float]:
     return [float(line) for line in notes.read_text().split()]
 
 
+def note_job(job: Job) -> None:
+    note(job.text("path"), job.text("text"))
+
+
+def processes(name: str, count: int = 2000) -> tuple[float]:
+    """Returns the jobs per second of four child processes. On Redis, those are Celery's."""
+    if BROKER.startswith("redis://"):
+        return celery(name, count)[1:]
+    with tempfile.NamedTemporaryFile() as file, Jobs(BROKER) as jobs:
+        queue, notes = jobs.declare(name), Path(file.name)
+        queue.send_all([{"path": file.name, "text": TEXT}] * count)
+        deadline = time.monotonic() + PATIENCE
+        with jobs.worker(queue, concurrency=4, processes=True).start(note_job):
+            while notes.read_text().count("\n") < count:
+                assert time.monotonic() < deadline, "the worker has not run all jobs"
+                time.sleep(0.3)
+        times = [float(line) for line in notes.read_text().split()]
+    return (count / (max(times) - min(times)),)
+
+
 def python(name: str, count: int = 4000) -> tuple[float, float]:
     seen = set()
     done = threading.Event()

@@ -28,6 +28,7 @@ import picocli.CommandLine.Mixin;
                     + " A far row has 1,000 senders and a delay of 20 ms each way. The row sends selects all send rows.",
             "The tracked rows compare all three languages with BullMQ's job IDs and kept results. In tracked-16, a worker with a concurrency of 16"
                     + " runs 5,000 jobs. In tracked-wait, a producer submits and awaits 51 jobs, one at a time. --seconds multiplies both numbers.",
+            "The row processes compares a Python worker that has four child processes with Celery's prefork pool on Redis.",
             "It needs the programs of .ci/install. Another clone runs its own libraries, and needs npm ci in client/javascript."
         },
         sortOptions = false)
@@ -46,7 +47,7 @@ public final class LibrariesMain implements Callable<Integer> {
                     SEND_ROWS,
                     WORK_ROWS,
                     List.of(TrackedRows.THROUGHPUT, TrackedRows.LATENCY),
-                    List.of("celery", "python", "killed", "silent"))
+                    List.of("celery", "processes", "python", "killed", "silent"))
             .flatMap(List::stream)
             .toList();
 
@@ -84,6 +85,7 @@ public final class LibrariesMain implements Callable<Integer> {
             }
             tracked.measure(options);
             measureRates("celery", python, "sends", "runs");
+            measureRates("processes", python, "runs");
             measureRates("python", pythonLibraries, "sends", "runs");
             final LocalCluster cluster = clusters.get(0);
             measurePauses("killed", cluster);
