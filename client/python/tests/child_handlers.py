@@ -114,6 +114,7 @@ def floods(job: Job) -> None:
 
 def holds_the_gil(job: Job) -> None:
     start_subprocess()
+    signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())  # No exception may precede the long call.
     note("running")
     sum(range(10**15))
 

@@ -98,6 +98,14 @@ class DeathsTest(ChildrenTest):
         path("go").touch()
         self.assertEqual("XACK mail workers 2-0", self.link.wait_for("XACK"))
 
+    def test_an_isolated_job_that_crashes_frees_the_permit(self) -> None:
+        self.link.always("LEVEL", [10])
+        for job_id, action in (("2-0", "nothing"), ("1-0", "exits")):
+            self.link.once("XREADGROUP .* ISOLATED", [["mail", [[job_id, ["do", action]]]]])
+        self.start()
+        until(lambda: len(self.results) == 2)
+        self.assertEqual(["failed", "done"], [result.outcome for result in self.results])
+
     def test_on_dead_runs_in_the_parent(self) -> None:
         on_dead = Mock(return_value=None)
         self.deliver_letter()

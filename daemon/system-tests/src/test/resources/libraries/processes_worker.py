@@ -16,6 +16,8 @@ def handle(job: Job) -> None:
     try:
         match job.text("do"):
             case "crash":
+                seen.send({"n": f"{job.key} after {job.last_progress()}"})
+                job.set_progress(7)
                 ctypes.string_at(0)
             case "backtrack":
                 re.match(r"(a+)+b", "a" * 80)

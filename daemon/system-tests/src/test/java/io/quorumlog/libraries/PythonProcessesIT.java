@@ -34,13 +34,15 @@ class PythonProcessesIT extends Scenarios {
         final Driver worker = launchWorker();
         submit("neighbor", "sleep");
         submit("segfault", "crash");
-        awaitSeen("segfault", "1", "2", "died: ChildProcessError: the handler's process was killed by SIGSEGV");
+        final String reason = "ChildProcessError: the handler's process was killed by SIGSEGV";
+        awaitSeen("segfault", "1", "after None", "2", "after 7", "died: " + reason);
 
         submit("regex", "backtrack");
         awaitEquals("dead", () -> state("regex"));
         assertFinds(
                 "^the time limit is over: Canceled",
                 values(dead, "dead-letter-reason").get(1));
+        assertFinds("processes_worker.py\", line \\d+, in handle", redis("XINFO FAILURES", queue, "workers key:regex"));
         assertEquals(List.of("1", "stopped", "2", "stopped"), seen("regex").subList(0, 4));
 
         submit("canceled", "sleep");
