@@ -2,6 +2,7 @@ import os
 
 from settings import DATABASES as DATABASES
 from settings import INSTALLED_APPS as INSTALLED_APPS
+from settings import TASKS as SHARED
 
 from quorumlog import RetryPolicy
 
@@ -11,6 +12,7 @@ TASKS = {
         "BACKEND": "quorumlog.django.backend.Backend",
         "QUEUES": [os.environ["QUEUE"], "default"],
         "OPTIONS": {
+            **SHARED["default"]["OPTIONS"],  # Either test may create the queue "default".
             "tracked": True,
             "retry": RetryPolicy(attempts=1, delay=0),
             "on_dead": "shop.unruly.save_dead",
