@@ -127,7 +127,7 @@ final class OutboxDataLayersIT {
     private void assertLayers(final Installation installation, final String... layers) {
         final String keys = postgres.sql("DELETE FROM quorumlog_outbox WHERE submit = 'ended' RETURNING job_key");
         assertEquals(
-                installation == Installation.CURRENT ? Set.of(layers) : Set.of(),
+                installation.equals(Installation.CURRENT) ? Set.of(layers) : Set.of(),
                 Set.copyOf(keys.lines().toList()));
         assertRows("public", layers);
     }
