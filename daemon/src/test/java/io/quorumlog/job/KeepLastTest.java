@@ -1,5 +1,6 @@
 package io.quorumlog.job;
 
+import static io.quorumlog.transaction.StreamTransactionTest.each;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -125,5 +126,16 @@ class KeepLastTest extends TrackedQueueFixture {
     void refusalCreatesNoStream(final String options, final String keyword) {
         assertRefused("ERR", keyword, "XCFGSET q:dead " + options);
         assertEquals(0, member.number("EXISTS q:dead"));
+    }
+
+    @Test
+    void newStreamNeedsAValidNameAndRoom() {
+        assertRefused("ERR", "stream", "XCFGSET " + "s".repeat(2000) + " KEEPLAST 1");
+
+        member.limits = member.limits.withTableBytes(64 << 10);
+        member.restart();
+        member.ask(each(2000, i -> "XCFGSET s" + i + " KEEPLAST 1"));
+        assertRefused("OOM", "table-bytes", "XCFGSET last KEEPLAST 1");
+        run("XCFGSET s1 KEEPLAST 2", "XADD s1 * f v");
     }
 }
