@@ -45,6 +45,8 @@ enum Feature {
     JOB_ACTIONS(25),
     /** The XJOB commands. See {@link SimTrackedJobs}. */
     TRACKED_JOBS(40),
+    /** XNACK with stacks, timeouts and ERASE CHECK. See {@link SimFailingWorker}. */
+    FAILURE_RECORDS(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

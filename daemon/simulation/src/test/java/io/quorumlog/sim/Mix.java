@@ -30,7 +30,8 @@ record Mix(Set<Feature> features) {
             Feature.BACKLOGS,
             Feature.WORKERS,
             Feature.KEYED_JOBS,
-            Feature.TRACKED_JOBS);
+            Feature.TRACKED_JOBS,
+            Feature.FAILURE_RECORDS);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -115,12 +116,16 @@ record Mix(Set<Feature> features) {
 
     /** Whether any client uses streams. */
     boolean usesStreams() {
-        return has(Feature.BACKLOGS) || has(Feature.KEYED_JOBS) || has(Feature.TRACKED_JOBS) || hasOtherStreams();
+        return has(Feature.BACKLOGS)
+                || has(Feature.KEYED_JOBS)
+                || has(Feature.TRACKED_JOBS)
+                || has(Feature.FAILURE_RECORDS)
+                || hasOtherStreams();
     }
 
-    /** Whether a backlog, a schedule or tracked jobs can reach their share of the table. Other clients of streams do not expect the table to be small. */
+    /** Whether a backlog, a schedule, tracked jobs or failure records can reach their share of the table. Other clients of streams do not expect the table to be small. */
     boolean allowsSmallTable() {
-        return Stream.of(Feature.BACKLOGS, Feature.KEYED_JOBS, Feature.TRACKED_JOBS)
+        return Stream.of(Feature.BACKLOGS, Feature.KEYED_JOBS, Feature.TRACKED_JOBS, Feature.FAILURE_RECORDS)
                                 .filter(this::has)
                                 .count()
                         == 1

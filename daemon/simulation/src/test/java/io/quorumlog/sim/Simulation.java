@@ -187,6 +187,12 @@ final class Simulation {
             trackedJobs.add(new SimTrackedJobs(this, id + 1, random.split()));
             id += SimTrackedJobs.CLIENTS;
         }
+        if (has(Feature.FAILURE_RECORDS)) {
+            invariants
+                    .failureRecords()
+                    .use(writerPlan.limits().tableBytes(), writerPlan.hasSmallTable(), plan.disks.isFinite());
+            queue.at(0, new SimFailingWorker(this, ++id, random.split())::step);
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();

@@ -3,6 +3,7 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.Feature.BACKLOGS;
 import static io.quorumlog.sim.Feature.BACKUPS;
 import static io.quorumlog.sim.Feature.DEFERRED_READS;
+import static io.quorumlog.sim.Feature.FAILURE_RECORDS;
 import static io.quorumlog.sim.Feature.FAST_FAILOVERS;
 import static io.quorumlog.sim.Feature.FINITE_DISKS;
 import static io.quorumlog.sim.Feature.FORWARDING;
@@ -1721,7 +1722,95 @@ enum SourceDefect implements KnownMistake {
             Set.of("Liveness"),
             "job/JobSweeper.java",
             "iterationNs - roundStartNs >= PERIOD_NS",
-            "false");
+            "false"),
+    TEXT_THAT_IS_NOT_COUNTED(
+            "72",
+            "a further record with the same text is not counted",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureTexts.java",
+            "putHead(uses(key.row) + 1, length(key.row));",
+            ""),
+    STACK_THAT_OUTLIVES_ITS_RECORDS(
+            "72",
+            "deleting a record does not release its stack",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureRecords.java",
+            "texts.release(failure.job(), failure.stack());",
+            ""),
+    JOB_THAT_KEEPS_ALL_RECORDS(
+            "72",
+            "a job keeps more than its newest 20 failure records",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureRecords.java",
+            "count >= MAX_PER_JOB",
+            "false"),
+    RECORD_BEYOND_THE_BUDGET(
+            "72",
+            "a failure record is stored although the budget is used up",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureRecords.java",
+            "store.bytes() + rowBytes + textBytes > store.maxBytes()",
+            "false"),
+    SWEEP_THAT_EVICTS_NO_RECORD(
+            "72",
+            "no failure record is evicted when the budget is nearly used up",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureSweeper.java",
+            "store.bytes() > store.maxBytes() / 8 * 7",
+            "false"),
+    RECORDS_THAT_OUTLIVE_THEIR_GROUP(
+            "72",
+            "XGROUP DESTROY leaves the failure records",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/group/GroupWriter.java",
+            "effects.clear(key, GroupKey.OF_GROUP);",
+            ""),
+    RECORDS_THAT_OUTLIVE_THEIR_STREAM(
+            "72",
+            "DEL leaves the failure records",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/group/GroupWriter.java",
+            "proposer.clear(key.begin(GroupKey.FAILURES, stream.number).buffer, prefixLength);",
+            ""),
+    ERASURE_THAT_KEEPS_RECORDS(
+            "72",
+            "ERASE CHECK returns its index without deleting the failure records",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "command/admin/EraseCommand.java",
+            "!context.streams().failures().deleteAll()",
+            "false"),
+    RECORD_OF_A_DELETED_MESSAGE(
+            "72",
+            "XNACK stores the reason for a message that was deleted",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "command/stream/NackCommand.java",
+            "&& mayKeepReason(id, streams)",
+            ""),
+    TIMEOUT_WITHOUT_A_RECORD(
+            "72",
+            "a redelivery does not record the attempt that has timed out",
+            Mix.of(FAILURE_RECORDS),
+            Set.of("FailureRecordsAgree"),
+            "stream/queue/Delivery.java",
+            "noteIfTimedOut(due.id());",
+            ""),
+    RECORD_BELOW_ITS_LEVEL(
+            "72",
+            "failure records are logged while a member may still run the previous release",
+            Mix.of(FAILURE_RECORDS, UPGRADES),
+            Set.of("FailureRecordsAgree"),
+            "stream/failure/FailureStore.java",
+            "log.level() >= Level.VERSION_0_10",
+            "true");
 
     /** What to do about a row that no longer fits the product's code. */
     static final String ADVICE = "Update the row in SourceDefect. Never change the product to make a seeded bug match.";

@@ -23,8 +23,9 @@ record WriterPlan(
     static WriterPlan draw(final Mix mix, final SimRandom random) {
         final boolean hasWriters = mix.has(Feature.WRITERS);
         final long gatherAfterMs = mix.has(Feature.GATHERING) ? random.betweenByMagnitude(20, 1_000) : 0;
-        // A full share refuses most submissions, so tracked jobs also need runs with room.
-        final boolean isSmall = mix.allowsSmallTable() && (!mix.has(Feature.TRACKED_JOBS) || random.percent(40));
+        // A full share refuses most submissions, so tracked jobs also need runs with room. So do failure records.
+        final boolean needsRoom = mix.has(Feature.TRACKED_JOBS) || mix.has(Feature.FAILURE_RECORDS);
+        final boolean isSmall = mix.allowsSmallTable() && (!needsRoom || random.percent(40));
         final long tableBytes = isSmall ? random.between(6_000, 10_000) : TableLimits.DEFAULT.tableBytes();
         return new WriterPlan(
                 hasWriters ? (int) random.between(1, 4) : 0,

@@ -26,7 +26,7 @@ public final class FailureAudit {
         this.groups = groups;
     }
 
-    /** @param groups the numbers of the groups that exist */
+    /** Takes the numbers of the groups that exist. */
     public static void check(final RowMap rows, final LongHashSet groups) {
         final FailureAudit audit = new FailureAudit(groups);
         rows.forEach(FailureKey.TYPE, audit::visit);

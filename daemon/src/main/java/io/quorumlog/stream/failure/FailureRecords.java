@@ -50,7 +50,7 @@ public final class FailureRecords {
     private long skipped;
     private long evicted;
 
-    /** @param tableBytes the {@code table-bytes} that is in effect */
+    /** The supplier returns the {@code table-bytes} that is in effect. */
     public FailureRecords(
             final ReplicaLog log,
             final RowMap table,
@@ -145,7 +145,8 @@ public final class FailureRecords {
     boolean add(final Failure failure, final @Nullable FailureText reason, final @Nullable FailureText stack) {
         final JobKey job = failure.job();
         final int textBytes = texts.bytesToAdd(job, reason) + texts.bytesToAdd(job, stack);
-        final int rowBytes = RowMap.ROW_OVERHEAD + FailureKey.OF_RECORD + FailureRow.MAX_VALUE_LENGTH;
+        final int rowBytes =
+                RowMap.ROW_OVERHEAD + FailureKey.OF_RECORD + FailureRow.MAX_NUMBERS_LENGTH + failure.worker().length;
         if (store.bytes() + rowBytes + textBytes > store.maxBytes() || !store.hasRoom(ADD_BYTES + textBytes)) {
             return false;
         }

@@ -20,7 +20,10 @@ final class FailureRow {
     private static final int PATTERN_OFFSET = END_OFFSET + Long.BYTES;
     private static final int NUMBERS_OFFSET = PATTERN_OFFSET + Integer.BYTES;
 
-    static final int MAX_VALUE_LENGTH = NUMBERS_OFFSET + 4 * Varints.MAX_LENGTH + Groups.MAX_NAME_LENGTH;
+    /** Of a value without the worker's name. */
+    static final int MAX_NUMBERS_LENGTH = NUMBERS_OFFSET + 4 * Varints.MAX_LENGTH;
+
+    static final int MAX_VALUE_LENGTH = MAX_NUMBERS_LENGTH + Groups.MAX_NAME_LENGTH;
 
     private FailureRow() {}
 

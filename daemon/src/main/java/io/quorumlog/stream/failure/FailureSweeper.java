@@ -51,7 +51,7 @@ public final class FailureSweeper implements BackgroundTask {
 
     private long nextRoundNs = Long.MIN_VALUE;
 
-    /** @param hasPassed whether a time has passed, by a clock that can be trusted */
+    /** The predicate tells whether a time has passed, by a clock that can be trusted. */
     public FailureSweeper(
             final Raft raft,
             final RowMap table,

@@ -39,7 +39,7 @@ public final class DeadLetter {
     private final byte @Nullable [] reason;
     private final @Nullable NewFailures failures;
 
-    /** @param failures the last attempt, if it has been noted; its reason also goes into the letter */
+    /** If the last attempt is given, the move records it, and its reason also goes into the letter. */
     public DeadLetter(final Streams streams, final @Nullable NewFailures failures) {
         this.failures = failures;
         reason = failures == null ? null : failures.reason();

@@ -45,6 +45,7 @@ public final class Invariants {
     private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
     private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(committed, tables, streams);
     private final HistoriesKeepTheirNewest histories = new HistoriesKeepTheirNewest(tables, streams);
+    private final FailureRecordsAgree failureRecords = new FailureRecordsAgree(committed, tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables);
@@ -109,6 +110,7 @@ public final class Invariants {
             modes,
             trackedJobs,
             histories,
+            failureRecords,
             messages,
         };
     }
@@ -155,6 +157,10 @@ public final class Invariants {
 
     public JobsKeepTheirIdentity trackedJobs() {
         return trackedJobs;
+    }
+
+    public FailureRecordsAgree failureRecords() {
+        return failureRecords;
     }
 
     public SchedulesKeepTheirTimes schedules() {
