@@ -71,6 +71,9 @@ public final class RowMap {
     Runnable onProgress = () -> {};
     private int nextCompacted;
 
+    /** Where the last search has ended. It is verified before it is used. */
+    private int lastPage;
+
     RowMap(final NativeMemory memory) {
         this(memory::allocate);
     }
@@ -194,6 +197,24 @@ public final class RowMap {
 
     /** The last page that starts at or before {@link #key}, or else the first. */
     private int pageOfKey() {
+        if (!isOnPage(lastPage)) {
+            lastPage = searchPages();
+        }
+        return lastPage;
+    }
+
+    /** A search must read each page that it visits among those with the key's prefix. Such keys often follow each other closely. */
+    private boolean isOnPage(final int page) {
+        return page > 0
+                && page < pages.size()
+                && prefixes.getLong(page) == keyPrefix
+                && page(page).compare(0, key, keyLength) <= 0
+                && (page + 1 == pages.size()
+                        || prefixes.getLong(page + 1) != keyPrefix
+                        || page(page + 1).compare(0, key, keyLength) > 0);
+    }
+
+    private int searchPages() {
         int low = 0;
         for (int candidates = pages.size(); candidates > 1; candidates -= candidates / 2) {
             final int half = candidates / 2;
