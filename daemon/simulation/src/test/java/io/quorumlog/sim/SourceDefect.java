@@ -1025,8 +1025,8 @@ enum SourceDefect implements KnownMistake {
             Mix.of(POLICIES),
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/queue/DeadLetter.java",
-            ".add(id, index, bytes);",
-            "!= null && streams.writer().reserve(bytes) ? null : MessageCopy.Obstacle.NOT_ACCEPTED;"),
+            ".add(id, index, bytes + recordBytes);",
+            "!= null && streams.writer().reserve(bytes + recordBytes) ? null : MessageCopy.Obstacle.NOT_ACCEPTED;"),
     DEAD_LETTER_ONE_DELIVERY_EARLY(
             "63",
             "a message does not get its last delivery",
