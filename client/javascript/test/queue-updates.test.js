@@ -91,7 +91,7 @@ test('an update that is not possible says why', async t => {
     await assert.rejects(update({keepDead: true}), /keepDead must be a number of jobs/);
     await assert.rejects(update({update: 'false'}), /update must be a boolean/);
     link.always('MULTI', FORBIDDEN);
-    await assert.rejects(update({attempts: 8}), {kind: 'forbidden', message: /needs the right manage=mail/});
+    await assert.rejects(update({attempts: 8}), {kind: 'forbidden', message: /manage=mail, and add on its dead/});
     await assert.rejects(update({keepDead: 1}), /keepDead needs the right manage on mail and graves/);
     link.always('XINFO GROUPS', [
         ['name', 'a'],

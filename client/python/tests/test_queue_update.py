@@ -75,11 +75,15 @@ class QueueUpdateTest(ScriptedTest):
         self.link.always("MULTI|XINFO CONFIG lost", NOPERM)
         with self.assertNoLogs("quorumlog"):
             self.declared(keep_dead=1)
-        self.assertRaisesRegex(JobsError, "manage=mail$", self.declared, attempts=8, update=True)
+        self.assertRaisesRegex(
+            JobsError, "manage=mail, and add on its dead letters$", self.declared, attempts=8, update=True
+        )
         self.assertRaisesRegex(JobsError, "manage on mail and lost$", self.declared, keep_dead=1, update=True)
         self.link.always("XINFO GROUPS", NOPERM)
         self.assertEqual([], self.declared(attempts=8, keep_dead=1) + self.declared(update=True))
-        self.assertRaisesRegex(JobsError, "manage=mail$", self.declared, attempts=8, update=True)
+        self.assertRaisesRegex(
+            JobsError, "manage=mail, and add on its dead letters$", self.declared, attempts=8, update=True
+        )
 
     def test_wrong_update_changes_nothing(self) -> None:
         self.assertRaisesRegex(JobsError, "1000 ms.*timeout of 5000 ms", self.declared, backoff=1, update=True)

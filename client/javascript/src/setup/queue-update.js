@@ -105,7 +105,7 @@ class QueueUpdate {
     forbidden(cause) {
         const remedy = this.#boundedStream
             ? `keepDead needs the right manage on ${this.#queue} and ${this.#boundedStream}`
-            : `the option update needs the right manage=${this.#queue}`;
+            : `the option update needs the right manage=${this.#queue}, and add on its dead letters`;
         return new JobsError(`${cause.message}; ${remedy}`, {cause});
     }
 }

@@ -103,7 +103,7 @@ class QueueUpdate:
 
     def with_remedy(self, refusal: JobsError) -> JobsError:
         """Names the right that the planned commands need."""
-        remedy = f"the option update needs the right manage={self._queue}"
+        remedy = f"the option update needs the right manage={self._queue}, and add on its dead letters"
         if self._bounded_stream is not None:
             remedy = f"keep_dead needs the right manage on {self._queue} and {self._bounded_stream}"
         return JobsError(f"{refusal}; {remedy}", kind="forbidden")

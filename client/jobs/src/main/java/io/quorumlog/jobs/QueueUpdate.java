@@ -193,7 +193,8 @@ final class QueueUpdate {
         if (limitedStream != null) {
             return Remedies.ifForbidden(error, "keepDead needs the right manage on " + queue + " and " + limitedStream);
         }
-        return isWanted() ? Remedies.ifForbidden(error, "the option update needs the right manage=" + queue) : error;
+        final String remedy = "the option update needs the right manage=" + queue + ", and add on its dead letters";
+        return isWanted() ? Remedies.ifForbidden(error, remedy) : error;
     }
 
     static void logDifference(
