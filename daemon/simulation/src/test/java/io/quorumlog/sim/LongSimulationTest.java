@@ -24,6 +24,7 @@ class LongSimulationTest {
             Fault.UPGRADE_BROKEN_OFF, UPGRADES,
             Outcome.TAIL_TRIMMED, SLOW_TAILS,
             Outcome.TRACKED_SHARE_FULL, Mix.of(Feature.TRACKED_JOBS),
+            Outcome.TRACKED_PREDECESSOR_CANCELED, Mix.of(Feature.TRACKED_JOBS),
             Outcome.TRACKED_ROWS_SWEPT, Mix.of(Feature.TRACKED_JOBS),
             Outcome.RESERVE_USED, Mix.of(Feature.FINITE_DISKS));
 
