@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tracked jobs in the outbox, and the upgrade to format 2. No user gets a further right for either. */
 @Tag("slow")
@@ -114,14 +116,48 @@ final class OutboxSubmitIT extends OutboxFixture {
     }
 
     @Test
-    void downgradeOfTheManualWaitsForSubmissions() throws IOException, SQLException {
+    void loadingDataOfFormat1DoesNotUndoTheUpgrade(@TempDir final Path directory) throws SQLException {
+        insert("mail", "restored");
+        final String dump = directory.resolve("dump").toString();
+        postgres.run("pg_dump", "--data-only", "--format=custom", "--file", dump);
+        upgrade();
+        sql("TRUNCATE quorumlog_outbox, quorumlog_outbox_position");
+        postgres.run("pg_restore", "--dbname=postgres", dump);
+        assertEquals("2", sql("SELECT version FROM quorumlog_outbox_position"));
+        outbox.submit(job("a", "canceled"));
+        outbox.cancel("a");
+        commitAndDrain();
+        assertJobs("mail", "restored");
+    }
+
+    @Test
+    void repeatedUpgradeEnablesTheTriggerForAllSessions() throws SQLException {
+        upgrade();
+        sql("ALTER TABLE quorumlog_outbox DISABLE TRIGGER ALL");
+        assertContains("schema --submit", assertThrows(SQLException.class, () -> outbox.submit(job("a", "a"))));
+        app.rollback();
+        upgrade();
+        final Connection loader = closeLater(source("postgres").getConnection());
+        sql(loader, "SET session_replication_role = replica");
+        loader.setAutoCommit(false);
+        mail.outbox(loader).submit(job("a", "a"));
+        loader.commit();
+        drain();
+        assertStates("ready", "a");
+    }
+
+    @Test
+    void downgradeOfTheManualWaitsForSubmissions(@TempDir final Path directory) throws IOException, SQLException {
         final String manual = Files.readString(Version.ROOT.resolve("docs/reference/outbox.md"));
-        final String downgrade = manual.substring(manual.indexOf("BEGIN;"), manual.indexOf("COMMIT;")) + "COMMIT";
+        final String downgrade = manual.split("```(sql)?", -1)[1];
         upgrade();
         outbox.submit(job("a", "a"));
         app.commit();
-        assertContains("is violated", assertThrows(IllegalStateException.class, () -> postgres.sql(downgrade)));
+        // With this setting, a transaction continues after an error.
+        final Path script = Files.writeString(directory.resolve("script"), "\\set ON_ERROR_ROLLBACK on" + downgrade);
+        assertContains("is violated", postgres.run("psql", "--no-psqlrc", "--file", script.toString()));
         drain();
+        assertStates("ready", "a");
         insert("mail", "b");
         postgres.sql(downgrade);
         assertEquals("1", sql("SELECT version FROM quorumlog_outbox_position"));
