@@ -55,12 +55,15 @@ final class OutboxTables {
             WHERE earlier.queue = o.queue AND earlier.job_key = o.job_key AND earlier.id < o.id AND earlier.error IS NULL
             """;
 
-    /** With CASE, the planner expects many matches whatever its statistics say, and so reads in the order of the index. */
-    private static final String READ_SENDABLE = READ.replace("<condition>", """
+    /**
+     * With CASE, the planner expects many matches whatever its statistics say. It therefore reads in the order of the index, and its
+     * estimate stays below the cost at which it would compile the statement (JIT) for each batch.
+     */
+    static final String READ_SENDABLE = READ.replace("<condition>", """
             CASE WHEN error IS NOT NULL THEN false
                  WHEN <is held> THEN false
                  WHEN job_key IS NULL OR (queue <> ALL (?::text[]) AND queue || ':scheduled' <> ALL (?::text[])) THEN true
-                 ELSE NOT EXISTS (<earlier> AND <is held>) END
+                 ELSE NOT EXISTS (<earlier> AND CASE WHEN <is held> THEN true END) END
             """)
             .replace("<earlier>", EARLIER_WITH_KEY)
             .replace("<is held>", "stream = ANY (?::text[]) AND (NOT cancel OR stream = ANY (?::text[]))");
@@ -170,7 +173,7 @@ final class OutboxTables {
         final int moved = database.update(MOVE, to.id(), to.totalBytes(), from.stream(), from.id(), array(uids));
         if (moved == 0 && position().equals(from)) {
             throw new JobsException("the database has ignored the deletion of sent rows, or the new position;"
-                    + " remove any trigger or rule from the outbox's tables");
+                    + " remove any trigger or rule that you have added to the outbox's tables");
         }
     }
 

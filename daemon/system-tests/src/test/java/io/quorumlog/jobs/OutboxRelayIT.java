@@ -263,6 +263,16 @@ final class OutboxRelayIT extends OutboxFixture {
     }
 
     @Test
+    void backlogWithFewKeysIsReadWithoutJit() {
+        sql(
+                "INSERT INTO quorumlog_outbox (queue, fields, job_key) SELECT 'mail', '{}', n % 3 FROM generate_series(1, 30000) n");
+        sql("ANALYZE quorumlog_outbox");
+        final String read = OutboxTables.READ_SENDABLE.replace("?::", "'{}'::").replace("?", "500");
+        final String cost = sql("EXPLAIN " + read).replaceAll(".*\\.\\.(\\S+) .*", "$1");
+        assertTrue(Double.parseDouble(cost) < Double.parseDouble(sql("SHOW jit_above_cost")), cost);
+    }
+
+    @Test
     void relayCommitsAtOncePreparesNothingAndReturnsTheConnectionUnchanged() throws SQLException {
         relayOneByOne("a", "b", "c", "d", "e", "f");
         assertEquals("0", sql("SELECT count(*) FROM quorumlog_outbox"));
