@@ -103,11 +103,27 @@ final class OutboxProcessesIT {
                 () -> postgres.sql("SELECT count(*) FROM quorumlog_outbox").equals("0"));
     }
 
-    private List<String> jobNames() {
-        try (QuorumLogClient client = QuorumLogClient.builder()
+    private QuorumLogClient connect() {
+        return QuorumLogClient.builder()
                 .servers(cluster.servers())
                 .timeout(ProcessCluster.PATIENCE)
-                .build()) {
+                .build();
+    }
+
+    /** It also counts the job that a repeated replacement has removed. */
+    private Reply jobsEverAdded() {
+        try (QuorumLogClient client = connect()) {
+            final List<Reply> info = elements(client.command("XINFO", "STREAM", "mail"));
+            return info.stream()
+                    .dropWhile(name ->
+                            !(name instanceof Reply.Bulk bulk && bulk.text().equals("entries-added")))
+                    .toList()
+                    .get(1);
+        }
+    }
+
+    private List<String> jobNames() {
+        try (QuorumLogClient client = connect()) {
             final List<String> names = new ArrayList<>();
             for (final Reply message : elements(client.command("XRANGE", "mail", "-", "+"))) {
                 final List<Reply> fields = elements(elements(message).get(1));
@@ -221,6 +237,7 @@ final class OutboxProcessesIT {
                 postgres.sql("SELECT name FROM orders ORDER BY id").lines().toList();
         assertEquals(WRITERS, byWriter(committed).size());
         assertEquals(byWriter(committed), byWriter(jobNames()));
+        assertEquals(new Reply.Number(committed.size()), jobsEverAdded());
         System.out.println(committed.size() + " jobs came exactly once");
     }
 
