@@ -7,13 +7,18 @@ import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Current workers and those of a release share a queue while its cluster is upgraded from that release. */
+/**
+ * Current workers and those of a release share a queue while its cluster is upgraded from that release. The upgrade from 0.9 also has
+ * a {@link FailingLoad}.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(Release.class)
@@ -22,11 +27,17 @@ final class WorkersDuringUpgradeIT extends VersionScenarios {
     Release release;
 
     private final List<Driver> apps = new ArrayList<>();
+    private Optional<FailingLoad> load = Optional.empty();
     private int sent;
 
     @Override
     ProcessCluster cluster() {
         return nodesOf(release);
+    }
+
+    @AfterEach
+    void stopLoad() {
+        load.ifPresent(FailingLoad::stopSending);
     }
 
     @Test
@@ -43,12 +54,18 @@ final class WorkersDuringUpgradeIT extends VersionScenarios {
             app.call("declare", other);
             app.call("start", queue, "concurrency=1");
         }
+        if (release == Release.V0_9) {
+            load = Optional.of(new FailingLoad(this));
+        }
 
         holdJobsThrough(() -> cluster().lead(2));
         holdJobsThrough(() -> upgrade(2));
         holdJobsThrough(() -> upgrade(3));
+        load.ifPresent(FailingLoad::assertNothingNewIsStored);
         holdJobsThrough(() -> redis("LEVEL", Level.NEWEST));
+        load.ifPresent(FailingLoad::assertHistoryBegins);
         holdJobsThrough(() -> cluster().kill(cluster().awaitLeader()));
+        load.ifPresent(FailingLoad::finish);
 
         final List<String> jobs = numbers(sent).stream().sorted().toList();
         assertEquals(

@@ -20,9 +20,13 @@ final class NinthReleaseIT extends SkippedRunsReleaseFixture {
     @Tag("core")
     void rollingUpgradeKeepsKeysRulesPoliciesAndTrackedJobs() throws IOException {
         upgradeAndDowngradeInRounds();
+
+        // These jobs have failed below level 12, the second one under a current leader.
+        final TrackedKeys jobs = new TrackedKeys(cluster, 2, "jobs");
+        List.of("failed1", "failed2", "failed3").forEach(key -> assertEquals(List.of(), jobs.failures(key), key));
     }
 
-    /** Also leaves a tracked job that runs and has progress, and one that is scheduled. */
+    /** Also leaves a tracked job that runs and has progress, one that is scheduled, and one that has failed with a reason. */
     @Override
     void beginRound(final int round) {
         super.beginRound(round);
@@ -39,6 +43,11 @@ final class NinthReleaseIT extends SkippedRunsReleaseFixture {
         assertEquals(1L, element(jobs.call("XJOBADD", "later AT +1h FIELDS f v"), 0));
         assertEquals(
                 1L, jobs.call("XJOBPROGRESS", "ledger worker " + jobs.read().get(0) + " half"));
+
+        assertEquals(1L, element(jobs.call("XJOBADD", "failed" + round + " FIELDS f v"), 0));
+        final Object failed = jobs.read().get(0);
+        assertEquals(1L, jobs.call("XJOBPROGRESS", "ledger worker " + failed + " half"));
+        assertEquals(1L, jobs.call("XNACK", "ledger FATAL REASON never IDS 1 " + failed));
     }
 
     @Override
@@ -52,6 +61,7 @@ final class NinthReleaseIT extends SkippedRunsReleaseFixture {
         assertEquals(List.of(1L, "scheduled"), jobs.call("XJOBCANCEL", "key:later"));
         for (int finished = 1; finished <= round; finished++) {
             assertHolds(jobs.get("key:job" + finished, "message"), "job-result, " + finished);
+            assertHolds(jobs.get("key:failed" + finished, "message"), "dead-letter-reason, never");
         }
     }
 
@@ -63,6 +73,9 @@ final class NinthReleaseIT extends SkippedRunsReleaseFixture {
             assertStatesAndResultsAreKept(jobs);
             assertUnfinishedJobsHoldTheirKeys(jobs);
             assertHolds(call(nodes, 1, "XPENDING " + queue + ":dead on-dead:ledger - + 9"), jobs.messageId("dead"));
+            if (nodes.figure(1, "level") > releasedLevel) {
+                assertHistoryBeginsWithTheNextFailure(jobs);
+            }
             assertJobsRunToTheirEnd(jobs);
         }
     }
@@ -90,6 +103,15 @@ final class NinthReleaseIT extends SkippedRunsReleaseFixture {
         for (final String key : List.of("done", "canceled", "unknown")) {
             assertEquals(1L, element(jobs.call("XJOBADD", key + " AT +1h FIELDS f v"), 0), key);
         }
+    }
+
+    private static void assertHistoryBeginsWithTheNextFailure(final TrackedKeys jobs) {
+        List.of("retrying", "dead", "done").forEach(key -> assertEquals(List.of(), jobs.failures(key), key));
+        final String report = "ledger FAIL DELAY 0 REASON late STACK Late IDS 1 " + jobs.messageId("running");
+        assertEquals(1L, jobs.call("XNACK", report));
+        assertHolds(jobs.failures("running"), "attempt, 1, worker, ann, ended, ");
+        assertHolds(jobs.failures("running"), "error, late, stack, Late");
+        assertEquals("40%", jobs.get("key:running", "last-progress"));
     }
 
     private static void assertJobsRunToTheirEnd(final TrackedKeys jobs) {

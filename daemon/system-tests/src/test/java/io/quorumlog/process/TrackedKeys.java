@@ -24,6 +24,10 @@ record TrackedKeys(ProcessCluster nodes, int member, String queue) {
         return value(element(call("XJOBGET", "FULL " + reference), 0), name);
     }
 
+    Object failures(final String key) {
+        return call("XINFO FAILURES", "ledger key:" + key);
+    }
+
     String id(final String key) {
         return get("key:" + key, "serial") + ":" + key;
     }
