@@ -70,7 +70,9 @@ final class JobHistory {
     /** The record of an unfinished job's latest attempt; null if that attempt has left none. */
     @Nullable
     Failure latestFailure() {
-        return failureOf(job.attempts());
+        // Until a consumer has lost the message, a record with this attempt's number is from before the job was
+        // requeued.
+        return heldAttempt() == null ? failureOf(job.attempts()) : null;
     }
 
     private @Nullable Failure failureOf(final long attempt) {

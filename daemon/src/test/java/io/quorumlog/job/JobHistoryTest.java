@@ -126,4 +126,17 @@ class JobHistoryTest extends FailureFixture {
         assertEquals("dead", state(job));
         assertFalse(full(job).has("worker"));
     }
+
+    @Test
+    void timeoutAfterRequeuingDoesNotShowTheErrorOfTheSameAttemptBeforeIt() {
+        policy("REDELIVER 1000");
+        final String job = jobIn("dead", "k");
+        run("XJOBRETRY q " + job);
+        take();
+
+        member.idle(2);
+
+        assertEquals("retrying", state(job));
+        assertFalse(full(job).has("error"));
+    }
 }
