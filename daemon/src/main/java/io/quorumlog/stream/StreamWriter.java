@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #store}. A background task must then call {@link #endBatch}; for a command, the dispatcher does.
  */
 public final class StreamWriter {
-    /** Room beside a message in a peer frame, for the nodes and effects of an index of any height. */
+    /** Room beside a message in a peer frame, for the nodes and effects of an index of any height, and a job's failure records. */
     private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
 
     /** Of that room, or beyond a small {@code max-entry-bytes}. A dead letter is less than 1 KiB larger than its message. */
@@ -88,6 +88,11 @@ public final class StreamWriter {
     /** The same for a copy that the leader makes. The cleaner of version 0.5 can't move one above {@link #maxMessageBytes}. */
     public int maxCopyBytes() {
         return maxMessageBytes + (log.level() >= Level.VERSION_0_6 ? GROWTH_BYTES : 0);
+    }
+
+    /** Whether a change may include parts that its command does not depend on. A transaction that is too large runs again without them. */
+    public boolean admitsOptionalChange() {
+        return proposer.staged().admitsOptionalChange();
     }
 
     /** Where a message's fields start in its payload. */

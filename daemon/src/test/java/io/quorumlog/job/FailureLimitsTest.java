@@ -151,6 +151,25 @@ class FailureLimitsTest extends FailureFixture {
     }
 
     @Test
+    void transactionThatOnlyTheWorkersNameInItsOutcomesWouldMakeTooLargeSucceeds() {
+        final String value = "v".repeat(1700);
+        for (int key = 1; key <= 190; key++) {
+            submit(Integer.toString(key), "FIELDS f " + value);
+        }
+        final List<ParsedReply> jobs = reply(READ_ALL.replace(" c ", " " + "w".repeat(256) + " "))
+                .at(0)
+                .at(1)
+                .elements();
+
+        final ParsedReply reply = exec(
+                requests(190, key -> "XJOBDONE q g " + jobs.get(key - 1).at(0).text()));
+
+        assertEquals("1 ".repeat(190).trim(), reply.text());
+        assertEquals(value, fields("key:190").text("f"));
+        assertFalse(full("key:1").has("worker"));
+    }
+
+    @Test
     void readReturnsAllTimedOutJobsEvenIfTheirRecordsExceedItsBatch() {
         policy("REDELIVER 1000");
         add(1000);
