@@ -29,7 +29,7 @@ final class TableMemory {
     /** For all writers and the smallest {@code table-bytes}. A node that has memory for its buffers must start. */
     private static final long LEAST_BYTES = 6 * MIB;
 
-    /** Pages take up to 1.6 times their rows. The rest is for writers, and for rows that grow in a full table. */
+    /** Pages take up to 1.6 times their rows, or 1.8 times with failure records. The rest is for writers, and for rows that grow in a full table. */
     private static final int MEMORY_PER_ROW_BYTE = 2;
 
     /** The default leaves the clients more than their minimum. */
