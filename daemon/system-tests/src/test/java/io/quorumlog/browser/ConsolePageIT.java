@@ -641,7 +641,7 @@ final class ConsolePageIT {
     }
 
     @Test
-    void deletingAKeysLatestJobCancelsTheOneThatWaitsForItsRetry() {
+    void deletingAJobLeavesTheOtherJobsOfItsKey() {
         run("XGROUP CREATE q g 0 MKSTREAM");
         run("XGROUP POLICY q g REDELIVER 600000 MAXDELIVER 5 DEADLETTER q:dead");
         run("XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key");
@@ -666,11 +666,12 @@ final class ConsolePageIT {
                 .getByText("Delete", new Locator.GetByTextOptions().setExact(true))
                 .click();
         page.locator("#confirm-yes").click();
-        assertThat(page.locator("#outcome")).containsText("are canceled too.");
-        assertThat(retrying).hasCount(0);
+        assertThat(page.locator("#scheduled-jobs .job")).hasCount(0);
+        final List<Reply> pending = StreamReplies.array(client.command("XPENDING", "q", "g"), 1);
+        assertEquals(2, StreamReplies.number(pending.get(0)));
 
         link("Canceled").click();
-        page.locator("#canceled-jobs .message-id").first().click();
+        page.locator("#canceled-jobs .message-id").last().click();
         assertThat(page.locator(".attempt-error")).containsText("failure");
         assertThat(page.locator("#canceled-jobs")).not().containsText("job-message");
     }

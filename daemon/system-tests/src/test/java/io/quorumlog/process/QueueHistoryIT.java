@@ -1,12 +1,9 @@
 package io.quorumlog.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.util.List;
@@ -147,14 +144,6 @@ final class QueueHistoryIT {
                 List.of("canceled", "retrying", "canceled", "canceled", "running"),
                 queue.states(List.of(moved, named, beforeDone, beforeRunning, "key:running")));
         run("queue cancel q --key done").expect(1, "no such scheduled job");
-    }
-
-    @Test
-    void consoleCancelsAScheduledJobWithItsPredecessor() {
-        final String old = addPredecessor("k", "AT +1h ");
-        final ScheduledJobs schedule = new ScheduledJobs(queue.client, "q:scheduled".getBytes(UTF_8));
-        assertTrue(schedule.cancelWithPredecessors(queue.get("key:k").messageId()));
-        assertEquals(List.of("canceled", "canceled"), queue.states(List.of(old, "key:k")));
     }
 
     @Test

@@ -6,9 +6,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.DeadLetterCounts;
 import io.quorumlog.client.streams.GroupReader;
-import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.JobPlace;
-import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
@@ -80,21 +78,6 @@ public final class QueueReader {
             return JobPlace.OUTCOME;
         }
         return Arrays.equals(holder, policy.deadLetters()) ? JobPlace.DEAD : null;
-    }
-
-    /** Null unless the message is an unfinished tracked job. */
-    public @Nullable JobName unfinishedJobAt(final byte[] holder, final MessageId id) {
-        final JobPlace place = placeOf(holder);
-        final JobRecord job =
-                place == null ? null : Objects.requireNonNull(tracked).getFull(place.at(id));
-        return job != null && job.isTracked() && job.isUnfinished()
-                ? JobName.of(job.message().fields())
-                : null;
-    }
-
-    /** See {@link TrackedJobs#cancelPredecessors}. */
-    public boolean cancelPredecessors(final JobName canceled) {
-        return Objects.requireNonNull(tracked).cancelPredecessors(canceled);
     }
 
     /** Tells whether a job that was not found may have ended. */

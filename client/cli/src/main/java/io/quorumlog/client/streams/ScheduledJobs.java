@@ -154,30 +154,15 @@ public final class ScheduledJobs {
 
     /** Returns false if the job is no longer scheduled. */
     public boolean cancel(final MessageId id) {
-        return cancel(id, false);
-    }
-
-    /** The same. If the job is its key's latest tracked one, this also cancels the key's earlier jobs that wait. */
-    public boolean cancelWithPredecessors(final MessageId id) {
-        return cancel(id, true);
-    }
-
-    private boolean cancel(final MessageId id, final boolean withPredecessors) {
         final Reply reply = client.command(words("XRANGE", stream, id, id));
         // Canceling a plain job needs only the right trim.
         final boolean isDenied =
                 reply instanceof Reply.Failure failure && failure.code().equals("NOPERM");
         final List<Message> found = isDenied ? List.of() : StreamReplies.messages(reply);
         final TrackedJobs tracked = found.isEmpty() ? null : trackerOf(found.get(0));
-        if (tracked == null) {
-            return StreamReplies.number(new StreamActions(client).change("XDEL", stream, id)) > 0;
-        }
-        final boolean isCanceled = tracked.cancel(JobPlace.SCHEDULED.at(id)).isChanged();
-        if (isCanceled && withPredecessors) {
-            tracked.cancelPredecessors(
-                    Objects.requireNonNull(JobName.of(found.get(0).fields())));
-        }
-        return isCanceled;
+        return tracked == null
+                ? StreamReplies.number(new StreamActions(client).change("XDEL", stream, id)) > 0
+                : tracked.cancel(JobPlace.SCHEDULED.at(id)).isChanged();
     }
 
     /** Null if the message is a plain job. */

@@ -85,16 +85,6 @@ public final class TrackedJobs {
         return StreamReplies.level(client.command("LEVEL")) >= Level.VERSION_0_10;
     }
 
-    /** After a key's latest job was canceled, this cancels its earlier jobs that wait. Returns whether there were any. */
-    public boolean cancelPredecessors(final JobName canceled) {
-        if (!reachesPredecessors()) {
-            return false;
-        }
-        final JobRecord latest = get(JobName.latestOf(canceled.key()));
-        final boolean hasSuccessor = latest.isTracked() && !latest.serial().equals(Long.toString(canceled.serial()));
-        return !hasSuccessor && cancel(canceled.id(), "EARLIER").isChanged();
-    }
-
     static boolean isAborted(final Reply outcome) {
         return outcome instanceof Reply.Failure failure && failure.code().equals("EXECABORT");
     }

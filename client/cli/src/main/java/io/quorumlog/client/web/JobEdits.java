@@ -10,7 +10,6 @@ import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.DeadLetter;
-import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.StreamReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -44,14 +43,9 @@ final class JobEdits {
         final JobSelection selection = new JobSelection(queue, action);
         final long deliveries = request.number("deliveries", 0, Long.MAX_VALUE, 0);
         selection.add(JobListing.state(request), request.name("holder"), request.id("id"), deliveries);
-        final JobName canceled =
-                action == JobAction.DELETE ? queue.unfinishedJobAt(request.name("holder"), request.id("id")) : null;
         final ActionResult result = selection.apply(unused -> true);
         if (result.changed() == 0 || !result.isComplete()) {
             throw new Refusal(result.text().contains("UNCERTAIN") ? 504 : 409, result.text());
-        }
-        if (canceled != null && queue.cancelPredecessors(canceled)) {
-            return sentence(result) + " The earlier jobs that waited under its key are canceled too.";
         }
         return action == JobAction.RETRY ? request.id("id") + " is due now." : sentence(result);
     }

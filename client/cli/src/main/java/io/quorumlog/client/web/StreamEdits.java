@@ -75,7 +75,7 @@ final class StreamEdits {
             case "/run-scheduled" ->
                 "Added to the target as " + new ScheduledJobs(client, stream).runNow(request.id("id")) + ".";
             case "/cancel-scheduled" -> {
-                if (!new ScheduledJobs(client, stream).cancelWithPredecessors(request.id("id"))) {
+                if (!new ScheduledJobs(client, stream).cancel(request.id("id"))) {
                     throw new Refusal(409, "it is no longer scheduled: it has moved, or was canceled");
                 }
                 yield "The message is canceled.";

@@ -12,7 +12,6 @@ const REQUEUE = {action: 'requeue', verb: 'Requeue', consequence: 'A job that yo
 const DELETE = {action: 'delete', verb: 'Delete', consequence: "A job that you delete does not run again, and you can't undo that. Other groups keep theirs."};
 const DEAD_LETTER = {action: 'dead-letter', verb: 'Dead-letter', consequence: 'A dead job gets no further attempt until you requeue it.'};
 const STOPS_HANDLER = ' This stops the handler: a job library cancels it at its next renewal. A handler that ignores that, or another kind of worker, may still finish it.';
-const REACHES_PREDECESSORS = " If it is its key's latest job, earlier ones that wait for a retry are canceled too, from feature level 12 on.";
 const DELETE_UNFINISHED = {...DELETE, consequence: `${DELETE.consequence} A tracked job becomes canceled, and keeps only its key and type.`};
 const DELETE_ENDED = {...DELETE, consequence: "A job that you delete loses its fields and result, and its state becomes unknown. You can't undo that."};
 
@@ -71,8 +70,7 @@ export function jobActions(source, group, job) {
     const caution = state === 'running' ? STOPS_HANDLER : job.rule ? ' Its series ends, until an application registers it again.' : '';
     /** @type {Action[]} */
     const actions = changes(group, job).map(({action, verb, consequence}) => ({
-        verb: action === 'retry' ? 'Retry now' : verb, subject: subjectOf(job), isHarmless: action === 'retry',
-        consequence: consequence + caution + (consequence === DELETE_UNFINISHED.consequence ? REACHES_PREDECESSORS : ''),
+        verb: action === 'retry' ? 'Retry now' : verb, subject: subjectOf(job), consequence: consequence + caution, isHarmless: action === 'retry',
         run: () => source.change('change-job', {...seen, action}),
     }));
     const mayRun = job.tracked ? group.rights.includes('manage') : job.rights.includes('trim') && group.rights.includes('add');

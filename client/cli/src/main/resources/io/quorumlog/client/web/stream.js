@@ -190,8 +190,7 @@ export class StreamView {
             consequence: 'The target stream gets it now, even if an earlier run is unfinished. A recurring job also keeps its next time, and any other job does not run again.',
         })] : [], this.#button({
             verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
-            consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.'
-                + " From feature level 12 on, canceling a tracked job also cancels its key's earlier jobs that wait for a retry.",
+            consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.',
         })];
     }
 }
