@@ -112,6 +112,21 @@ def floods(job: Job) -> None:
         note("cleanup", job.canceled.is_set())
 
 
+def catches_everything(job: Job) -> None:
+    with suppress(Exception):
+        blocks(job)
+
+
+async def catches_everything_in_its_loop(job: Job) -> None:
+    catches_everything(job)
+
+
+def finishes_late(job: Job) -> None:
+    signal.signal(signal.SIGRTMIN + 7, signal.SIG_IGN)
+    note("running")
+    job.canceled.wait()
+
+
 def holds_the_gil(job: Job) -> None:
     start_subprocess()
     signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())  # No exception may precede the long call.

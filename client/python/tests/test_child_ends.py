@@ -47,6 +47,19 @@ class StoppingTest(ChildrenTest):
                 self.assertEqual(["True"], notes("cleanup"))
                 self.assert_stopped()
 
+    def test_a_handler_that_catches_the_interruption_and_returns_has_not_finished_its_job(self) -> None:
+        for action in ("catches_everything", "catches_everything_in_its_loop"):
+            with self.subTest(action):
+                self.setUp()
+                self.send(action)
+                self.start_with_limit()
+                self.assertRegex(self.link.wait_for(REPORTS), "FAIL REASON the time limit is over: Canceled: ")
+
+    def test_a_canceled_handler_that_returns_without_an_interruption_has_finished_its_job(self) -> None:
+        self.send("finishes_late")
+        self.start_with_limit()
+        self.assertRegex(self.link.wait_for(REPORTS), "^XACK")
+
     def test_a_handler_that_ignores_signals_still_sees_the_cancellation(self) -> None:
         self.send("ignores_signals")
         self.start_with_limit()

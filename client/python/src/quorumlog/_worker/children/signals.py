@@ -43,6 +43,7 @@ class Signals:
         self._loop = loop
         self._interruptible: Job | None = None
         self._is_interrupted = False  # A child runs no further job after that.
+        self._raised: Canceled | None = None
         self._fork = threading.local()
         os.register_at_fork(before=self._before_fork, after_in_parent=self._after_fork, after_in_child=self._in_fork)
 
@@ -54,12 +55,17 @@ class Signals:
         signal.pthread_sigmask(signal.SIG_UNBLOCK, [*CLOSING_SIGNALS, INTERRUPT])
 
     def call_interruptibly(self, job: Job, action: Callable[[], None]) -> None:
-        """The signal raises at most once, and only within this call."""
+        """The signal raises at most once, and only within this call.
+
+        The call then fails even if the action returns, because `except Exception` may have skipped any of its work.
+        """
         try:
             self._interruptible = job
             if self._is_interrupted:
                 raise Canceled(f"{job} is canceled")
             action()
+            if self._raised is not None:
+                raise self._raised
         finally:
             self._interruptible = None
             signal.alarm(0)  # It would hit the next job.
@@ -74,7 +80,8 @@ class Signals:
         while not job.canceled.is_set() and time.monotonic() < deadline:
             time.sleep(0.001)
         if self._loop.allows_interruption():
-            _raise_outside_logging(Canceled(f"{job} is canceled"), frame)
+            self._raised = Canceled(f"{job} is canceled")
+            _raise_outside_logging(self._raised, frame)
 
     # A fork of the child must end on SIGTERM, even on one that it gets before it has run any code.
 
