@@ -138,9 +138,18 @@ class WorkerTest(unittest.TestCase):
     def test_other_scheduled_jobs_stay(self) -> None:
         queue = self.jobs.queue("default")
         queue.repeat("by-hand", {}, every=60)
-        queue.repeat("of-other-backend", {"django-backend": "other"}, every=60)
-        queue.schedule("once", 60, {"django-backend": "default"})
+        queue.repeat("of-other-backend", {"django-backend": ":other"}, every=60)
+        queue.schedule("once", 60, {"django-backend": ":default"})
         self.assertEqual(3, len(self.deploy()))
+
+    def test_project_cancels_only_its_own_entries(self) -> None:
+        for module, entries, keys in [
+            ("shop.settings", {"digest": DIGEST}, {"digest"}),
+            ("billing.settings", {"invoices": DIGEST}, {"digest", "invoices"}),
+            ("shop.settings", {}, {"invoices"}),
+        ]:
+            with patch("django.conf.UserSettingsHolder.SETTINGS_MODULE", module):
+                self.assertEqual(keys, {key for _, key, _ in self.deploy(**entries)})
 
     def test_worker_without_the_option_leaves_the_schedule_alone(self) -> None:
         with patch("quorumlog.django.management.commands.quorumlog_worker.register") as register:

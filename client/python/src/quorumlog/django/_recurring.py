@@ -19,7 +19,7 @@ from .._values.log import log
 
 _KEYS = ("task", "args", "kwargs", "queue", "cron", "zone", "every", "overlap")
 
-# This field has the backend's alias. Without it, a recurring job comes from elsewhere, and is never canceled here.
+# This field names a recurring job's owner. A backend never cancels a job without it, or with another owner.
 _DECLARED_BY = "django-backend"
 
 # A queue lists its recurring jobs among all scheduled ones, and a worker's start must not read millions of those.
@@ -61,8 +61,13 @@ def _read_entry(alias: str, key: object, entry: object, queues: Collection[str])
     queue = as_text(entry.get("queue", task.queue_name))
     if queues and queue not in queues:
         raise ValueError(f"the queue {queue!r} is unknown; add it to QUEUES")
-    fields = {TYPE: task.module_path, **as_json(_read_call(task, entry)), _DECLARED_BY: alias}
+    fields = {TYPE: task.module_path, **as_json(_read_call(task, entry)), _DECLARED_BY: _owner(alias)}
     return RecurringTask(key, queue, fields, _read_rule(entry))
+
+
+def _owner(alias: str) -> str:
+    """Most projects have the alias "default", and one may list another's queue in order to send tasks to it."""
+    return f"{settings.SETTINGS_MODULE or ''}:{alias}"
 
 
 def _read_call(task: Task, entry: Mapping[str, Any]) -> dict[str, object]:
@@ -101,10 +106,11 @@ def register(alias: str, tasks: Sequence[RecurringTask], names: Collection[str],
 
 
 def _cancel_others(alias: str, queue: Queue, declared: set[str]) -> None:
+    owner = _owner(alias).encode()
     listed = queue.scheduled(_MOST_LISTED)
     for each in listed:
         key = each.job.key
-        if each.rule and key and key not in declared and each.job.fields.get(_DECLARED_BY) == alias.encode():
+        if each.rule and key and key not in declared and each.job.fields.get(_DECLARED_BY) == owner:
             queue.cancel(key)
             log.warning("canceled the recurring task %r of %r, because the settings no longer have it", key, queue.name)
     if len(listed) == _MOST_LISTED:
