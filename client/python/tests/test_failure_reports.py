@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 from unittest.mock import patch
 
-from scripted_link import LOST_REPLY, after, raising, until, wait
+from scripted_link import FIELDS, LOST_REPLY, after, raising, until, wait
 from scripted_retries import RetryingTest, fail
 from scripted_tracking import BELOW_12, full
 
@@ -138,6 +138,30 @@ class CheckpointTest(HistoryTest):
             self.assertEqual([], self.link.requests("XNACK"))
             may_answer.set()
             self.link.wait_for("XNACK")
+
+    def test_run_keeps_its_outcome_if_closing_ends_while_it_waits_for_its_progress(self) -> None:
+        is_waiting, may_continue = threading.Event(), threading.Event()
+        self.addCleanup(may_continue.set)
+
+        def unconfirmed(reporter: ProgressReporter, held: HeldJob, waits: bool) -> None:
+            is_waiting.set()
+            may_continue.wait()
+
+        def handler(job: Job) -> None:
+            job.canceled.wait()  # The worker still reports such a run after closing.
+            job.follow_up("mail", FIELDS)
+
+        self.link.always("MULTI", JobsError("NOPERM no"))
+        self.deliver(TRACKED)
+        with (
+            patch.multiple("quorumlog._worker.worker", CLOSING_END=0, _STOP_AT_CLOSING=0),
+            patch.object(ProgressReporter, "unconfirmed", unconfirmed),
+            self.worker(time_limit=0.01).start(handler),
+        ):
+            until(is_waiting.is_set)
+        may_continue.set()
+        until(lambda: self.outcomes)
+        self.assertEqual(["failed"], self.outcomes)
 
     def test_hung_handler_leaves_its_stack_and_progress(self) -> None:
         def handler(job: Job) -> None:

@@ -98,10 +98,11 @@ class JobRun:
             elif self._error is not None:
                 self._report = self._decide(self._report)
                 self._on_decided(self._report, self._error)
+            # Closing may end during the wait for the progress, and must not announce another outcome then.
+            announcement = self._announcement(self._outcome, self._error)
             if self._report is not None:
                 self._report = self._with_progress(self._report, waits=True)
-            announcement = self._announcement(self._outcome, self._error)
-            if announcement and self._report is None:
+            elif announcement:
                 announcement.make(self._answer)
                 announcement = None
         except BaseException as error:
