@@ -5,7 +5,7 @@ const {test} = require('node:test');
 const {JobsError} = require('quorumlog');
 const {FIELDS, scripted} = require('../test-support/scripted-link.js');
 
-const POLICY = 'XGROUP POLICY mail workers REDELIVER';
+const POLICY = 'XGROUP POLICY mail workers';
 const FORBIDDEN = new JobsError('NOPERM no');
 
 /** @param {import('node:test').TestContext} t @param {unknown[]} policy */
@@ -19,24 +19,28 @@ function existing(t, ...policy) {
 
 /** @type {[import('quorumlog').QueueOptions, unknown[], string][]} */
 const UPDATES = [
-    [{attempts: 8}, [], '150 BACKOFF 1000 MAXDELIVER 8 DEADLETTER graves'],
-    [{timeout: 5000}, [], '5000 BACKOFF 5000 MAXDELIVER 5 DEADLETTER graves'],
-    [{timeout: 5000}, ['backoff', 0], '5000 MAXDELIVER 5 DEADLETTER graves'],
+    [{attempts: 8}, [], 'REDELIVER 150 BACKOFF 1000 MAXDELIVER 8 DEADLETTER graves'],
+    [{timeout: 5000}, [], 'REDELIVER 5000 BACKOFF 5000 MAXDELIVER 5 DEADLETTER graves'],
+    [{timeout: 5000}, ['backoff', 0], 'REDELIVER 5000 MAXDELIVER 5 DEADLETTER graves'],
     [
         {backoff: 200},
         ['maxpending', 1, 'unordered', 1],
-        '150 BACKOFF 200 MAXDELIVER 5 DEADLETTER graves MAXPENDING 1 UNORDERED',
+        'REDELIVER 150 BACKOFF 200 MAXDELIVER 5 DEADLETTER graves MAXPENDING 1 UNORDERED',
     ],
     [
         {attempts: 2},
         ['maxpending', 9, 'orderby', 'to'],
-        '150 BACKOFF 1000 MAXDELIVER 2 DEADLETTER graves MAXPENDING 9 ORDERBY to',
+        'REDELIVER 150 BACKOFF 1000 MAXDELIVER 2 DEADLETTER graves MAXPENDING 9 ORDERBY to',
     ],
     [
         {attempts: 2},
         ['redeliver', 0, 'maxdeliver', 0, 'deadletter', ''],
-        '30000 BACKOFF 600000 MAXDELIVER 2 DEADLETTER mail:dead',
+        'REDELIVER 30000 BACKOFF 600000 MAXDELIVER 2 DEADLETTER mail:dead',
     ],
+    [{timeout: 200}, ['maxdeliver', 0, 'deadletter', ''], 'REDELIVER 200 BACKOFF 1000'],
+    [{attempts: 2}, ['redeliver', 0, 'backoff', 0], 'MAXDELIVER 2 DEADLETTER graves'],
+    [{timeout: 200}, ['redeliver', 0, 'backoff', 0], 'REDELIVER 200 MAXDELIVER 5 DEADLETTER graves'],
+    [{backoff: 40_000}, ['redeliver', 0, 'backoff', 0], 'REDELIVER 30000 BACKOFF 40000 MAXDELIVER 5 DEADLETTER graves'],
 ];
 for (const [options, policy, expected] of UPDATES) {
     test(`an update to ${JSON.stringify(options)} keeps the rest of [${policy}]`, async t => {

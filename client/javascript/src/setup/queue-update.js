@@ -18,7 +18,8 @@ function limitsOf({redeliver = 0, backoff = 0, maxdeliver = 0}) {
 }
 
 /**
- * A limit that is not given stays, but a backoff can't be below the timeout.
+ * A limit that is not given stays, even if it is off, but a backoff needs a timeout and can't be below that. As with
+ * queue create, a group without a policy gets the defaults.
  * @param {string} queue
  * @param {QueueOptions} options
  * @param {Limits} old
@@ -26,13 +27,15 @@ function limitsOf({redeliver = 0, backoff = 0, maxdeliver = 0}) {
  */
 function updatedLimits(queue, options, old) {
     const defaults = declaredPolicy(queue, options);
-    const timeout = Number(options.timeout ?? (old.timeout || defaults.timeout));
-    const keptBackoff = old.timeout ? old.backoff && Math.max(old.backoff, timeout) : defaults.backoff;
+    const kept = old.timeout || old.attempts ? old : defaults;
+    const keptTimeout = options.backoff === undefined ? kept.timeout : kept.timeout || defaults.timeout;
+    const timeout = Number(options.timeout ?? keptTimeout);
+    const keptBackoff = kept.backoff && Math.max(kept.backoff, timeout);
     if (options.backoff !== undefined && options.backoff < timeout) {
         const problem = `a backoff of ${options.backoff} ms, which is below its timeout of ${timeout} ms`;
         throw new JobsError(`the queue '${queue}' can't have ${problem}`);
     }
-    const attempts = Number(options.attempts ?? (old.attempts || defaults.attempts));
+    const attempts = Number(options.attempts ?? kept.attempts);
     return {timeout, backoff: Number(options.backoff ?? keptBackoff), attempts};
 }
 
@@ -73,9 +76,10 @@ class QueueUpdate {
         changed.forEach(name => this.#note(name, limits[name], old[name] || undefined, UNITS[name]));
         const deadLetters = policy.deadletter?.length ? policy.deadletter : declaredPolicy(this.#queue, {}).deadLetters;
         this.commands.push([
-            ...['XGROUP', 'POLICY', this.#queue, group, 'REDELIVER', limits.timeout],
+            ...['XGROUP', 'POLICY', this.#queue, group],
+            ...(limits.timeout ? ['REDELIVER', limits.timeout] : []),
             ...(limits.backoff ? ['BACKOFF', limits.backoff] : []),
-            ...['MAXDELIVER', limits.attempts, 'DEADLETTER', deadLetters],
+            ...(limits.attempts ? ['MAXDELIVER', limits.attempts, 'DEADLETTER', deadLetters] : []),
             ...(policy.maxpending ? ['MAXPENDING', policy.maxpending] : []),
             ...(policy.unordered ? ['UNORDERED'] : []),
             ...(policy.orderby?.length ? ['ORDERBY', policy.orderby] : []),
