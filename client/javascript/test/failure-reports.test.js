@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {Job, JobRouter, JobsError, Postpone, Reject, Retry} = require('quorumlog');
+const {ProgressReporter} = require('../src/worker/progress-reporter.js');
 const {skipping} = require('../test-support/clock.js');
 const {fail, retrying} = require('../test-support/retries.js');
 const {LOST_REPLY, record, trackedMessage, until} = require('../test-support/scripted-link.js');
@@ -143,6 +144,27 @@ test('progress that gets no reply does not keep a failure from being reported, a
     const handler = job => Promise.resolve(job.setProgress(1)).then(fail);
     await run(handler, {retry: {attempts: 1, delay: 1}}, /** @type {string[]} */ (TRACKED));
     assert.match(reports().join(), /^(XJOBPROGRESS[^,]* 1,){2}XNACK mail workers FATAL[^,]*$/);
+});
+
+test('a run keeps its outcome if closing ends while it waits for its progress', async t => {
+    const {link, newWorker, deliver, outcomes} = atLevel(t);
+    const skip = skipping(t, performance);
+    const answered = Promise.withResolvers();
+    const waits = t.mock.method(ProgressReporter.prototype, 'awaitRequest', () => answered.promise);
+    link.once('XJOBPROGRESS', () => answered.promise);
+    deliver(/** @type {string[]} */ (TRACKED));
+    const worker = await newWorker({timeLimit: 1}).start(async job => {
+        await until(() => job.signal.aborted);
+        job.setProgress(1);
+        throw new Error('boom');
+    });
+    await until(() => waits.mock.callCount() > 0);
+    const closed = worker.close();
+    skip(5000);
+    await closed;
+    answered.resolve(1);
+    await until(() => outcomes.length > 0);
+    assert.deepEqual(outcomes, ['failed']);
 });
 
 test('lastProgress asks for a tracked job through an outage, and needs level 12', async t => {

@@ -2,8 +2,10 @@ package io.quorumlog.jobs;
 
 import static io.quorumlog.jobs.ScriptedLink.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlog.codec.resp.Reply;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -62,6 +64,29 @@ final class UnconfirmedFollowUpsTest extends RetryingTest {
         assertAnnouncedOnceByClosing(worker, Outcome.LOST);
         assertEquals(List.of(), link.requests("MULTI XACK"));
         assertEquals(0, logged("could not process|has failed"));
+    }
+
+    @Test
+    void aRunWhoseFollowUpsWereRefusedIsNotDoneWhileItWaitsForItsProgress() {
+        final CompletableFuture<Void> isWaiting = new CompletableFuture<>();
+        final CompletableFuture<Worker> started = new CompletableFuture<>();
+        link.always("MULTI", new Reply.Failure("NOPERM no"));
+        link.deliver("1-0");
+        final Worker worker = worker().timeLimit(Duration.ofMillis(10)).start(job -> {
+            // After closing, the worker still reports a run that was canceled.
+            assertThrows(InterruptedException.class, () -> WAIT.handle(job));
+            started.join().pool.ledger.select(HeldJob::isActive).get(0).awaitProgress = () -> {
+                isWaiting.complete(null);
+                reply.join();
+            };
+            FOLLOW_UP.handle(job);
+        });
+        started.complete(worker);
+        until(isWaiting::isDone);
+        worker.close();
+        answer();
+        until(() -> !outcomes.isEmpty());
+        assertEquals(List.of(Outcome.FAILED), outcomes);
     }
 
     @Test
