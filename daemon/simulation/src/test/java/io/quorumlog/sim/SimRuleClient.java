@@ -24,6 +24,9 @@ final class SimRuleClient {
     /** This client also deletes the parts of the tracked queue. */
     private static final String MISSING_PART = "ERR (the schedule must lead|JOBS needs a group).*";
 
+    /** A group may have got ORDERBY since it was created. It then keeps that policy, which has dead letters too. */
+    private static final String KEPT_ORDER = "ERR without REDELIVER, the messages that wait for their key";
+
     private final Simulation simulation;
     private final SimRandom random;
     private final SimCaller caller;
@@ -140,6 +143,7 @@ final class SimRuleClient {
             if (reply instanceof Reply.Failure failure
                     && !SimGroupClient.isExpected(failure)
                     && !failure.text().matches(MISSING_PART)
+                    && !failure.text().startsWith(KEPT_ORDER)
                     && !caller.redirect(failure)) {
                 throw new AssertionError(request + " is told " + failure.text());
             }
