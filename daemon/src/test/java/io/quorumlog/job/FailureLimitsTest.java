@@ -165,7 +165,7 @@ class FailureLimitsTest extends FailureFixture {
                 requests(190, key -> "XJOBDONE q g " + jobs.get(key - 1).at(0).text()));
 
         assertEquals("1 ".repeat(190).trim(), reply.text());
-        assertEquals(value, fields("key:190").text("f"));
+        assertEquals(value, fields("key:190").text("field:f"));
         assertFalse(full("key:1").has("worker"));
     }
 
