@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
-const {JobsError, Postpone, TestJobs} = require('quorumlog');
+const {JobsError, Postpone, Reject, TestJobs} = require('quorumlog');
 const {skipping} = require('../test-support/clock.js');
 const {FIELDS, LOST_REPLY, record, scripted} = require('../test-support/scripted-link.js');
 
@@ -192,6 +192,47 @@ test('the test client keeps the newest 20 failures with their stacks, and names 
     assert.match(`${failures[0].worker} ${failures[0].stack}`, /^test-2 RangeError\n {4}at \S*send /);
     jobs.clear();
     assert.deepEqual(await mail.failures('0-1'), []);
+});
+
+test('onResult of the test client sees the job as its report has left it', async () => {
+    const jobs = new TestJobs();
+    const mail = await jobs.declare('mail', {tracked: true});
+    const handle = await mail.submit({});
+    const errors = [new Postpone(60_000), new Error('boom'), new Reject('no')];
+    /** @type {unknown[]} */
+    const seen = [];
+    async function onResult() {
+        const {state, attempts, error, nextRun} = await handle.status();
+        seen.push([state, attempts, Boolean(error), Boolean(nextRun), (await mail.counts()).retrying]);
+        assert.deepEqual(await mail.workers(), [{name: 'test-1', running: 0}]);
+    }
+    await jobs.worker(mail, {onResult}).start(async () => {
+        assert.equal((await handle.status()).error, undefined);
+        throw errors[seen.length];
+    });
+    await jobs.runWorker(mail);
+    assert.deepEqual(seen, [
+        ['retrying', 0, false, true, 1],
+        ['retrying', 1, true, true, 1],
+        ['dead', 2, true, false, 0],
+    ]);
+});
+
+test('changes reach a job of the test client that waits for its retry', async () => {
+    const jobs = new TestJobs();
+    const mail = await jobs.declare('mail', {tracked: true});
+    const handle = await mail.submit({}, {key: 'k'});
+    const changes = [
+        async () => assert.equal(await handle.retry(), true),
+        async () => assert.equal((await mail.submit({}, {key: 'k', replace: true})).added, false),
+        async () => {
+            assert.equal((await mail.submit({}, {key: 'k', until: 'started'})).added, true);
+            assert.equal(await mail.cancel('k'), true);
+        },
+    ];
+    await jobs.worker(mail, {onResult: () => changes.shift()?.()}).start(() => Promise.reject(new Error('boom')));
+    const attempts = (await jobs.runWorker(mail)).map(({attempt}) => attempt);
+    assert.deepEqual([attempts, (await handle.status()).state], [[1, 2, 1], 'canceled']);
 });
 
 test('the test client trims a dead job only after onDead, and follows the overlap of a rule', async () => {

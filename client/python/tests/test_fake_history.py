@@ -3,7 +3,7 @@ import unittest
 from scripted_link import FIELDS
 from scripted_retries import fail
 
-from quorumlog import Job, JobResult, Postpone, RetryPolicy, WorkerInfo
+from quorumlog import Job, JobResult, Postpone, Reject, RetryPolicy, WorkerInfo
 from quorumlog.testing import FakeJobs
 
 
@@ -48,6 +48,22 @@ class FakeHistoryTest(unittest.TestCase):
         self.assertEqual([WorkerInfo("test-1", 0), WorkerInfo("test-3", 1)], seen)
         first.close()
         self.assertEqual([WorkerInfo("test-3", 0)], self.mail.workers())
+
+    def test_on_result_sees_the_job_as_its_report_has_left_it(self) -> None:
+        errors = [Postpone(60), ValueError("boom"), Reject("no")]
+        seen: list[object] = []
+
+        def on_result(result: JobResult) -> None:
+            status = handle.status()
+            seen.append((status.state, status.attempts, bool(status.error), bool(status.next_run)))
+
+        def handler(job: Job) -> None:
+            raise errors[len(seen)]
+
+        handle = self.mail.submit(FIELDS)
+        self.jobs.worker(self.mail, on_result=on_result).start(handler)
+        self.jobs.run_worker(self.mail)
+        self.assertEqual([("retrying", 0, False, True), ("retrying", 1, True, True), ("dead", 2, True, False)], seen)
 
     def test_replace_and_cancel_reach_a_job_that_waits_for_its_retry(self) -> None:
         def on_result(result: JobResult) -> None:

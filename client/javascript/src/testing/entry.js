@@ -25,5 +25,6 @@
  * @property {number} [startedAt]
  * @property {number} [maxAttempts] the limit that its last failure has reported
  * @property {string} [error]
+ * @property {number} [retryAt]
  * @property {number} [endedAt]
  */

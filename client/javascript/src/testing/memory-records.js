@@ -43,6 +43,8 @@ function outcomeOf({stored, run}) {
 function recordOf(entry, state, queueAttempts) {
     const hasRun = state !== 'canceled';
     const position = `${PLACES[state] ?? 'queue'}:${entry.id}`;
+    /** @type {Record<string, number | undefined>} */
+    const nextRuns = {scheduled: entry.dueAt, retrying: entry.retryAt};
     return {
         state,
         reference: entry.jobId ?? position,
@@ -55,7 +57,7 @@ function recordOf(entry, state, queueAttempts) {
         started: hasRun ? entry.startedAt : undefined,
         error: entry.error,
         submitted: entry.jobId ? Math.floor(Number.parseInt(entry.jobId) / SERIALS_PER_MS) : undefined,
-        nextRun: state === 'scheduled' ? entry.dueAt : undefined,
+        nextRun: nextRuns[state],
         ended: entry.endedAt,
         content: PLACES[state] === 'outcome' ? outcomeOf(entry) : contentOf(storedOf(entry)),
     };

@@ -30,6 +30,7 @@ const {UNFINISHED, WAITING} = require('../tracked/states.js');
  */
 
 const LONGEST_WAIT_MS = 900;
+const UNSTARTED = ['scheduled', 'ready'];
 
 /** A rule skips a run while its previous one has one of these states. @type {Record<string, string[]>} */
 const SKIPPING_STATES = {allow: [], 'skip-if-waiting': ['ready'], 'skip-if-unfinished': UNFINISHED};
@@ -110,10 +111,11 @@ class MemoryStore {
         return this.#lastSerial;
     }
 
-    /** @param {{key: string, isUntilStarted?: boolean}} submission */
-    #holder({key, isUntilStarted}) {
+    /** @param {{key: string, isUntilStarted?: boolean, replaces?: boolean}} submission */
+    #holder({key, isUntilStarted, replaces}) {
         const latest = this.#named.get(keyReference(key));
-        return (isUntilStarted ? WAITING : UNFINISHED).includes(this.#stateOf(latest)) ? latest : undefined;
+        const holding = isUntilStarted ? UNSTARTED : UNFINISHED;
+        return (replaces ? WAITING : holding).includes(this.#stateOf(latest)) ? latest : undefined;
     }
 
     /** @param {string} key */
@@ -158,7 +160,7 @@ class MemoryStore {
             return this.history.of(reference);
         }
         this.#checkUsable();
-        const entry = this.#find(reference);
+        const entry = this.#lookUp(reference).state === 'untracked' ? undefined : this.#find(reference);
         return entry && entry.state !== 'unknown' ? this.history.of(entry.messageId) : [];
     }
 
@@ -298,6 +300,9 @@ class MemoryStore {
     /** @param {Entry} entry */
     #retry(entry) {
         const {queue, stored, jobId, key, state, lastProgress} = entry;
+        if (state === 'retrying') {
+            return 'changed'; // Its worker retries it at once in any case.
+        }
         if (jobId && state === 'dead' && this.#holder({key: suffixOf(jobId)})) {
             return 'taken';
         }
@@ -322,6 +327,7 @@ class MemoryStore {
         entry.worker = worker;
         entry.startedAt = this.#backend.now();
         entry.progress = undefined;
+        entry.error = undefined;
         entry.run = context;
         context.onProgress = text => {
             if (entry.jobId && fitsAsProgress(text) && !context.hasEnded) {
@@ -331,6 +337,12 @@ class MemoryStore {
             }
         };
         this.#move(entry, 'running');
+        this.#notify();
+    }
+
+    /** @param {Entry} entry @param {Pick<Entry, 'attempts' | 'error' | 'retryAt'>} details */
+    awaitRetry(entry, details) {
+        this.#move(Object.assign(entry, details), 'retrying');
         this.#notify();
     }
 

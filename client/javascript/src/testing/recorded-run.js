@@ -68,6 +68,18 @@ class RecordedRun {
         }
     }
 
+    /**
+     * The job is retrying until its next run. A postponed run does not count as an attempt.
+     * @param {{kind: string, reason?: string}} report
+     * @param {number} delay
+     */
+    awaitRetry({kind, reason}, delay) {
+        if (this.isRunning) {
+            const attempts = Number(this.#entry.attempts) - (kind === 'release' ? 1 : 0);
+            this.#store.awaitRetry(this.#entry, {attempts, error: reason, retryAt: this.#backend.now() + delay});
+        }
+    }
+
     /** @param {string} [reason] */
     die(reason) {
         if (this.isRunning) {

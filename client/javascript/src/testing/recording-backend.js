@@ -260,8 +260,9 @@ class RecordingBackend {
     async counts(queue) {
         const scheduled = this.#waiting(queue).length;
         const running = this.store(queue).inStates('running').length;
+        const retrying = this.store(queue).inStates('retrying').length;
         const dead = this.store(queue).inStates('dead').length;
-        return {scheduled, ready: this.entries(queue).size - scheduled, running, retrying: 0, dead};
+        return {scheduled, ready: this.entries(queue).size - scheduled, running, retrying, dead};
     }
 
     /** @param {StartedWorker} worker */
@@ -297,8 +298,8 @@ class RecordingBackend {
 
     /** @param {string} queue */
     recorded(queue) {
-        const running = this.store(queue).inStates('running');
-        return [...running.filter(entry => entry.jobId), ...this.entries(queue)].map(asRecorded);
+        const started = this.store(queue).inStates('running', 'retrying');
+        return [...started.filter(entry => entry.jobId), ...this.entries(queue)].map(asRecorded);
     }
 
     /**

@@ -87,7 +87,7 @@ class TestWorker {
         for (let runs = 0; runs < MAX_RUNS; runs++) {
             const attempt = await this.#runAttempt(entry, number);
             attempts.push(attempt);
-            if (attempt.delay === undefined || entry.state !== 'running') {
+            if (attempt.delay === undefined || entry.state !== 'retrying') {
                 return;
             }
             if (attempt.outcome === 'failed') {
@@ -109,14 +109,18 @@ class TestWorker {
         if (report && report.kind !== 'release') {
             run.recordFailure(error, report.reason);
         }
-        await this.#options.onResult?.({job, outcome, duration: performance.now() - startedAt, error});
+        const dies = report?.kind === 'reject' || (report?.kind === 'fail' && attempt >= policy.attempts);
         let delay;
-        if (report?.kind === 'reject' || (report?.kind === 'fail' && attempt >= policy.attempts)) {
+        if (dies) {
             run.die(report.reason);
-            await this.#callOnDead(entry, {queue, id, attempts: attempt, reason: report.reason});
-            this.#backend.store(queue).trimDead();
         } else if (report) {
             delay = report.delayMs ?? timeoutOf(policy, attempt);
+            run.awaitRetry(report, delay);
+        }
+        await this.#options.onResult?.({job, outcome, duration: performance.now() - startedAt, error});
+        if (dies) {
+            await this.#callOnDead(entry, {queue, id, attempts: attempt, reason: report.reason});
+            this.#backend.store(queue).trimDead();
         }
         const timeLimit = context.timeLimit === Infinity ? undefined : context.timeLimit;
         return {job, attempt, outcome, error, delay, timeLimit};

@@ -10,7 +10,7 @@ from contextvars import copy_context
 from dataclasses import dataclass, replace
 
 from .._client.queue import Queue
-from .._values.job import Job, JobResult, Outcome
+from .._values.job import DeadJob, Job, JobResult, Outcome
 from .._worker.dead_letter_groups import MAX_CALLS
 from .._worker.held_job import Cancellation
 from .._worker.outcome import failure
@@ -94,16 +94,20 @@ class FakeWorker(Worker):
         else:
             outcome, report = failure(job, error, self._cancellation(job))
         delay = None
+        dead = None
         if report is not None:
             report = report.at(number, 0)
             if not report.is_final(number, policy.attempts):
                 delay = policy.timeout_of(number) if report.delay_ms is None else report.delay_ms / 1000
             with self._recorder.lock:
-                self._recorder.recording(job.queue).end_attempt(job, report, self._recorder.now(), delay is not None)
+                recording = self._recorder.recording(job.queue)
+                recording.end_attempt(job, report, self._recorder.now(), delay)
+                if delay is None:
+                    dead = recording.end_as_dead(job, self._recorder.now(), report.reason)
         if self._options.listener is not None:
             self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))
-        if report is not None and delay is None:
-            self._end_as_dead(job, report.reason)
+        if dead is not None:
+            self._call_on_dead(dead)
             self._recorder.trim_dead(job.queue)
         time_limit = None if job._time_limit == math.inf else job._time_limit
         return RecordedAttempt(job, number, outcome, error, delay, time_limit)
@@ -130,14 +134,12 @@ class FakeWorker(Worker):
             return "lost"
         return "time-limit" if job.canceled.is_set() else None
 
-    def _end_as_dead(self, job: Job, reason: str | None) -> None:
-        with self._recorder.lock:
-            dead = self._recorder.recording(job.queue).end_as_dead(job, self._recorder.now(), reason)
-        if dead is None or self._options.on_dead is None:
+    def _call_on_dead(self, dead: DeadJob) -> None:
+        if self._options.on_dead is None:
             return
         dispatcher = self._new_dispatcher(self._options.on_dead, self._options.for_dead_jobs())
         if dispatcher.has_handler_for(dead):
-            policy = replace(self._recorder.policy(job.queue), attempts=MAX_CALLS, dead_letters=None)
+            policy = replace(self._recorder.policy(dead.queue), attempts=MAX_CALLS, dead_letters=None)
             copy_context().run(dispatcher.call, dead, policy)
             dead._has_ended = True
             self._recorder.record(dead._follow_ups.jobs)

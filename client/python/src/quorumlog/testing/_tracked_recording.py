@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from .._death import Death
 from .._tracked.job_record import UNFINISHED, JobRecord, JobState
@@ -131,15 +131,18 @@ class TrackedRecording(Recording):
     def _connect_progress(self, job: Job, reference: Reference) -> None:
         job._last_progress = lambda: decode_progress(self.last_progress(reference))
 
-    def end_attempt(self, job: Job, report: Report, now: datetime, is_retried: bool) -> None:
-        """`restart` or `end_run` follows, unless the job is canceled or replaced meanwhile."""
+    def end_attempt(self, job: Job, report: Report, now: datetime, delay: float | None) -> None:
+        """Without a delay, `end_run` follows. Otherwise `restart` does, unless the job is canceled or replaced."""
         if not self.is_running(job):
             return
         number = self._numbers_by_reference[_reference(job)]
         running = self._taken[number]
         if progress := self.last_progress(running.reference):
             self.history.progress[running.reference] = progress
-        self._taken[number] = replace(running, state="retrying" if is_retried else "running")
+        if delay is not None:
+            attempts = running.attempts - 1 if report.kind == "release" else running.attempts
+            next_run = now + timedelta(seconds=delay)
+            self._taken[number] = replace(running, state="retrying", attempts=attempts, next_run=next_run)
         if report.kind != "release":
             self.history.add_failure(running, report, now)
             self._taken[number] = replace(self._taken[number], error=report.reason, max_attempts=report.policy_attempts)
@@ -151,7 +154,7 @@ class TrackedRecording(Recording):
     def restart(self, job: Job, attempt: int) -> Job:
         """Returns the next run of a running job."""
         number = self._numbers_by_reference[_reference(job)]
-        self._taken[number] = replace(self._taken[number], state="running", attempts=attempt, error=None)
+        self._taken[number] = replace(self._taken[number], state="running", attempts=attempt, error=None, next_run=None)
         self._runs[number] = Job(job.queue, job.id, self._taken[number].stored, lambda: attempt, _serial(job))
         return self._runs[number]
 

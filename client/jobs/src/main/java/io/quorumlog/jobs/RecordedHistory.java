@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,8 @@ final class RecordedHistory {
 
     /** Adds the members that a record in its state has. */
     synchronized void describe(final JobRecord job, final int queueAttempts) {
-        if (job.state == JobState.RUNNING || job.state == JobState.DEAD || job.state == JobState.DONE) {
+        if (EnumSet.of(JobState.RUNNING, JobState.RETRYING, JobState.DEAD, JobState.DONE)
+                .contains(job.state)) {
             job.startedAt = startedAt;
             job.worker = worker;
         }

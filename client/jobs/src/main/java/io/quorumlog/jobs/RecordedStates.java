@@ -10,14 +10,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The states of a {@link RecordedQueue}'s jobs. As in the cluster, a job is unknown once its message is gone. */
 final class RecordedStates {
+    record Retry(int attempts, @Nullable String error, Instant nextRun) {}
+
     static final long SERIALS_PER_MS = 1000;
 
     private static final int MAX_KEPT_FIELD_BYTES = 64 * 1024;
 
     final Map<RecordedJob, Job> running = new HashMap<>();
+    final Map<RecordedJob, Retry> retrying = new HashMap<>();
     private final Map<RecordedJob, JobRecord> ended = new LinkedHashMap<>();
     private final Map<String, RecordedJob> byId = new HashMap<>();
     private final Map<String, String> latestIdByKey = new HashMap<>();
@@ -39,6 +43,7 @@ final class RecordedStates {
     void remove(final RecordedJob job) {
         waiting.remove(job);
         running.remove(job);
+        retrying.remove(job);
         ended.remove(job);
         byId.remove(job.id());
     }
@@ -46,7 +51,8 @@ final class RecordedStates {
     /** Adds, replaces or cancels a tracked job. Returns an action that undoes that, unless the job has changed again by then. */
     Runnable undoable(final JobReference reference, final Runnable change) {
         final Optional<RecordedJob> before = find(reference);
-        final Optional<RecordedJob> wasWaiting = before.filter(waiting.jobs::contains);
+        final Optional<RecordedJob> wasWaiting =
+                before.filter(job -> waiting.jobs.contains(job) || retrying.containsKey(job));
         change.run();
         final Optional<RecordedJob> after = find(reference);
         return () -> {
@@ -62,7 +68,7 @@ final class RecordedStates {
     JobRecord end(final RecordedJob job, final JobState state, final long number, final Instant now) {
         final RecordedJob moved = job.moved(number, now);
         final JobRecord outcome = newRecord(moved, state);
-        outcome.attempts = running.containsKey(job) ? running.get(job).attempt() : 0;
+        outcome.attempts = describeUnfinished(job, now).attempts;
         outcome.endedAt = now;
         if (state != JobState.DEAD) {
             outcome.areFieldsDropped = keptBytes(job) > MAX_KEPT_FIELD_BYTES;
@@ -98,7 +104,13 @@ final class RecordedStates {
     }
 
     Stream<RecordedJob> all() {
-        return Stream.of(waiting.jobs, running.keySet(), ended.keySet()).flatMap(Set::stream);
+        return Stream.of(waiting.jobs, running.keySet(), retrying.keySet(), ended.keySet())
+                .flatMap(Set::stream);
+    }
+
+    /** Returns whether the job is running or retrying. */
+    boolean hasStarted(final RecordedJob job) {
+        return running.containsKey(job) || retrying.containsKey(job);
     }
 
     Optional<RecordedJob> find(final JobReference reference) {
@@ -108,7 +120,7 @@ final class RecordedStates {
         final String id = reference.id() == null ? latestIdByKey.get(reference.key()) : reference.id();
         // An outbox can remove a scheduled job, and restore it at a rollback.
         return Optional.ofNullable(byId.get(id))
-                .filter(job -> waiting.jobs.contains(job) || running.containsKey(job) || ended.containsKey(job));
+                .filter(job -> waiting.jobs.contains(job) || hasStarted(job) || ended.containsKey(job));
     }
 
     JobRecord describe(final RecordedJob job, final Instant now, final int queueAttempts) {
@@ -122,6 +134,14 @@ final class RecordedStates {
     }
 
     private JobRecord describeUnfinished(final RecordedJob job, final Instant now) {
+        final Retry retry = retrying.get(job);
+        if (retry != null) {
+            final JobRecord found = newRecord(job, JobState.RETRYING);
+            found.attempts = retry.attempts();
+            found.error = retry.error();
+            found.nextRun = retry.nextRun();
+            return found;
+        }
         final Job run = running.get(job);
         if (run == null) {
             return newRecord(job, job.isScheduledAfter(now) ? JobState.SCHEDULED : JobState.READY);

@@ -79,8 +79,11 @@ final class RecordedStore implements JobStore {
     }
 
     private Optional<RecordedJob> holder(final NewJob job) {
-        return unfinished(Objects.requireNonNull(job.key()))
-                .filter(old -> job.mode() == Submission.Mode.UNTIL_ENDED || describe(old).state != JobState.RUNNING);
+        return unfinished(Objects.requireNonNull(job.key())).filter(old -> switch (describe(old).state) {
+            case RUNNING -> job.mode() == Submission.Mode.UNTIL_ENDED;
+            case RETRYING -> job.mode() != Submission.Mode.UNTIL_STARTED;
+            default -> true;
+        });
     }
 
     private Receipt submitOne(final NewJob job) {
@@ -169,8 +172,9 @@ final class RecordedStore implements JobStore {
 
     private Answer cancelAllOfKey(final JobReference latest, final List<JobState> states) {
         Answer answer = changeOne(Action.CANCEL, latest, states);
-        // Nothing waits for a retry here, so an earlier job that is unfinished is running.
-        final List<RecordedJob> earlier = jobs().running.keySet().stream()
+        // An earlier job that is unfinished has started, because it would otherwise still hold its key.
+        final List<RecordedJob> earlier = jobs().all()
+                .filter(jobs()::hasStarted)
                 .filter(job -> job.isTracked() && job.key().equals(Optional.ofNullable(latest.key())))
                 .toList();
         for (final RecordedJob job : earlier) {
@@ -205,7 +209,7 @@ final class RecordedStore implements JobStore {
             final String key = rule.key().orElseThrow();
             final RecordedJob previous = contents.lastRuns.get(key);
             final boolean waits = previous != null && contents.jobs.contains(previous);
-            final boolean runs = jobs().running.containsKey(previous);
+            final boolean runs = previous != null && jobs().hasStarted(previous);
             if ((waits && !rule.hasOverlap(Overlap.ALLOW)) || (runs && rule.hasOverlap(Overlap.SKIP_IF_UNFINISHED))) {
                 return Answer.declined("overlap");
             }
@@ -221,6 +225,7 @@ final class RecordedStore implements JobStore {
         synchronized (recorder) {
             requireTracked();
             return jobs().find(reference)
+                    .filter(job -> !lookUp(reference, false).isUntracked)
                     .map(job -> job.history.failures())
                     .orElseGet(() -> reference.isPlain()
                             ? recorder.failures(queue, null, Objects.requireNonNull(reference.id()))
@@ -260,6 +265,9 @@ final class RecordedStore implements JobStore {
     }
 
     private Answer retry(final RecordedJob job, final JobState state) {
+        if (state == JobState.RETRYING) {
+            return Answer.CHANGED; // Its worker retries it at once in any case.
+        }
         if (state == JobState.DEAD
                 && job.isTracked()
                 && job.key().flatMap(this::unfinished).isPresent()) {

@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.jobs.JobQueue.Cancellation;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -206,7 +207,7 @@ final class Recorder implements Backend {
         final long scheduled = scheduled(queue, Integer.MAX_VALUE).size();
         final long ready = contents(queue).jobs.size() - scheduled;
         final RecordedStates states = contents(queue).states;
-        return new JobCounts(scheduled, ready, states.running.size(), 0, states.deadCount());
+        return new JobCounts(scheduled, ready, states.running.size(), states.retrying.size(), states.deadCount());
     }
 
     @Override
@@ -300,12 +301,27 @@ final class Recorder implements Backend {
     synchronized Run beginAttempt(
             final RecordedJob recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
         final Job job = start(recorded, attempt, worker, middleware);
-        contents(recorded.queue()).states.running.put(recorded, job);
+        final RecordedStates states = contents(recorded.queue()).states;
+        states.retrying.remove(recorded);
+        states.running.put(recorded, job);
         return new Run(recorded, job);
     }
 
     synchronized boolean isRunning(final RecordedJob recorded) {
         return contents(recorded.queue()).states.running.containsKey(recorded);
+    }
+
+    /** The job is retrying until {@link #beginAttempt}. A postponed run does not count as an attempt. */
+    synchronized void awaitRetry(final Run run, final Report report, final Duration delay) {
+        final RecordedStates states = contents(run.recorded().queue()).states;
+        if (states.running.remove(run.recorded()) != null) {
+            final int attempts = run.job().attempt() - (report.kind() == Report.Kind.RELEASE ? 1 : 0);
+            states.retrying.put(run.recorded(), new RecordedStates.Retry(attempts, report.reason(), now().plus(delay)));
+        }
+    }
+
+    synchronized boolean isRetrying(final RecordedJob recorded) {
+        return contents(recorded.queue()).states.retrying.containsKey(recorded);
     }
 
     /** With an error, the job dies. */

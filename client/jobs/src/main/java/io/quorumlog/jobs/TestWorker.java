@@ -39,7 +39,7 @@ final class TestWorker {
             final Recorder.Run run = recorder.beginAttempt(recorded, number, name, client.middleware());
             final RecordedAttempt attempt = runAttempt(run, number);
             attempts.add(attempt);
-            if (attempt.delay().isEmpty() || !recorder.isRunning(recorded)) {
+            if (attempt.delay().isEmpty() || !recorder.isRetrying(recorded)) {
                 return;
             }
             if (attempt.outcome() == Outcome.FAILED) {
@@ -64,9 +64,14 @@ final class TestWorker {
         if (report != null && report.details() != null) {
             recorder.onFailure(run, Objects.requireNonNull(report.reason()), report.details());
         }
+        final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
         final JobResult result = new JobResult(job, ending.outcome(), Link.since(startNs), error);
         Optional.ofNullable(options.listener()).ifPresent(listener -> listener.accept(result));
-        final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
+        if (report != null && delay.isEmpty()) {
+            final Optional<String> reason =
+                    Optional.ofNullable(report.at(number, 0).reason());
+            callOnDead(run.recorded(), new Death(policy.queue(), run.recorded().messageId(), number, reason));
+        }
         return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));
     }
 
@@ -97,15 +102,15 @@ final class TestWorker {
     }
 
     /** Does what the cluster would do with a report, and returns the delay unless the job dies. */
-    private Optional<Duration> apply(final Report report, final Recorder.Run run, final int number) throws Exception {
-        if (!report.isFinal(number, policy.attempts())) {
-            final Long delayMs = report.delayMs();
-            return Optional.of(delayMs == null ? policy.timeoutOf(number) : Duration.ofMillis(delayMs));
+    private Optional<Duration> apply(final Report report, final Recorder.Run run, final int number) {
+        if (report.isFinal(number, policy.attempts())) {
+            recorder.endRun(run, Objects.requireNonNull(report.reason()));
+            return Optional.empty();
         }
-        final String reason = Objects.requireNonNull(report.reason());
-        recorder.endRun(run, reason);
-        callOnDead(run.recorded(), new Death(policy.queue(), run.recorded().messageId(), number, Optional.of(reason)));
-        return Optional.empty();
+        final Long delayMs = report.delayMs();
+        final Duration delay = delayMs == null ? policy.timeoutOf(number) : Duration.ofMillis(delayMs);
+        recorder.awaitRetry(run, report, delay);
+        return Optional.of(delay);
     }
 
     private void callOnDead(final RecordedJob recorded, final Death death) throws Exception {

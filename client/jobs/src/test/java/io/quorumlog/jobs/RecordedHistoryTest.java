@@ -1,11 +1,13 @@
 package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,52 @@ class RecordedHistoryTest {
                 failures.stream().map(FailedAttempt::attempt).toList());
         assertEquals(Optional.of("java.io.IOException"), failures.get(0).errorClass());
         assertEquals("test-1", failures.get(0).worker());
+    }
+
+    @Test
+    void onResultSeesTheJobAsItsReportHasLeftIt() throws Exception {
+        final JobHandle handle = queue.submit(Map.of());
+        final List<String> seen = new ArrayList<>();
+        final List<JobFailure> failures = List.of(
+                JobFailure.postpone(Duration.ofHours(1)),
+                JobFailure.retryIn(Duration.ofHours(1), "later"),
+                JobFailure.reject("no"));
+        jobs.worker(queue)
+                .onResult(result -> {
+                    final JobStatus status = handle.status();
+                    seen.add(status.state() + " " + status.attempts() + " "
+                            + status.error().isPresent() + " "
+                            + status.nextRun().isPresent() + " "
+                            + queue.counts().retrying());
+                    assertEquals(List.of(new WorkerInfo("test-1", 0)), queue.workers());
+                })
+                .start(job -> {
+                    throw failures.get(seen.size());
+                });
+        test.runWorker("mail");
+        assertEquals(List.of("RETRYING 0 false true 1", "RETRYING 1 true true 1", "DEAD 2 true false 0"), seen);
+    }
+
+    @Test
+    void changesReachAJobThatWaitsForItsRetry() throws Exception {
+        final JobHandle handle = queue.submit(Submission.of(Map.of()).key("k"));
+        final Iterator<Runnable> changes = List.<Runnable>of(
+                        () -> assertEquals(JobHandle.Retrial.RETRIED, handle.retry()),
+                        () -> assertFalse(
+                                queue.submit(Submission.of(Map.of()).key("k").replace())
+                                        .added()),
+                        () -> {
+                            assertTrue(queue.submit(
+                                            Submission.of(Map.of()).key("k").until(Until.STARTED))
+                                    .added());
+                            assertEquals(JobQueue.Cancellation.CANCELED, queue.cancel("k"));
+                        })
+                .iterator();
+        jobs.worker(queue).onResult(result -> changes.next().run()).start(ScriptedTest.throwing(new IOException()));
+        assertEquals(
+                List.of(1, 2, 1),
+                test.runWorker("mail").stream().map(RecordedAttempt::attempt).toList());
+        assertEquals(JobState.CANCELED, handle.status().state());
     }
 
     @Test
