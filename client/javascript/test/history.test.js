@@ -73,6 +73,14 @@ test('failures name the level or the right that they lack', async t => {
     await assert.rejects(mail.job('k').failures(), /run: level 12/);
 });
 
+test('the failures of an unknown or recurring key name the level too', async t => {
+    const {link, mail} = tracked(t, 11);
+    for (const state of ['unknown', 'untracked']) {
+        link.always('XJOBGET', [['state', state]]);
+        await assert.rejects(mail.job('k').failures(), /failures needs feature level 12/);
+    }
+});
+
 test('workers are the consumers that were seen within 30 seconds', async t => {
     const {link, mail} = scripted(t);
     const consumers = Object.entries({b: 0, gone: 30_000, a: 29_999});

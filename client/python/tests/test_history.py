@@ -62,6 +62,12 @@ class HistoryTest(NewestLevelTest):
         self.link.always("XINFO FAILURES", NOPERM)
         self.assertRaisesRegex(JobsError, "needs the right read on 'mail'", self.mail.failures, "1-0")
 
+    def test_failures_of_an_unknown_or_recurring_key_name_the_level_too(self) -> None:
+        self.link.always("LEVEL", [11])
+        for record in (UNKNOWN, UNTRACKED):
+            self.link.always("XJOBGET", [record])
+            self.assertRaisesRegex(JobsError, "failures needs feature level 12", self.latest.failures)
+
     def test_status_has_the_latest_attempt_if_the_cluster_tells_it(self) -> None:
         running = [*full("running"), "started", 1000, "worker", "w", "max-attempts", 3, "last-progress", "half"]
         self.script("XJOBGET", [running], [done("job-started", "2000", "job-worker", "v")], [full("running")])

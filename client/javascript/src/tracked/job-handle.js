@@ -122,11 +122,8 @@ class JobHandle {
     }
 
     async failures() {
-        if (!isKey(this.#reference)) {
-            return this.#store.failures(this.#reference);
-        }
-        const {reference} = await this.#find(false);
-        return isJobId(reference) ? this.#store.failures(reference) : [];
+        const reference = isKey(this.#reference) ? (await this.#find(false)).reference : this.#reference;
+        return this.#store.failures(reference);
     }
 
     /** @param {{signal?: AbortSignal}} options */

@@ -171,10 +171,8 @@ class JobHandle:
 
     def failures(self) -> list[FailedAttempt]:
         """Lists the job's failed attempts, oldest first; see `Queue.failures`."""
-        if not self._reference.is_key:
-            return self._queue._job_store.failures(self._reference)
-        latest = self._find_latest()
-        return self._queue._job_store.failures(latest.reference) if latest.reference.is_id else []
+        reference = self._find_latest().reference if self._reference.is_key else self._reference
+        return self._queue._job_store.failures(reference)
 
     def wait(self, timeout: Duration | None = None) -> JobStatus:
         """Waits through any outage until the job is done.

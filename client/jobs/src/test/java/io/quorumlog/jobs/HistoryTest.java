@@ -112,6 +112,7 @@ class HistoryTest extends TrackedScriptedTest {
     void belowLevel12ARuleHasAStatusButIsStillRefused() {
         link.always("LEVEL", List.of(11));
         assertEquals(JobState.SCHEDULED, mail.job("r").status().state());
+        assertFails(JobsException.class, "failures needs feature level 12", mail.job("r")::failures);
         assertEquals(
                 "untracked",
                 assertFails(JobRefusedException.class, "feature level 12", mail.job("r")::retry)
