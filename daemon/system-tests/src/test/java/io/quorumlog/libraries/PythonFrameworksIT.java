@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The worker command, a FastAPI and a Django application on the installed Python package. */
+/** A FastAPI and a Django application on the installed Python package. */
 @Tag("slow")
 class PythonFrameworksIT extends Scenarios {
     @RegisterExtension
@@ -110,57 +110,6 @@ class PythonFrameworksIT extends Scenarios {
             assertEquals(0, worker.exit());
             assertEquals(List.of(), values("default:dead", "job-type"));
         }
-    }
-
-    @Test
-    void djangoWorkersWithProcessesShareTheRecurringTasksOfTheirSettings() throws Exception {
-        try (PostgresServer database = new PostgresServer()) {
-            database.sql("CREATE TABLE orders (name text)");
-            environment.put("PGPORT", Integer.toString(database.port()));
-            environment.put("DJANGO_SETTINGS_MODULE", "recurring_settings");
-            environment.put("QUEUE", queue);
-            environment.put("RECURRING", "tick");
-            final Driver first = python(django(), "django", "quorumlog_worker", queue, "--processes");
-            final Driver second = python(django(), "django", "quorumlog_worker", queue, "--processes");
-            first.await("Recurring:");
-            second.await("Recurring:");
-            awaitEquals("t", () -> database.sql("SELECT count(*) >= 2 FROM orders"));
-            for (final Driver worker : List.of(first, second)) {
-                worker.signal("TERM");
-                assertEquals(0, worker.exit());
-            }
-            assertEquals("t", database.sql("SELECT count(*) = count(DISTINCT name) FROM orders"));
-
-            environment.put("RECURRING", "");
-            final Driver next = python(django(), "django", "quorumlog_worker", queue, "--processes");
-            next.await("Recurring:");
-            assertEquals(0L, redis("XLEN", scheduled));
-            final Driver sender = python(django(), "send_unruly_tasks");
-            assertEquals(0, sender.exit());
-            assertEquals(List.of("FAILED", "SUCCESSFUL", "FAILED", "SUCCESSFUL"), sender.lines("status"));
-            awaitEquals("2", () -> database.sql("SELECT count(DISTINCT name) FROM orders WHERE name LIKE 'dead %'"));
-        }
-    }
-
-    @Test
-    void workerCommandRunsAHandlerAndItsMiddlewareInChildren() {
-        final Driver worker = python(
-                django(),
-                "quorumlog",
-                "worker",
-                "command_app:handle",
-                queue,
-                "--jobs=command_app:jobs",
-                "--processes",
-                "--max-jobs-per-child=1");
-        awaitEquals(1L, () -> redis("EXISTS", queue));
-        add("first", "");
-        add("second", "");
-        assertEquals(2, Set.copyOf(worker.await("process", 2)).size());
-        worker.signal("TERM");
-        assertEquals(0, worker.exit());
-        assertEquals(1, worker.logged("INFO command_app: handled second"));
-        assertEquals(List.of(), pending());
     }
 
     private Driver python(final Path application, final String module, final String... arguments) {

@@ -6,14 +6,17 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;
+import io.quorumlog.processes.PostgresServer;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A worker of the installed Python package that runs its handlers in child processes. */
+/** Workers of the installed Python package that run their handlers in child processes: a script, and both commands. */
 @Tag("slow")
 class PythonProcessesIT extends Scenarios {
     @RegisterExtension
@@ -23,6 +26,9 @@ class PythonProcessesIT extends Scenarios {
     });
 
     private static final Path ROOT = Version.ROOT.toAbsolutePath().normalize();
+    private static final Path PROGRAMS = ROOT.resolve("daemon/system-tests/src/test/resources/libraries");
+
+    private final Map<String, String> environment = new HashMap<>();
 
     @Override
     ProcessCluster cluster() {
@@ -56,11 +62,72 @@ class PythonProcessesIT extends Scenarios {
         assertEquals(List.of("/0"), pending());
     }
 
+    @Test
+    void djangoWorkersWithProcessesShareTheRecurringTasksOfTheirSettings() throws Exception {
+        try (PostgresServer database = new PostgresServer()) {
+            database.sql("CREATE TABLE orders (name text)");
+            environment.put("PGPORT", Integer.toString(database.port()));
+            environment.put("DJANGO_SETTINGS_MODULE", "recurring_settings");
+            environment.put("QUEUE", queue);
+            environment.put("RECURRING", "tick");
+            final Driver first = python("django", "quorumlog_worker", queue, "--processes");
+            final Driver second = python("django", "quorumlog_worker", queue, "--processes");
+            first.await("Recurring:");
+            second.await("Recurring:");
+            awaitEquals("t", () -> database.sql("SELECT count(*) >= 2 FROM orders"));
+            for (final Driver worker : List.of(first, second)) {
+                worker.signal("TERM");
+                assertEquals(0, worker.exit());
+            }
+            assertEquals("t", database.sql("SELECT count(*) = count(DISTINCT name) FROM orders"));
+
+            environment.put("RECURRING", "");
+            final Driver next = python("django", "quorumlog_worker", queue, "--processes");
+            next.await("Recurring:");
+            assertEquals(0L, redis("XLEN", scheduled));
+            final Driver sender = python("send_unruly_tasks");
+            assertEquals(0, sender.exit());
+            assertEquals(List.of("FAILED", "SUCCESSFUL", "FAILED", "SUCCESSFUL"), sender.lines("status"));
+            awaitEquals("2", () -> database.sql("SELECT count(DISTINCT name) FROM orders WHERE name LIKE 'dead %'"));
+        }
+    }
+
+    @Test
+    void workerCommandRunsAHandlerAndItsMiddlewareInChildren() {
+        final Driver worker = python(
+                "quorumlog",
+                "worker",
+                "command_app:handle",
+                queue,
+                "--jobs=command_app:jobs",
+                "--processes",
+                "--max-jobs-per-child=1");
+        awaitEquals(1L, () -> redis("EXISTS", queue));
+        add("first", "");
+        add("second", "");
+        assertEquals(2, Set.copyOf(worker.await("process", 2)).size());
+        worker.signal("TERM");
+        assertEquals(0, worker.exit());
+        assertEquals(1, worker.logged("INFO command_app: handled second"));
+        assertEquals(List.of(), pending());
+    }
+
+    /** Runs a module in the Django application. */
+    private Driver python(final String module, final String... arguments) {
+        final ProcessBuilder builder =
+                new ProcessBuilder(ROOT + "/target/libraries/python-apps/bin/python", "-B", "-m", module);
+        builder.command().addAll(List.of(arguments));
+        environment.put(
+                "PYTHONPATH", PROGRAMS.resolve("django") + ":" + Installation.CURRENT.directory(Language.PYTHON));
+        environment.put("QUORUMLOG_SERVERS", cluster().servers());
+        return launch(module, builder, environment);
+    }
+
     private Driver launchWorker() {
         final ProcessBuilder builder = new ProcessBuilder(
                 ROOT + "/target/libraries/python/bin/python",
                 "-B",
-                ROOT + "/daemon/system-tests/src/test/resources/libraries/processes_worker.py",
+                PROGRAMS.resolve("processes_worker.py").toString(),
                 queue);
         final String library = Installation.CURRENT.directory(Language.PYTHON).toString();
         final Driver worker = launch(
