@@ -205,19 +205,6 @@ class ResultsTest(unittest.TestCase):
         self.assertRegex(result.errors[0].traceback, r"^\.\.\.ä+!$")
         self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
 
-    def test_result_has_the_worker_and_the_error_of_each_attempt(self) -> None:
-        router = task_router("default", imported_tasks())
-        result = echoing.enqueue("fail")
-        queue = default_task_backend.queue()
-        self.jobs.worker(queue).start(lambda job: router(job) if job.attempt() > 1 else raising(OSError())(job))
-        for _ in range(2):  # The attempts before a requeuing do not count.
-            queue.retry_all("dead")
-            self.jobs.run_worker(queue)
-        result.refresh()
-        self.assertEqual([Exception, *[CommandError] * 4], [error.exception_class for error in result.errors])
-        self.assertEqual(["test-1", *result.worker_ids[-1:] * 4], result.worker_ids)
-        self.assertLess(result.started_at, result.last_attempted_at)
-
     def test_error_message_can_not_pose_as_the_run(self) -> None:
         for time in ("noon", "2020-01-01T00:00:00+00:00"):
             with self.subTest(time):

@@ -14,16 +14,12 @@ from django.tasks.base import TaskError
 from django.utils import timezone
 from django.utils.json import normalize_json
 
-from .._tracked.history import FailedAttempt
 from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError, Reject
 from .._values.job import Job
 from .._values.reasons import CUT_MARK, MAX_DETAIL_BYTES
 
 UNKNOWN_WORKER = "unknown"
-
-_UNKNOWN_ERROR = "builtins.Exception"
-_TIMED_OUT = "has timed out, or its worker has died"
 
 _FAILURE = re.compile(
     r"(?s)[^\n]*\n(?P<path>\S+) on (?P<worker>\S+), started at (?P<started_at>[\d-]{10}T\S+)\n(?P<traceback>.*)"
@@ -82,25 +78,24 @@ def _run_of(running: TaskResult) -> dict[str, str]:
 
 
 def with_status(enqueued: TaskResult, status: JobStatus) -> TaskResult:
-    """Below feature level 12, only the last attempt's start, worker and error are known."""
+    """Only the last attempt's start, worker and error are known."""
     run = _last_run(status)
-    earlier = _earlier_runs(status)
-    last_attempted_at = _start_of(run)
+    started_at = datetime.fromisoformat(run["started_at"]) if "started_at" in run else None
     finished_at = _in_django_zone(status.ended_at)
-    if last_attempted_at and finished_at:
-        finished_at = max(last_attempted_at, finished_at)  # They come from different clocks.
-    worker_ids = [earlier.get(number, {}).get("worker", UNKNOWN_WORKER) for number in range(1, status.attempts + 1)]
+    if started_at and finished_at:
+        finished_at = max(started_at, finished_at)  # They come from different clocks.
+    worker_ids = [UNKNOWN_WORKER] * status.attempts
     if "worker" in run:
         worker_ids[-1:] = [run["worker"]]
     result = replace(
         enqueued,
         status=_STATUSES.get(status.state, TaskResultStatus.READY),
         enqueued_at=enqueued.enqueued_at or _in_django_zone(status.submitted_at),
-        started_at=next(filter(None, map(_start_of, earlier.values())), last_attempted_at),
-        last_attempted_at=last_attempted_at,
+        started_at=started_at,
+        last_attempted_at=started_at,
         finished_at=finished_at,
         worker_ids=worker_ids,
-        errors=[*map(_error_of, earlier.values()), *_last_errors(status, run)],
+        errors=_errors(status, run),
     )
     object.__setattr__(result, "_return_value", run.get("return_value"))
     return result
@@ -117,38 +112,14 @@ def _last_run(status: JobStatus) -> dict[str, Any]:
     return status.progress if isinstance(status.progress, dict) else {}
 
 
-def _earlier_runs(status: JobStatus) -> dict[int, dict[str, Any]]:
-    """Returns the failed attempts before the last one, by their number. Those before a requeuing do not count."""
-    if status.attempts < 2 or (status.worker is None and status.max_attempts is None):
-        return {}  # Only a status at feature level 12 has one of these.
-    failures = {each.attempt: each for each in status.handle.failures() if each.attempt < status.attempts}
-    return {number: _run_of_failure(failures[number]) for number in sorted(failures)}
-
-
-def _run_of_failure(failure: FailedAttempt) -> dict[str, Any]:
-    if details := _FAILURE.match(failure.error or ""):
-        return details.groupdict()
-    started_at = _in_django_zone(failure.started_at)
-    run = {"path": _UNKNOWN_ERROR, "worker": failure.worker, "traceback": failure.error or f"the attempt {_TIMED_OUT}"}
-    return run if started_at is None else {**run, "started_at": started_at.isoformat()}
-
-
-def _start_of(run: dict[str, Any]) -> datetime | None:
-    return datetime.fromisoformat(run["started_at"]) if "started_at" in run else None
-
-
-def _error_of(run: dict[str, Any]) -> TaskError:
-    return TaskError(exception_class_path=run["path"], traceback=run["traceback"])
-
-
-def _last_errors(status: JobStatus, run: dict[str, Any]) -> list[TaskError]:
+def _errors(status: JobStatus, run: dict[str, Any]) -> list[TaskError]:
     if "traceback" in run:
-        return [_error_of(run)]
+        return [TaskError(exception_class_path=run["path"], traceback=run["traceback"])]
     if status.state == "canceled":
         return [TaskError(exception_class_path="quorumlog.Canceled", traceback="the task was canceled")]
     if status.state == "dead" or status.error:
-        reason = status.error or f"the last attempt {_TIMED_OUT}"
-        return [TaskError(exception_class_path=_UNKNOWN_ERROR, traceback=reason)]
+        reason = status.error or "the last attempt has timed out, or its worker has died"
+        return [TaskError(exception_class_path="builtins.Exception", traceback=reason)]
     return []
 
 
