@@ -61,12 +61,17 @@ final class ConcurrentSendsIT extends SenderScenarios {
         app.await("closing");
 
         ProcessCluster.untilTrue("more than 64 jobs in flight on few connections", () -> {
+            final long passed = proxy.passedReplies();
+            final boolean isWithholding = proxy.isWithholding();
             final long inFlight = (Long) redis("XLEN", queue) - proxy.passedReplies();
             if (inFlight > 64 && proxy.openConnections() <= 41) {
                 return true;
             }
             // The first sends may each have left alone, so the others wait for a reply to one of those.
-            proxy.allowReplies(proxy.passedReplies() + 1);
+            // Only a reply whose jobs were counted above may pass, or all the others could pass unseen.
+            if (isWithholding) {
+                proxy.allowReplies(passed + 1);
+            }
             return false;
         });
         assertEquals(List.of(), app.lines("closed"));
