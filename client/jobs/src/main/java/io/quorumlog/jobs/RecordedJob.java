@@ -49,7 +49,7 @@ public final class RecordedJob {
     }
 
     private static Instant parseTime(final String time, final Instant now) {
-        if (isRule(time)) {
+        if (Fields.isRule(time)) {
             return Instant.MAX;
         }
         final Matcher delay = DELAY.matcher(time);
@@ -58,10 +58,6 @@ public final class RecordedJob {
             return now.plusSeconds(Long.parseLong(delay.group(1))).plusMillis(millis);
         }
         return time.equals("0") ? now : Instant.parse(time);
-    }
-
-    private static boolean isRule(final String time) {
-        return time.startsWith("cron ") || time.startsWith("every ");
     }
 
     /** Returns the name of its queue. */
@@ -129,7 +125,7 @@ public final class RecordedJob {
 
     /** Returns the rule of a recurring job, as {@link Rule#toString} does. */
     public Optional<String> rule() {
-        return Optional.ofNullable(sent.time()).filter(RecordedJob::isRule).map(Overlap::withoutSuffix);
+        return Optional.ofNullable(sent.time()).filter(Fields::isRule).map(Overlap::withoutSuffix);
     }
 
     boolean hasOverlap(final Overlap overlap) {
