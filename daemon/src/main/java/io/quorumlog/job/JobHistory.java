@@ -139,27 +139,21 @@ final class JobHistory {
         if (worker == null) {
             return null;
         }
-        final byte[] name = bytes(worker);
+        final byte[] name = MessageFields.bytes(worker);
         return new Attempt(parseNumber(MessageFields.value(fields, STARTED_FIELD)), name);
     }
 
     // An imported letter or outcome may have any text in these fields.
 
     private static @Nullable StreamId parseId(final @Nullable DirectBuffer value) {
-        return value == null ? null : StreamId.parse(new String(bytes(value), ISO_8859_1));
+        return value == null ? null : StreamId.parse(new String(MessageFields.bytes(value), ISO_8859_1));
     }
 
     private static long parseNumber(final @Nullable DirectBuffer value) {
         try {
-            return value == null ? 0 : Long.parseLong(new String(bytes(value), ISO_8859_1));
+            return value == null ? 0 : Long.parseLong(new String(MessageFields.bytes(value), ISO_8859_1));
         } catch (NumberFormatException e) {
             return 0;
         }
-    }
-
-    private static byte[] bytes(final DirectBuffer value) {
-        final byte[] bytes = new byte[value.capacity()];
-        value.getBytes(0, bytes);
-        return bytes;
     }
 }

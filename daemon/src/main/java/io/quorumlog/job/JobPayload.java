@@ -52,9 +52,7 @@ final class JobPayload {
     }
 
     private static DirectBuffer copy(final DirectBuffer word) {
-        final byte[] bytes = new byte[word.capacity()];
-        word.getBytes(0, bytes);
-        return new UnsafeBuffer(bytes);
+        return new UnsafeBuffer(MessageFields.bytes(word));
     }
 
     DirectBuffer key() {

@@ -91,4 +91,11 @@ public final class MessageFields {
         }
         return at + CR_LF_LENGTH;
     }
+
+    /** Copies a name or a value, so that it outlasts the message's buffer. */
+    public static byte[] bytes(final DirectBuffer word) {
+        final byte[] bytes = new byte[word.capacity()];
+        word.getBytes(0, bytes);
+        return bytes;
+    }
 }
