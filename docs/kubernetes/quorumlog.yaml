@@ -73,7 +73,7 @@ spec:
     spec:
       containers:
         - name: quorumlog
-          image: registry.example.com/quorumlog:0.10.0
+          image: registry.example.com/quorumlog:0.11.0
           env:
             - name: QUORUMLOG_INITIAL_COMPACTION
               value: auto

@@ -12,7 +12,7 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-jobs</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
     </dependency>
   </dependencies>
   <build>
