@@ -31,8 +31,12 @@ public final class Level {
     public static final int VERSION_0_9 = 11;
     /** The formats of version 0.10. */
     public static final int VERSION_0_10 = 12;
-    /** The highest level that this program speaks. */
-    public static final int NEWEST = VERSION_0_10;
+    /** The formats of version 0.11. */
+    public static final int VERSION_0_11 = 13;
+    /** The lowest level at which a node serves: the highest one of the previous release. */
+    public static final int OLDEST = VERSION_0_10;
+    /** The highest level that this version supports. */
+    public static final int NEWEST = VERSION_0_11;
     /**
      * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
      * at an unknown format, and the members cannot tell whether those have been upgraded.
