@@ -98,6 +98,11 @@ public final class Version {
         }
     }
 
+    /** The previous release, 0.10. */
+    public static Version previous() {
+        return released("04cd5e0");
+    }
+
     /** @param commit its first seven digits */
     public static Version released(final String commit) {
         try {
