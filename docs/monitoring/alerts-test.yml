@@ -21,21 +21,25 @@ tests:
         values: "0x8 1x38"
       - series: quorumlog_role{job="quorumlog", instance="node3:7500", role="leader"}
         values: "0x47"
-      - series: quorumlog_members{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters{job="quorumlog", instance="node1:7500"}
         values: "3x7 stale"
-      - series: quorumlog_members{job="quorumlog", instance="node2:7500"}
+      - series: quorumlog_voters{job="quorumlog", instance="node2:7500"}
         values: "3x47"
-      - series: quorumlog_members{job="quorumlog", instance="node3:7500"}
+      - series: quorumlog_voters{job="quorumlog", instance="node3:7500"}
         values: "3x47"
-      - series: quorumlog_members_connected{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node1:7500"}
         values: "3x7 stale"
-      - series: quorumlog_members_connected{job="quorumlog", instance="node2:7500"}
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node2:7500"}
         values: "3x7 2x39"
-      - series: quorumlog_members_connected{job="quorumlog", instance="node3:7500"}
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node3:7500"}
         values: "3x7 2x39"
       - series: quorumlog_blank{job="quorumlog", instance="node2:7500"}
         values: "0x47"
+      - series: quorumlog_learner{job="quorumlog", instance="node2:7500"}
+        values: "0x47"
       - series: quorumlog_blank{job="quorumlog", instance="node3:7500"}
+        values: "0x47"
+      - series: quorumlog_learner{job="quorumlog", instance="node3:7500"}
         values: "0x47"
       - series: quorumlog_elections_total{job="quorumlog", instance="node2:7500"}
         values: "0x8 1x38"
@@ -139,16 +143,22 @@ tests:
     input_series:
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
         values: "1x20"
-      - series: quorumlog_members{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters{job="quorumlog", instance="node1:7500"}
         values: "3x20"
-      - series: quorumlog_members_connected{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node1:7500"}
         values: "3x20"
       - series: quorumlog_blank{job="quorumlog", instance="node1:7500"}
         values: "0x20"
+      - series: quorumlog_learner{job="quorumlog", instance="node1:7500"}
+        values: "0x20"
       - series: quorumlog_blank{job="quorumlog", instance="node2:7500"}
+        values: "0x20"
+      - series: quorumlog_learner{job="quorumlog", instance="node2:7500"}
         values: "0x20"
       - series: quorumlog_blank{job="quorumlog", instance="node3:7500"}
         values: "0x9 1x9 0"
+      - series: quorumlog_learner{job="quorumlog", instance="node3:7500"}
+        values: "0x20"
     alert_rule_test:
       - eval_time: 9m
         alertname: QuorumlogNoFailureLeft
@@ -169,11 +179,13 @@ tests:
     input_series:
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
         values: "1x10"
-      - series: quorumlog_members{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters{job="quorumlog", instance="node1:7500"}
         values: "1x10"
-      - series: quorumlog_members_connected{job="quorumlog", instance="node1:7500"}
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node1:7500"}
         values: "1x10"
       - series: quorumlog_blank{job="quorumlog", instance="node1:7500"}
+        values: "0x10"
+      - series: quorumlog_learner{job="quorumlog", instance="node1:7500"}
         values: "0x10"
     alert_rule_test:
       - eval_time: 10m
@@ -207,8 +219,12 @@ tests:
       # Node 1's certificate is valid for a hundred days, node 2's for ten.
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node1:7500"}
         values: "8640000x60"
+      - series: quorumlog_tls_certificate_warning_timestamp_seconds{job="quorumlog", instance="node1:7500"}
+        values: "7430400x60"
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node2:7500"}
         values: "864000x60"
+      - series: quorumlog_tls_certificate_warning_timestamp_seconds{job="quorumlog", instance="node2:7500"}
+        values: "0x60"
       # Nodes 3 and 4 have six-day certificates: a fresh one, and one with a day left.
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node3:7500"}
         values: "518400x60"

@@ -65,15 +65,14 @@ groups:
 
       - alert: QuorumlogNoFailureLeft
         # This is the leader's view. A blank member counts as failed until it has caught up, and learners don't count.
-        # The operands after "or" are for versions that have no learners.
         expr: |
           (
-              (quorumlog_voters_connected or quorumlog_members_connected)
-            - on (job) group_left () sum by (job) (quorumlog_blank * (1 - quorumlog_learner) or quorumlog_blank)
-            - floor((quorumlog_voters or quorumlog_members) / 2)
+              quorumlog_voters_connected
+            - on (job) group_left () sum by (job) (quorumlog_blank * (1 - quorumlog_learner))
+            - floor(quorumlog_voters / 2)
           ) <= 1
           and on (job, instance) quorumlog_role{role="leader"} == 1
-          and on (job, instance) (quorumlog_voters or quorumlog_members) > 2
+          and on (job, instance) quorumlog_voters > 2
         for: 5m
         labels:
           severity: critical
@@ -84,7 +83,7 @@ groups:
         # A cluster passes through two voters while it grows from one to three, so only a lasting state is reported.
         expr: |
           max by (job) (
-            (quorumlog_voters or quorumlog_members) and on (job, instance) quorumlog_role{role="leader"} == 1
+            quorumlog_voters and on (job, instance) quorumlog_role{role="leader"} == 1
           ) == 2
         for: 30m
         labels:
@@ -308,10 +307,10 @@ groups:
           summary: "{{ $labels.instance }} has other users than {{ $value }} of the other members"
 
       - alert: QuorumlogCertificateExpires
-        # The node scales its warning time to the certificate's lifetime. Without that metric (0.2), 14 days apply.
+        # The node scales its warning time to the certificate's lifetime.
         expr: >-
-          quorumlog_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
-          unless quorumlog_tls_certificate_warning_timestamp_seconds > time()
+          quorumlog_tls_certificate_expiry_timestamp_seconds - time()
+          and quorumlog_tls_certificate_warning_timestamp_seconds <= time()
         labels:
           severity: warning
         annotations:
