@@ -14,7 +14,7 @@ interface AnsweringMember {
     durable: number;
     commit: number;
     lastClient: number;
-    /** Entries below this index are trimmed; 0 from nodes that can't trim. */
+    /** Entries below this index are trimmed. */
     first: number;
     uptimeMs: number;
     liveBytes: number;
@@ -243,10 +243,9 @@ interface Activity {
 interface GroupDetails extends Group {
     tracking?: Tracking;
     rights: Right[];
-    /** A node before version 0.7 has neither this nor the failures. */
-    activity?: Activity;
+    activity: Activity;
     /** One per reason, newest first. */
-    failures?: {count: number; id: string; atMs: number; attempt: number; reason: Bytes}[];
+    failures: {count: number; id: string; atMs: number; attempt: number; reason: Bytes}[];
     history: {at: number; lag: number; pending: number}[];
     members: {name: Bytes; pending: number; idleMs: number}[];
 }

@@ -38,7 +38,7 @@ final class CliOutageIT {
     @Test
     void tailsOutlastTheLossOfAMajority() {
         final int leader = cluster.startAll();
-        cluster.awaitLevel(Level.STREAMS);
+        cluster.awaitLevel(Level.OLDEST);
         addMessage("1-0", "before");
         try (ClientProcess stream = cli("xtail", "s", "0");
                 ClientProcess all = cli("tail", "0", "all")) {
@@ -58,7 +58,7 @@ final class CliOutageIT {
     @Test
     void removeWaitsForTheLeadersRefusal() {
         final int leader = cluster.startAll();
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.OLDEST);
         cluster.kill(cluster.follower(leader));
 
         try (ClientProcess remove = cli("remove", Integer.toString(cluster.follower(leader)))) {

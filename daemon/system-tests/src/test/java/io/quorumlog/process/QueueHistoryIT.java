@@ -24,9 +24,6 @@ final class QueueHistoryIT {
         cluster.awaitLevel(Level.NEWEST);
     });
 
-    @RegisterExtension
-    final ProcessCluster spare = new ProcessCluster(1);
-
     private final TrackedQueue queue = new TrackedQueue(CLUSTER.get());
 
     @BeforeEach
@@ -159,16 +156,5 @@ final class QueueHistoryIT {
 
         run("queue create q --keep-dead off").expect(0, "XCFGSET q:dead KEEPLAST OFF");
         assertFalse(run("queue list --json").output().contains("keep_dead"));
-    }
-
-    @Test
-    void olderLevelIsNamed() throws IOException {
-        spare.setting("max-level", Level.VERSION_0_9).startAll();
-        spare.awaitLevel(Level.VERSION_0_9);
-        ToolRun.client(spare, "queue create q --tracked\nxjobadd q k fields\nqueue cancel q --key k\n")
-                .expect(0, "below feature level 12");
-        ToolRun.client(spare, "queue failures q --id 1-0\n").expect(1, "the cluster has level 11; upgrade");
-        ToolRun.client(spare, "queue create q --keep-dead 5\n")
-                .expect(1, "needs feature level 12, and the cluster has level 11; upgrade");
     }
 }

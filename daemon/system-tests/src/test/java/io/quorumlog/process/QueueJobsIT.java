@@ -34,17 +34,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The search for jobs and the actions on them, with and without IFSTATE. */
+/** The search for jobs and the actions on them. */
 @Tag("slow")
 final class QueueJobsIT {
     @RegisterExtension
-    static final SharedCluster CURRENT = atLevel(Level.VERSION_0_8);
-
-    @RegisterExtension
-    static final SharedCluster OLD = atLevel(Level.VERSION_0_7);
+    static final SharedCluster CLUSTER = new SharedCluster(1, cluster -> {
+        // The CLI is upgraded before the level is raised.
+        cluster.setting("max-level", Level.OLDEST).startAll();
+        cluster.awaitLevel(Level.OLDEST);
+    });
 
     private static final List<String> ALL_STATES = List.of(
             "scheduled 7-0", "scheduled 8-0", "ready 5-0", "retrying 3-0", "running 4-0", "dead 2-0", "ended 1-0");
@@ -52,15 +51,8 @@ final class QueueJobsIT {
     private ProcessCluster cluster;
     private QuorumLogClient client;
 
-    private static SharedCluster atLevel(final int level) {
-        return new SharedCluster(1, cluster -> {
-            cluster.setting("max-level", level).startAll();
-            cluster.awaitLevel(level);
-        });
-    }
-
-    private void createQueue(final int level) {
-        cluster = (level == Level.VERSION_0_8 ? CURRENT : OLD).get();
+    private void createQueue() {
+        cluster = CLUSTER.get();
         client = QuorumLogClient.builder()
                 .servers(cluster.servers())
                 .timeout(ProcessCluster.PATIENCE)
@@ -70,8 +62,8 @@ final class QueueJobsIT {
         call("XGROUP POLICY q g REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
     }
 
-    private void createJobsInAllStates(final int level) {
-        createQueue(level);
+    private void createJobsInAllStates() {
+        createQueue();
         addJobs(5);
         call("XREADGROUP GROUP g w COUNT 4 STREAMS q >");
         call("XACK q g 1");
@@ -138,7 +130,7 @@ final class QueueJobsIT {
 
     @Test
     void searchGivesEachJobOnceAndSaysWhatItHasNotCovered() {
-        createJobsInAllStates(Level.VERSION_0_8);
+        createJobsInAllStates();
         assertEquals(ALL_STATES, states("g", ""));
         assertEquals(List.of("dead 2-0"), states("g", "customer-2"));
         assertEquals(List.of("dead 2-0"), states("g", "2-0"));
@@ -158,7 +150,7 @@ final class QueueJobsIT {
 
     @Test
     void traceContextMatchesOnlyAWholeTraceId() {
-        createQueue(Level.VERSION_0_8);
+        createQueue();
         final String traceId = "0af7651916cd4711dd8448eb211c8031";
         call("XADD q 1 to customer-4711");
         call("XADD q 2 to customer-5 traceparent 00-" + traceId + "-b7ad6b7169203331-01");
@@ -168,10 +160,9 @@ final class QueueJobsIT {
         assertEquals(List.of("ready 2-0"), states("g", traceId));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void bulkDeleteSkipsRunningJobsRulesAndLaterJobs(final int level) {
-        createJobsInAllStates(level);
+    @Test
+    void bulkDeleteSkipsRunningJobsRulesAndLaterJobs() {
+        createJobsInAllStates();
         final JobSelection selection = select(JobAction.DELETE, "");
         assertEquals("1 scheduled and 1 ready and 1 retrying and 1 dead jobs", selection.text());
         call("XADD q 6 to customer-6");
@@ -180,10 +171,9 @@ final class QueueJobsIT {
         assertEquals(new Reply.Number(0), call("XGROUP RESUME q g"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void jobThatHasChangedIsLeftAlone(final int level) {
-        createQueue(level);
+    @Test
+    void jobThatHasChangedIsLeftAlone() {
+        createQueue();
         failJobs(2, "FAIL", "DELAY 0");
         call("XADD q 3 f v");
         final JobSelection retry = select(JobAction.RETRY, "");
@@ -197,10 +187,9 @@ final class QueueJobsIT {
         assertEquals(new Reply.Number(1), call("XGROUP RESUME q g"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void twoRetriesBesideAWorkerDeliverEachJobOnce(final int level) {
-        createQueue(level);
+    @Test
+    void twoRetriesBesideAWorkerDeliverEachJobOnce() {
+        createQueue();
         failJobs(250, "FAIL", "DELAY 0");
         final JobSelection first = select(JobAction.RETRY, "");
         final JobSelection second = select(JobAction.RETRY, "");
@@ -221,10 +210,9 @@ final class QueueJobsIT {
                         .toList());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void retryKeepsACrashedJobIsolated(final int level) {
-        createQueue(level);
+    @Test
+    void retryKeepsACrashedJobIsolated() {
+        createQueue();
         addJobs(1);
         call("XREADGROUP GROUP g w STREAMS q >");
         call("XCLAIM q g w 0 1 IDLE 7200000 JUSTID");
@@ -232,10 +220,9 @@ final class QueueJobsIT {
         assertTrue(jobs("g", "").get(0).hasTimedOut());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void deleteTakesNothingFromAnotherGroup(final int level) {
-        createJobsInAllStates(level);
+    @Test
+    void deleteTakesNothingFromAnotherGroup() {
+        createJobsInAllStates();
         call("XGROUP CREATE q other 0");
         call("XGROUP POLICY q other REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
         call("XREADGROUP GROUP other w COUNT 1 STREAMS q >");
@@ -246,10 +233,9 @@ final class QueueJobsIT {
         assertEquals(before, states("other", ""));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void deleteLeavesTheOriginalOfAnotherGroupsDeadLetter(final int level) {
-        createQueue(level);
+    @Test
+    void deleteLeavesTheOriginalOfAnotherGroupsDeadLetter() {
+        createQueue();
         failJobs(1, "FAIL", "DELAY 3600000");
         call("XGROUP CREATE q other 0");
         call("XGROUP POLICY q other REDELIVER 3600000 MAXDELIVER 3 DEADLETTER dead");
@@ -264,10 +250,9 @@ final class QueueJobsIT {
         assertEquals(List.of("ended 1-0"), states("g", ""));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void requeueTakesOnlyMatchesAndNoRunningOriginal(final int level) {
-        createQueue(level);
+    @Test
+    void requeueTakesOnlyMatchesAndNoRunningOriginal() {
+        createQueue();
         failJobs(3, "FATAL", "REASON poison");
         final JobSelection selection = select(JobAction.REQUEUE, "customer-2");
         assertEquals("requeued 1 of 1 job", apply(selection));
@@ -279,7 +264,7 @@ final class QueueJobsIT {
 
     @Test
     void jobThatHasDiedTwiceReturnsOnce() {
-        createQueue(Level.VERSION_0_8);
+        createQueue();
         failJobs(2, "FATAL", "REASON poison");
         call("XGROUP SETID q g 0");
         call("XREADGROUP GROUP g w STREAMS q >");
@@ -294,10 +279,21 @@ final class QueueJobsIT {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_7, Level.VERSION_0_8})
-    void deadLettersKeepTheirOwnErrorsAndTheirOrder(final int level) {
-        createQueue(level);
+    @Test
+    void actionThatThePolicyCannotCompleteChangesNothing() {
+        createQueue();
+        failJobs(1, "FAIL", "");
+        call("XGROUP POLICY q g OFF");
+        final String retry = apply(select(JobAction.RETRY, ""));
+        assertTrue(retry.contains("the group's policy has no REDELIVER"), retry);
+        final String deadLetter = apply(select(JobAction.DEAD_LETTER, ""));
+        assertTrue(deadLetter.contains("the group's policy has no dead-letter stream"), deadLetter);
+        assertEquals(List.of("retrying 1-0"), states("g", ""));
+    }
+
+    @Test
+    void deadLettersKeepTheirOwnErrorsAndTheirOrder() {
+        createQueue();
         addJobs(5);
         call("XREADGROUP GROUP g w STREAMS q >");
         call("XNACK q g FAIL IDS 2 1 3 DELAY 3600000 REASON refused");
@@ -320,7 +316,7 @@ final class QueueJobsIT {
 
     @Test
     void deadLettersKeepTheirErrorsAcrossPages() {
-        createQueue(Level.VERSION_0_8);
+        createQueue();
         failJobs(250, "FAIL", "DELAY 3600000 REASON refused");
         assertEquals("dead-lettered 62 of 62 jobs", apply(select(JobAction.DEAD_LETTER, "customer-2")));
         assertEquals(62, Collections.frequency(errors(), "dead refused"));
@@ -334,7 +330,7 @@ final class QueueJobsIT {
 
     @Test
     void searchCountsOnlyFailedJobsThatMightMatchByTheirUnknownErrors() {
-        createQueue(Level.VERSION_0_8);
+        createQueue();
         addJobs(9);
         call("XREADGROUP GROUP g w STREAMS q >");
         call("XNACK q g FAIL IDS 2 1 2 DELAY 3600000");
@@ -361,7 +357,7 @@ final class QueueJobsIT {
 
     @Test
     void cliExplainsAnEmptyResultAndDeletesNothing() throws IOException {
-        createQueue(Level.VERSION_0_8);
+        createQueue();
         failJobs(2, "FAIL", "DELAY 3600000");
         call("XADD q 3 data {\"id\":4711,\"to\":\"ada@example.com\"}");
         final String commands = """
@@ -379,7 +375,7 @@ final class QueueJobsIT {
 
     @Test
     void cliFindsAndChangesJobs() throws IOException {
-        createJobsInAllStates(Level.VERSION_0_8);
+        createJobsInAllStates();
         final String commands = """
                 queue jobs q --state retrying
                 queue jobs q --match poison --json
@@ -408,7 +404,7 @@ final class QueueJobsIT {
 
     @Test
     void deleteByIdTakesNoOtherJobWithThatId() throws IOException {
-        createJobsInAllStates(Level.VERSION_0_8);
+        createJobsInAllStates();
         call("XADD q 8 to customer-8");
         call("XREADGROUP GROUP g w STREAMS q >");
         ToolRun.client(cluster, "", "queue", "delete", "q", "--id", "8-0").expect(2, "add --state");
@@ -423,11 +419,8 @@ final class QueueJobsIT {
     }
 
     @Test
-    void trackedJobsNeedTheLevelAndTheSetting() throws IOException {
-        createQueue(Level.VERSION_0_8);
-        ToolRun.client(cluster, "", "queue", "create", "q", "--tracked")
-                .expect(1, "needs feature level 11, and the cluster has level 10; upgrade");
-        assertEquals(new Reply.Number(0), call("EXISTS q:scheduled"));
+    void trackedJobsNeedTheSetting() throws IOException {
+        createQueue();
         ToolRun.client(cluster, "", "queue", "delete", "q", "--key", "k").expect(2, "queue create --tracked");
     }
 }

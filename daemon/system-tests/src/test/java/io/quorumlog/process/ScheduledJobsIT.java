@@ -110,20 +110,6 @@ final class ScheduledJobsIT {
     }
 
     @Test
-    void exportToLevel9IsRefusedOnlyForNewerRulesAndSettings() throws IOException {
-        addSkippingRule();
-        call(cluster, "XCFGSET q:scheduled SCHEDULE OFF");
-        spare.setting("max-level", Level.VERSION_0_7).startAll();
-        spare.awaitLevel(Level.VERSION_0_7);
-        copy("export", "r:").expect(1, "'every 1s skip-if-waiting' that need LEVEL 10");
-        call(cluster, "XDEL q:scheduled 4");
-        call(cluster, "XCFGSET q:dead KEEPLAST 7");
-        copy("export", "r:").expect(1, "need LEVEL 12");
-        call(cluster, "XCFGSET q:dead KEEPLAST OFF");
-        copy("export", "r:").expect(0, "");
-    }
-
-    @Test
     void limitOnDeadLettersOutlastsARestoreAndAnExport() throws IOException {
         run("queue create q --keep-dead 7", "xcfgset q:scheduled schedule off").expect(0, "KEEPLAST 7");
         restore().expect(0, "");

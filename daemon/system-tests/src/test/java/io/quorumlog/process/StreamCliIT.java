@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
+import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ final class StreamCliIT {
     @Test
     void streamsAreWrittenReadAndFollowedThroughAFailover() {
         cluster.startAll();
-        cluster.awaitLevel(5);
+        cluster.awaitLevel(Level.OLDEST);
         try (ClientProcess shell = cli("shell", "--escaped");
                 ClientProcess tail = cli("tail", "xtail", "a", "0");
                 ClientProcess all = cli("all", "tail", "0", "all", "--raw")) {
@@ -99,7 +100,7 @@ final class StreamCliIT {
     @Test
     void stuckMessagesAreListedRequeuedAndReplayed() {
         cluster.startAll();
-        cluster.awaitLevel(6);
+        cluster.awaitLevel(Level.OLDEST);
         final List<List<String>> dialog = List.of(
                 List.of(
                         "multi\nxadd s 1000000001000 job \"a b\"\nappend x\nxadd s 1000000005000 job c\nxgroup create s g 0\nexec",
@@ -136,7 +137,7 @@ final class StreamCliIT {
     @Test
     void requeueRepairsOneGroupWithoutAffectingAnother() throws IOException {
         cluster.startAll();
-        cluster.awaitLevel(6);
+        cluster.awaitLevel(Level.OLDEST);
         try (RespClient client = cluster.client(1)) {
             final Object[] readMail = {"XREADGROUP", "GROUP", "mail", "c", "STREAMS", "s", ">"};
             client.call("XADD", "s", "*", "f", "old");

@@ -36,7 +36,7 @@ final class TrackedQueueCliIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster(1, cluster -> {
         cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_9);
+        cluster.awaitLevel(Level.OLDEST);
     });
 
     private static final List<String> STATES =

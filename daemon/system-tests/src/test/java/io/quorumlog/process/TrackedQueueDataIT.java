@@ -31,7 +31,7 @@ final class TrackedQueueDataIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster(3, cluster -> {
         cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_9);
+        cluster.awaitLevel(Level.OLDEST);
     });
 
     private static final List<String> STATES = List.of("scheduled", "retrying", "dead", "done", "canceled", "ready");

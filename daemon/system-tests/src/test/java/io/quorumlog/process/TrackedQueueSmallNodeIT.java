@@ -18,7 +18,7 @@ final class TrackedQueueSmallNodeIT {
     @Test
     void largeJobIsRunAndRequeuedWithItsIdentity() throws IOException {
         cluster.start(1, Map.of("JAVA_OPTS", "-Xmx80m -XX:TieredStopAtLevel=1"));
-        cluster.awaitLevel(Level.VERSION_0_9);
+        cluster.awaitLevel(Level.OLDEST);
         try (TrackedQueue queue = new TrackedQueue(cluster)) {
             queue.create();
             queue.call("XJOBADD q large AT +1h FIELDS data " + "x".repeat(900_000));

@@ -37,9 +37,6 @@ final class UndoTrackedDeletionIT {
     @RegisterExtension
     final ProcessCluster spare = new ProcessCluster(1).setting("join", true).setting("read-only", true);
 
-    @RegisterExtension
-    final ProcessCluster upgraded = new ProcessCluster(1).setting("max-level", Level.VERSION_0_9);
-
     @SuppressWarnings("NullAway.Init") // It needs the cluster's ports.
     private TrackedQueue queue;
 
@@ -135,25 +132,6 @@ final class UndoTrackedDeletionIT {
         final ToolRun renamed = runImport("renamed", "--tracked", "--prefix", "r:");
         renamed.expect(0, "tracked: 8 unfinished and 3 ended jobs of 'r:q'");
         renamed.expect(0, "not tracked: 1 ended jobs of 'r:q', whose dead letters name another queue");
-    }
-
-    @Test
-    void onlyATrackedQueueNeedsTheNewLevel() throws IOException {
-        queue.add("reminder", "scheduled");
-        queue.call("XADD events * f v");
-        upgraded.startAll();
-        upgraded.awaitLevel(Level.VERSION_0_9);
-
-        importToUpgraded("*").expect(1, "raise it with the command 'level 12'");
-        ToolRun.client(upgraded, "", "exists", "events", "q", "q:scheduled").expect(0, "0");
-        importToUpgraded("events").expect(0, "both sides have the same 1 streams");
-    }
-
-    private ToolRun importToUpgraded(final String pattern) throws IOException {
-        final String source = "redis://" + cluster.clientAddress(1);
-        final String state = cluster.directory().resolve("state").toString();
-        return ToolRun.client(
-                upgraded, "", "import", source, "--match", pattern, "--state", state, "--tracked", "--finish");
     }
 
     /** A run without the option leaves what an interrupted run does, and gives the target time to change. */

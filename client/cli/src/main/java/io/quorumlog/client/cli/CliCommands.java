@@ -22,7 +22,6 @@ import io.quorumlog.codec.command.CommandFlag;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -33,10 +32,6 @@ public final class CliCommands {
 
     private static final String RAW = "--raw";
     private static final String JSON = "--json";
-
-    /** Version 0.5 lacks these options, so its scripts may use them as fields. */
-    private static final Set<String> ALLOWED_AS_FIELDS =
-            Set.of(Confirmation.YES, GroupCommands.TO, GroupCommands.GROUP);
 
     private static final List<CliCommand> ALL = List.of(
             command("append").restOfLine(1).runs(LogCommands::append),
@@ -170,8 +165,7 @@ public final class CliCommands {
     /** Whether xadd refuses the word as a field, because it is an option of the client or of one of its commands. */
     public static boolean isOption(final String word) {
         return Options.isOption(word)
-                || (!ALLOWED_AS_FIELDS.contains(word)
-                        && ALL.stream().anyMatch(row -> row.options().contains(word)));
+                || ALL.stream().anyMatch(row -> row.options().contains(word));
     }
 
     private static void help(Session session, List<byte[]> words, ReplyPrinter printer) {

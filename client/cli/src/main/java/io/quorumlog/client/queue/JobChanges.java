@@ -6,7 +6,6 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
@@ -14,8 +13,6 @@ import io.quorumlog.client.streams.Pipelines;
 import io.quorumlog.client.streams.Requeue;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,19 +20,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an action to those jobs of a batch that are still in the state in which they were seen. */
 final class JobChanges {
-    /** The arguments of IFSTATE, and whether the job's last attempt has timed out. */
-    record Condition(String state, long deliveries, boolean hasTimedOut) {
+    /** The arguments of IFSTATE. */
+    private record Condition(String state, long deliveries) {
         static Condition of(final PendingJob job) {
-            return new Condition(job.state(), job.pending().deliveries(), job.isAbandoned());
+            return new Condition(job.state(), job.pending().deliveries());
+        }
+
+        List<?> guard() {
+            return List.of("IFSTATE", state, deliveries);
         }
     }
 
-    private static final Condition UNREAD = new Condition("unread", 0, false);
+    private static final Condition UNREAD = new Condition("unread", 0);
 
     // Results of XACKDEL.
     private static final Reply DELETED = new Reply.Number(1);
@@ -43,7 +43,6 @@ final class JobChanges {
 
     private final QueueReader queue;
     private final JobAction action;
-    private final boolean serverChecksState;
     private final DeadLetterReasons reasons;
     private final TrackedChanges tracked;
 
@@ -55,18 +54,15 @@ final class JobChanges {
         }
         this.queue = queue;
         this.action = action;
-        serverChecksState = StreamReplies.level(queue.client.command("LEVEL")) >= Level.VERSION_0_8;
         reasons = new DeadLetterReasons(queue);
         tracked = new TrackedChanges(queue, action);
     }
 
     void apply(final JobSelection.Batch batch, final ActionResult result) {
-        if (!Arrays.equals(batch.stream(), queue.stream)) {
-            changeOutsideGroup(batch, result);
-        } else if (serverChecksState) {
+        if (Arrays.equals(batch.stream(), queue.stream)) {
             changeInGroup(batch, result);
         } else {
-            new ExclusivePause(queue).during(() -> changeInGroup(batch, result));
+            changeOutsideGroup(batch, result);
         }
     }
 
@@ -106,13 +102,13 @@ final class JobChanges {
 
     private void changeInGroup(final JobSelection.Batch batch, final ActionResult result) {
         unchanged(batch).forEach((condition, all) -> {
-            final List<MessageId> ids = tracked.apply(batch, all, guard(condition), result);
+            final List<MessageId> ids = tracked.apply(batch, all, condition.guard(), result);
             if (ids.isEmpty()) {
                 return;
             }
             switch (action) {
                 case RETRY, REQUEUE -> result.changed += makeDue(condition, ids);
-                case DEAD_LETTER -> deadLetter(ids, guard(condition), moved -> result.changed += moved);
+                case DEAD_LETTER -> deadLetter(condition, ids, result);
                 case DELETE -> delete(condition, ids, result);
             }
         });
@@ -137,11 +133,8 @@ final class JobChanges {
         return found;
     }
 
-    private @Nullable PendingJob pending(final MessageId id, final Reply reply) {
-        final List<PendingJob> next = GroupCounts.isRefused(reply)
-                ? queue.groups.pendingAfter(queue.group, id.previous(), 1)
-                : PendingJob.listOf(reply);
-        return next.stream()
+    private static @Nullable PendingJob pending(final MessageId id, final Reply reply) {
+        return PendingJob.listOf(reply).stream()
                 .filter(job -> job.pending().id().equals(id))
                 .findFirst()
                 .orElse(null);
@@ -151,47 +144,34 @@ final class JobChanges {
         if (queue.policy.redeliverMs() == 0) {
             throw new StreamException("the group's policy has no REDELIVER, so nothing would deliver a job again");
         }
-        if (action == JobAction.RETRY && condition.hasTimedOut() && !serverChecksState) {
-            return ids
-                    .size(); // They are due already, and a release would hide that they may have crashed their worker.
-        }
         final long deliveries = action == JobAction.RETRY ? condition.deliveries() : 0;
-        return release("FAIL", ids, List.of("RETRYCOUNT", deliveries), guard(condition));
+        return release("FAIL", ids, List.of("RETRYCOUNT", deliveries), condition);
     }
 
-    /** Reports the number of moved jobs after each command, because a later one may fail. */
-    void deadLetter(final List<MessageId> ids, final List<?> guard, final LongConsumer onMoved) {
+    /** Counts the moved jobs after each command, because a later one may fail. */
+    private void deadLetter(final Condition condition, final List<MessageId> ids, final ActionResult result) {
         if (queue.policy.deadLetters() == null) {
             throw new StreamException("the group's policy has no dead-letter stream");
         }
         for (final DeadLetterReasons.Batch batch : reasons.of(ids)) {
-            onMoved.accept(release("FATAL", batch.ids(), List.of("REASON", batch.reason()), guard));
+            result.changed += release("FATAL", batch.ids(), List.of("REASON", batch.reason()), condition);
         }
     }
 
-    long release(final String mode, final List<MessageId> ids, final List<?> options, final List<?> guard) {
+    private long release(
+            final String mode, final List<MessageId> ids, final List<?> options, final Condition condition) {
         final List<?> command = List.of("XNACK", queue.stream, queue.group, mode, "IDS", ids.size());
-        return number(send(command, ids, options, guard));
+        return number(send(command, ids, options, condition.guard()));
     }
 
     private void delete(final Condition condition, final List<MessageId> ids, final ActionResult result) {
         final boolean isUnread = condition.equals(UNREAD);
-        final boolean isShared = queue.allGroups().size() > 1;
-        if (isUnread && isShared) {
+        if (isUnread && queue.allGroups().size() > 1) {
             leaveShared(ids.size(), result);
             return;
         }
-        if (isShared && !serverChecksState) {
-            // XACKDEL would remove a message that another group needs to requeue its dead letter.
-            result.changed += number(send(List.of("XACK", queue.stream, queue.group), ids));
-            return;
-        }
-        if (isUnread && !serverChecksState) {
-            result.changed += number(send(List.of("XDEL", queue.stream), ids));
-            return;
-        }
         final List<?> command = List.of("XACKDEL", queue.stream, queue.group, "ACKED");
-        for (final Reply outcome : array(send(command, guard(condition), List.of("IDS", ids.size()), ids), 0)) {
+        for (final Reply outcome : array(send(command, condition.guard(), List.of("IDS", ids.size()), ids), 0)) {
             if (isUnread && outcome.equals(STILL_NEEDED)) {
                 leaveShared(1, result);
             } else if (outcome.equals(DELETED) || outcome.equals(STILL_NEEDED)) {
@@ -204,10 +184,6 @@ final class JobChanges {
         result.refused += count;
         result.refusal =
                 "other groups share the messages of unread jobs, so only a purge can drop them from this group";
-    }
-
-    List<?> guard(final Condition condition) {
-        return serverChecksState ? List.of("IFSTATE", condition.state(), condition.deliveries()) : List.of();
     }
 
     private Reply send(final List<?>... parts) {

@@ -7,10 +7,7 @@ import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReader;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Arrays;
 import java.util.List;
@@ -22,16 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class JobHistory {
     private final QueueReader queue;
 
-    /** Throws a {@link StreamException} if the cluster keeps no such records. */
     public JobHistory(final QueueReader queue) {
         this.queue = queue;
-        final long level = StreamReplies.level(queue.client.command("LEVEL"));
-        if (level < Level.VERSION_0_10) {
-            throw new StreamException("a job's attempts are recorded from feature level " + Level.VERSION_0_10
-                    + " on, and the cluster has level " + level
-                    + "; upgrade all members to 0.10 or later, and run level "
-                    + Level.VERSION_0_10);
-        }
     }
 
     /** Takes the ID of a message in the queue's own stream, or the reference to a tracked job. */

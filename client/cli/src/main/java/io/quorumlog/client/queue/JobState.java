@@ -29,18 +29,15 @@ public enum JobState {
         return this == DONE || this == CANCELED;
     }
 
-    /** Also accepts the synonyms delayed, in-flight and cancelled. */
+    /** Also accepts the spelling cancelled. */
     public static Optional<JobState> parse(final String text) {
         final String name = text.toLowerCase(Locale.ROOT);
-        return switch (name) {
-            case "delayed" -> Optional.of(SCHEDULED);
-            case "cancelled" -> Optional.of(CANCELED);
-            case "in-flight" -> Optional.of(RUNNING);
-            default ->
-                Arrays.stream(values())
-                        .filter(state -> state.text().equals(name))
-                        .findFirst();
-        };
+        if (name.equals("cancelled")) {
+            return Optional.of(CANCELED);
+        }
+        return Arrays.stream(values())
+                .filter(state -> state.text().equals(name))
+                .findFirst();
     }
 
     static JobState of(final PendingJob job) {

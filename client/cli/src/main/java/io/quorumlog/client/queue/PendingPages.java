@@ -5,8 +5,6 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.UnavailableException;
-import io.quorumlog.client.streams.FailedAttempt;
-import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
@@ -18,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists a group's pending jobs, with as much detail as the cluster's version has. */
+/** Lists a group's pending jobs, with their runs and errors if the leader responds. */
 final class PendingPages {
     static final int LENGTH = 100;
 
@@ -26,8 +24,6 @@ final class PendingPages {
     private final List<String> states;
     private final Consumer<String> onGap;
     private boolean hasDetails = true;
-    private boolean hasLimits = true;
-    private List<FailedAttempt> latestFailures = List.of();
 
     PendingPages(final QueueReader queue, final Set<JobState> wanted, final Consumer<String> onGap) {
         this.queue = queue;
@@ -36,7 +32,7 @@ final class PendingPages {
                 wanted.stream().flatMap(state -> state.pendingStates().stream()).toList();
     }
 
-    /** The jobs lack their fields. A node before version 0.7 also returns jobs in other states. */
+    /** The jobs lack their fields. */
     List<Job> after(final MessageId id) {
         if (states.isEmpty()) {
             return List.of();
@@ -46,35 +42,16 @@ final class PendingPages {
         if (details != null) {
             return array(details, 0).stream().map(this::withDetails).toList();
         }
-        final Reply reply = ask("PENDING", id);
-        final List<PendingJob> page = GroupCounts.isRefused(reply)
-                ? queue.groups.pendingAfter(queue.group, id, LENGTH)
-                : PendingJob.listOf(reply);
-        return page.stream().map(this::withLatestFailure).toList();
+        return PendingJob.listOf(ask("PENDING", id)).stream().map(this::job).toList();
     }
 
     private @Nullable Reply askLeader(final MessageId id) {
         try {
-            final Reply reply = askForDetails(id);
-            if (!GroupCounts.isRefused(reply)) {
-                return reply;
-            }
-            latestFailures = queue.groups.failures(queue.group).orElse(List.of());
-            onGap.accept("older errors of retrying jobs, which a leader keeps from version 0.8 on");
+            return ask("JOBS", id, "FULL");
         } catch (UnavailableException e) {
             onGap.accept("the errors of retrying jobs, because the leader's own address does not respond");
+            return null;
         }
-        return null;
-    }
-
-    /** FULL needs feature level 12. */
-    private Reply askForDetails(final MessageId id) {
-        final Reply full = hasLimits ? ask("JOBS", id, "FULL") : null;
-        if (full != null && !(full instanceof Reply.Failure)) {
-            return full;
-        }
-        hasLimits = false;
-        return ask("JOBS", id);
     }
 
     private Reply ask(final String subcommand, final MessageId after, final String... options) {
@@ -97,18 +74,6 @@ final class PendingPages {
         return job;
     }
 
-    private Job withLatestFailure(final PendingJob pending) {
-        final Job job = job(pending);
-        for (final FailedAttempt failure : latestFailures) {
-            if (failure.id().equals(job.id)) {
-                job.failedMs = failure.timeMs();
-                job.error = failure.reason();
-                break;
-            }
-        }
-        return job;
-    }
-
     private Job withDetails(final Reply element) {
         final Job job = job(PendingJob.of(element));
         final List<Reply> parts = array(element, 8);
@@ -118,10 +83,10 @@ final class PendingPages {
             job.isRunningTimeExact = number(run.get(1)) == 1;
         }
         if (parts.get(7) instanceof Reply.Array) {
-            final List<Reply> failure = array(parts.get(7), 4);
+            final List<Reply> failure = array(parts.get(7), 5);
             job.failedMs = number(failure.get(0));
             job.error = StreamReplies.bytes(failure.get(2));
-            job.maxAttempts = failure.size() > 4 ? number(failure.get(4)) : 0;
+            job.maxAttempts = number(failure.get(4));
             final byte[] reporter = StreamReplies.bytes(failure.get(3));
             if (job.worker == null && reporter.length > 0) {
                 job.worker = reporter;

@@ -9,11 +9,11 @@ import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.Pipelines;
 import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamNames;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.StreamSettings;
 import io.quorumlog.client.streams.TrackedJobs;
 import io.quorumlog.codec.resp.Reply;
@@ -36,7 +36,7 @@ public final class QueueReader {
     final QuorumLogClient client;
     final byte[] stream;
     final byte[] group;
-    final GroupReader groups;
+    private final GroupReader groups;
     final GroupReader.Policy policy;
 
     /** Null unless this group's jobs can be tracked. */
@@ -142,11 +142,12 @@ public final class QueueReader {
         final Set<MessageId> rest = new HashSet<>(ids);
         final MessageId last = Collections.max(ids);
         MessageId after = Collections.min(ids).previous();
-        List<PendingJob> page;
+        List<Reply> page;
         do {
-            page = PendingJob.listOf(client.command(words("XPENDING", stream, group, "(" + after, last, PENDING_PAGE)));
-            for (final PendingJob job : page) {
-                after = job.pending().id();
+            page = StreamReplies.array(
+                    client.command(words("XPENDING", stream, group, "(" + after, last, PENDING_PAGE)), 0);
+            for (final Reply row : page) {
+                after = GroupReader.Pending.of(row).id();
                 rest.remove(after);
             }
         } while (page.size() == PENDING_PAGE);

@@ -30,16 +30,6 @@ public record GroupCounts(
                 Rate.of(map));
     }
 
-    /** For a node before version 0.6, which does not tell pending messages apart. */
-    public static GroupCounts of(final GroupReader.Group group) {
-        return new GroupCounts(group.lag(), group.pending(), 0, 0, 0, 0, Rate.OFF);
-    }
-
-    /** Whether the reply is from such a node. */
-    public static boolean isRefused(final Reply reply) {
-        return reply instanceof Reply.Failure failure && failure.text().matches("ERR (unknown|wrong number) .*");
-    }
-
     public boolean isPaused() {
         return pausedSinceMs > 0;
     }

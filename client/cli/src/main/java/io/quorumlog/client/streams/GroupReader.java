@@ -11,7 +11,6 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of one stream's consumer groups. Any node may answer. */
@@ -83,11 +82,8 @@ public final class GroupReader {
             return redeliverMs == 0 && maxDeliveries == 0;
         }
 
-        /** Reads the reply to XINFO CONFIG. A node that does not know that command has no policies. */
+        /** Reads the reply to XINFO CONFIG. */
         public static Policy of(Reply reply) {
-            if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown")) {
-                return OFF;
-            }
             List<Reply> map = array(reply, 0);
             return new Policy(
                     number(value(map, "redeliver")),
@@ -152,41 +148,28 @@ public final class GroupReader {
     }
 
     public GroupCounts counts(final Group group) {
-        final Reply reply = client.command(StreamReplies.words("XINFO", "WAITING", stream, group.name(), "FULL"));
-        return GroupCounts.isRefused(reply) ? GroupCounts.of(group) : GroupCounts.of(reply);
+        return GroupCounts.of(client.command(StreamReplies.words("XINFO", "WAITING", stream, group.name(), "FULL")));
     }
 
-    /** Newest first. Empty if the node's version keeps none. */
-    public Optional<List<FailedAttempt>> failures(final byte[] group) {
-        return newerInfo("FAILURES", group)
-                .map(reply -> array(reply, 0).stream().map(FailedAttempt::of).toList());
+    /** Newest first. */
+    public List<FailedAttempt> failures(final byte[] group) {
+        final Reply reply = client.command(StreamReplies.words("XINFO", "FAILURES", stream, group));
+        return array(reply, 0).stream().map(FailedAttempt::of).toList();
     }
 
-    /** The reason that occurred last comes first. Empty if the node's version keeps none. */
-    public Optional<List<FailureGroup>> failureGroups(final byte[] group, final int count) {
+    /** The reason that occurred last comes first. */
+    public List<FailureGroup> failureGroups(final byte[] group, final int count) {
         final Reply reply = client.command(StreamReplies.words("XINFO", "REASONS", stream, group, count));
-        return GroupCounts.isRefused(reply)
-                ? failures(group).map(FailureGroup::byReason)
-                : Optional.of(array(reply, 0).stream().map(FailureGroup::of).toList());
+        return array(reply, 0).stream().map(FailureGroup::of).toList();
     }
 
-    /** Empty if the node's version does not count jobs. */
-    public Optional<GroupActivity> activity(final byte[] group) {
-        return newerInfo("ACTIVITY", group).map(GroupActivity::of);
-    }
-
-    private Optional<Reply> newerInfo(final String subcommand, final byte[] group) {
-        return Optional.of(client.command(StreamReplies.words("XINFO", subcommand, stream, group)))
-                .filter(reply -> !GroupCounts.isRefused(reply));
+    public GroupActivity activity(final byte[] group) {
+        return GroupActivity.of(client.command(StreamReplies.words("XINFO", "ACTIVITY", stream, group)));
     }
 
     /** In the order of their IDs. */
     public List<PendingJob> pendingAfter(byte[] group, MessageId after, long count) {
-        final Reply reply = client.command(StreamReplies.words("XINFO", "PENDING", stream, group, "(" + after, count));
-        // XPENDING also has the error for a missing stream that scripts know.
         return PendingJob.listOf(
-                reply instanceof Reply.Failure
-                        ? client.command(StreamReplies.words("XPENDING", stream, group, "(" + after, "+", count))
-                        : reply);
+                client.command(StreamReplies.words("XINFO", "PENDING", stream, group, "(" + after, count)));
     }
 }

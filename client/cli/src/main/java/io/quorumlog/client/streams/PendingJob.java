@@ -16,25 +16,17 @@ public record PendingJob(GroupReader.Pending pending, String state, long nextAtt
     public static final String RETRYING = "retrying";
     public static final String EXHAUSTED = "exhausted";
 
-    /**
-     * Reads the reply to XINFO PENDING, or to XPENDING from a node before version 0.7. Such a node does not say whether a job has
-     * timed out, so every job with a consumer counts as in flight.
-     */
+    /** Reads the reply to XINFO PENDING. */
     public static List<PendingJob> listOf(final Reply reply) {
         return array(reply, 0).stream().map(PendingJob::of).toList();
     }
 
     public static PendingJob of(final Reply element) {
-        final List<Reply> parts = array(element, 4);
-        final GroupReader.Pending pending = GroupReader.Pending.of(element);
-        if (parts.size() >= 6) {
-            return new PendingJob(
-                    pending,
-                    StreamReplies.text(parts.get(4)),
-                    parts.get(5) instanceof Reply.Number time ? time.value() : 0);
-        }
-        final String released = pending.deliveries() == 0 ? READY : RETRYING;
-        return new PendingJob(pending, pending.idleMs() < 0 ? released : IN_FLIGHT, 0);
+        final List<Reply> parts = array(element, 6);
+        return new PendingJob(
+                GroupReader.Pending.of(element),
+                StreamReplies.text(parts.get(4)),
+                parts.get(5) instanceof Reply.Number time ? time.value() : 0);
     }
 
     public boolean isInFlight() {

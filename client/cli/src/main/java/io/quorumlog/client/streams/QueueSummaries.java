@@ -102,8 +102,7 @@ public final class QueueSummaries {
         final List<Summary> mayHaveOnDead = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             final Summary summary = all.get(i);
-            final Reply reply = counts.get(i);
-            summary.counts = GroupCounts.isRefused(reply) ? GroupCounts.of(summary.group) : GroupCounts.of(reply);
+            summary.counts = GroupCounts.of(counts.get(i));
             summary.delayed = delayed.getOrDefault(summary.stream, 0L);
             final StreamSettings.Jobs jobs = tracked.get(summary.stream);
             if (jobs != null && Arrays.equals(jobs.group(), summary.group.name())) {

@@ -1,7 +1,6 @@
 package io.quorumlog.client.streams;
 
 import static io.quorumlog.client.streams.StreamNames.quoted;
-import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
@@ -208,7 +207,7 @@ public final class Requeue {
                 && letter.bytes() > BATCH_BYTES
                 && !error.isEmpty()
                 && !error.contains("CONFLICT");
-        return isTooLarge || error.startsWith("ERR unknown command")
+        return isTooLarge
                 ? inTwoSteps(move)
                 : returned(move, StreamReplies.array(outcome, 2).get(1));
     }
@@ -247,19 +246,9 @@ public final class Requeue {
                         .toArray());
     }
 
-    /** For a leader before version 0.7, and for a copy that exceeds a small node's transactions. Only its IDMP prevents a duplicate. */
+    /** For a copy that exceeds a small node's transactions. Only its IDMP prevents a duplicate. */
     private Returned inTwoSteps(final RequeuePlanner.Move move) {
-        final Reply reply = actions.change((Object[]) move.command());
-        if (move.original() != null && number(reply) != 1) {
-            throw new StreamException("the original " + move.original() + " is no longer in the stream");
-        }
-        final Returned returned = returned(move, reply);
-        if (move.original() != null
-                && client.status().getOrDefault("version", "").startsWith("0.4.")) {
-            throw new StreamException("message " + returned.id()
-                    + " is pending in its group again, but version 0.4 would not report it if a trim"
-                    + " removes it first; xdel its dead letter " + move.letter() + " once it is processed");
-        }
+        final Returned returned = returned(move, actions.change((Object[]) move.command()));
         try {
             actions.change("XDEL", deadLetters, move.letter());
         } catch (StreamException | QuorumLogException e) {

@@ -4,7 +4,6 @@ import static io.quorumlog.client.streams.StreamNames.quoted;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -176,14 +175,10 @@ final class RequeuePlanner {
         }
         final List<Object> command = new ArrayList<>(
                 List.of("XNACK", stream, letter.group(), "FAIL", "IDS", 1, letter.id(), "RETRYCOUNT", 0, "FORCE"));
-        if (StreamReplies.level(askOnce("LEVEL")) >= Level.VERSION_0_8) {
-            command.addAll(
-                    pending == null
-                            ? List.of("IFSTATE", isUnread(stream, letter) ? "unread" : "ended", 0)
-                            : List.of(
-                                    "IFSTATE",
-                                    pending.state(),
-                                    pending.pending().deliveries()));
+        if (pending == null) {
+            command.addAll(List.of("IFSTATE", isUnread(stream, letter) ? "unread" : "ended", 0));
+        } else {
+            command.addAll(List.of("IFSTATE", pending.state(), pending.pending().deliveries()));
         }
         return words(command.toArray());
     }

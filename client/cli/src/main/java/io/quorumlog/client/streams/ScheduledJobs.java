@@ -57,7 +57,7 @@ public final class ScheduledJobs {
         final Set<MessageId> recurring = new HashSet<>();
         String cursor = StreamNames.START;
         do {
-            final List<Reply> page = array(current(list(PAGE, "CURSOR", cursor)), 2);
+            final List<Reply> page = array(list(PAGE, "CURSOR", cursor), 2);
             jobs(page.get(1)).stream()
                     .filter(job ->
                             job.rule() == null || recurring.add(job.message().id()))
@@ -72,14 +72,11 @@ public final class ScheduledJobs {
                 : jobs(list("KEY", key)).stream().findFirst();
     }
 
-    /** Version 0.7 refuses FULL, and skips no runs. */
     private Reply list(final Object... selection) {
         final List<Object> request = new ArrayList<>(List.of("XINFO", "SCHEDULED", stream));
         request.addAll(List.of(selection));
-        final byte[][] withoutFull = words(request.toArray());
         request.add("FULL");
-        final Reply reply = client.command(words(request.toArray()));
-        return GroupCounts.isRefused(reply) ? client.command(withoutFull) : reply;
+        return client.command(words(request.toArray()));
     }
 
     private List<Job> jobs(final Reply entries) {
@@ -87,7 +84,7 @@ public final class ScheduledJobs {
         final Iterator<Reply> messages =
                 Pipelines.ask(client, array(entries, 0), this::lookup).iterator();
         for (final Reply entry : array(entries, 0)) {
-            final List<Reply> parts = array(entry, 2);
+            final List<Reply> parts = array(entry, 3);
             for (final Message message : StreamReplies.messages(messages.next())) {
                 final int keyAt = valueAt(message, settings.keyField());
                 jobs.add(new Job(
@@ -95,7 +92,7 @@ public final class ScheduledJobs {
                         parts.get(1) instanceof Reply.Number time ? time.value() : null,
                         keyAt < 0 ? null : message.fields().get(keyAt),
                         rule(message),
-                        parts.size() > 2 ? StreamReplies.number(parts.get(2)) : 0));
+                        StreamReplies.number(parts.get(2))));
             }
         }
         return jobs;
@@ -145,7 +142,7 @@ public final class ScheduledJobs {
         }
         add.addAll(0, List.of("XADD", target, "*"));
         commands.add(words(add.toArray()));
-        final Reply outcome = current(client.transaction(commands));
+        final Reply outcome = client.transaction(commands);
         if (outcome instanceof Reply.Failure failure && failure.text().contains("CONFLICT")) {
             throw gone(id);
         }
@@ -182,12 +179,5 @@ public final class ScheduledJobs {
 
     static StreamException gone(final MessageId id) {
         return new StreamException(id + " is no longer scheduled: it has moved, or was canceled");
-    }
-
-    private static Reply current(final Reply reply) {
-        if (GroupCounts.isRefused(reply)) {
-            throw new StreamException("this needs version 0.7 or later on all members");
-        }
-        return reply;
     }
 }

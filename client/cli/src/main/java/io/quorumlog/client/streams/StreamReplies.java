@@ -10,22 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class StreamReplies {
     private StreamReplies() {}
 
-    /** The error's text, with the cause if the node does not know the command or the option ALL. */
-    public static String explain(Reply.Failure failure) {
-        String text = failure.text();
-        if (text.matches("(?is)ERR unknown command .xjob.*")) {
-            return "the node's version has no tracked jobs: upgrade all members to 0.9 or later (" + text + ")";
-        }
-        boolean isOld = text.startsWith("ERR unknown command")
-                || text.startsWith("ERR unknown option 'ALL'")
-                || text.startsWith("ERR unknown option 'FRESH'")
-                || text.startsWith("ERR wrong number of arguments for 'read'");
-        return isOld ? "the node's version has no streams: upgrade all members to 0.3 or later (" + text + ")" : text;
-    }
-
     public static Reply checked(Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            throw new StreamException(explain(failure));
+            throw new StreamException(failure.text());
         }
         return reply;
     }
@@ -102,11 +89,6 @@ public final class StreamReplies {
             }
         }
         return null;
-    }
-
-    /** Reads the reply to LEVEL. */
-    public static long level(final Reply reply) {
-        return number(array(reply, 1).get(0));
     }
 
     /** Reads the reply to TIME. */

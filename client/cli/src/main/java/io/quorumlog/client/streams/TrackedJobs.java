@@ -5,7 +5,6 @@ import static io.quorumlog.client.streams.StreamReplies.words;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,11 +77,6 @@ public final class TrackedJobs {
         final List<Object> request = new ArrayList<>(List.of("XJOBCANCEL", queue, reference));
         request.addAll(List.of(options));
         return JobVerdict.of(new StreamActions(client).change(request.toArray()));
-    }
-
-    /** Whether the cluster's feature level has the option EARLIER. */
-    public boolean reachesPredecessors() {
-        return StreamReplies.level(client.command("LEVEL")) >= Level.VERSION_0_10;
     }
 
     static boolean isAborted(final Reply outcome) {

@@ -8,7 +8,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The replies to XINFO WAITING. On a node that does not know that command, nothing waits. */
+/** The replies to XINFO WAITING. */
 public final class Waiting {
     private Waiting() {}
 
@@ -17,9 +17,6 @@ public final class Waiting {
         public static final Schedule NONE = new Schedule(0, -1, 0, 0);
 
         public static Schedule of(final Reply reply) {
-            if (isUnknown(reply)) {
-                return NONE;
-            }
             final List<Reply> map = array(reply, 0);
             return new Schedule(
                     number(value(map, "scheduled")),
@@ -37,7 +34,7 @@ public final class Waiting {
     /**
      * A group's messages that wait for their ORDERBY key, and the keys with the most.
      *
-     * @param inFlight the messages that count towards MAXPENDING; in version 0.5, those are all pending ones
+     * @param inFlight the messages that count towards MAXPENDING
      * @param undelivered the pending messages that also count as lag
      * @param isBacklogFull whether table-bytes keeps the group from looking at further messages
      */
@@ -45,18 +42,16 @@ public final class Waiting {
             long inFlight, long maxPending, long messages, List<Key> keys, long undelivered, boolean isBacklogFull) {
         public static final Group NONE = new Group(0, 0, 0, List.of(), 0, false);
 
+        /** Reads the reply with FULL. */
         public static Group of(final Reply reply) {
-            if (isUnknown(reply)) {
-                return NONE;
-            }
             final List<Reply> map = array(reply, 0);
             return new Group(
-                    optionalNumber(map, "in-flight", number(value(map, "pending"))),
+                    number(value(map, "in-flight")),
                     number(value(map, "maxpending")),
                     number(value(map, "waiting")),
                     array(value(map, "keys"), 0).stream().map(Key::of).toList(),
-                    optionalNumber(map, "undelivered", 0),
-                    optionalNumber(map, "backlog-full", 0) > 0);
+                    number(value(map, "undelivered")),
+                    number(value(map, "backlog-full")) > 0);
         }
 
         public boolean isFull() {
@@ -83,13 +78,5 @@ public final class Waiting {
                     number(value(map, "deliveries")),
                     StreamReplies.optional(map, "missing-field") instanceof Reply.Bulk field ? field.bytes() : null);
         }
-    }
-
-    private static long optionalNumber(final List<Reply> map, final String name, final long otherwise) {
-        return StreamReplies.optional(map, name) instanceof Reply.Number number ? number.value() : otherwise;
-    }
-
-    private static boolean isUnknown(final Reply reply) {
-        return reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown");
     }
 }

@@ -277,7 +277,7 @@ final class ClusterWatch implements AutoCloseable {
         return state == null || !state.answers() ? Optional.empty() : Optional.of(state.status());
     }
 
-    /** Nodes without data, and older ones, name no cluster. */
+    /** Nodes without data name no cluster. */
     private boolean isOurs(Status status) {
         String id = status.text("cluster_id");
         return id.isEmpty() || id.equals(clusterId);

@@ -7,6 +7,7 @@ import io.quorumlog.client.streams.GroupName;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.PendingJob;
+import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,16 +36,14 @@ final class GroupState {
     /** Of the oldest message that is pending or unread; 0 if that is unknown. */
     long ageMs;
 
-    /** Whether {@link #onOldestPending} has been called. */
-    boolean knowsPending;
-
     private @Nullable PendingJob oldest;
     private long unreadAgeMs;
 
     GroupState(byte[] stream, GroupReader.Group group) {
         this.stream = stream;
         this.group = group;
-        counts = GroupCounts.of(group);
+        // These estimates remain if the request for the exact counts fails.
+        counts = new GroupCounts(group.lag(), group.pending(), 0, 0, 0, 0, Rate.OFF);
     }
 
     GroupName name() {
@@ -53,7 +52,6 @@ final class GroupState {
 
     /** The oldest job may only wait for its retry, while a later one is stuck. */
     void onOldestPending(List<PendingJob> jobs) {
-        knowsPending = true;
         if (!jobs.isEmpty()) {
             oldest = jobs.stream().filter(PendingJob::isAbandoned).findFirst().orElse(jobs.get(0));
             ageMs = Math.max(
@@ -101,12 +99,6 @@ final class GroupState {
         return reasons;
     }
 
-    /** For scripts that were written for release 0.4, which know only these values. */
-    private @Nullable String firstTrouble() {
-        final List<String> known = List.of("stuck", "behind", "dead-letters");
-        return troubles().stream().filter(known::contains).findFirst().orElse(null);
-    }
-
     /** @param delayed the scheduled messages that will move to its stream */
     void write(JsonGenerator json, long delayed) throws IOException {
         StreamJson.name(json, "stream", stream);
@@ -123,7 +115,6 @@ final class GroupState {
         json.writeNumberField("delayed", delayed);
         json.writeNumberField("exhausted", counts.exhausted());
         json.writeNumberField("pausedSinceMs", counts.pausedSinceMs());
-        json.writeStringField("trouble", firstTrouble());
         json.writeArrayFieldStart("troubles");
         for (final String reason : troubles()) {
             json.writeString(reason);

@@ -43,7 +43,7 @@ final class MemberWatch implements Runnable {
      * Counters of a node, which say something by their difference to earlier ones.
      *
      * @param atNs {@link System#nanoTime()}.
-     * @param metrics none of an older node.
+     * @param metrics none if the user may not read them.
      */
     record Sample(long atNs, long appends, Metrics metrics) {}
 
@@ -60,7 +60,7 @@ final class MemberWatch implements Runnable {
     private boolean isRefused; // then it is asked less often, for each time is a login
     private long openedMs;
     private long patienceMs = FIRST_PATIENCE_MS;
-    private boolean hasMetrics = true; // older nodes don't
+    private boolean hasMetrics = true; // unless the user may not read them
     private boolean hasEvents = true;
     private boolean hasToldEvents; // on this link
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the console takes from a node's METRICS. An older node has none. */
+/** What the console takes from a node's METRICS. */
 final class Metrics {
     /** Only at the start of a line, because the name of a stream or group can look like a bucket. */
     private static final Pattern BUCKET = Pattern.compile(

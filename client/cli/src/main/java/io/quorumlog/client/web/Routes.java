@@ -103,8 +103,6 @@ final class Routes {
                     "POST /change-job",
                     "POST /run-scheduled",
                     "POST /cancel-scheduled" -> StreamEdits.serve(request, client.get());
-            // The page no longer uses these, but scripts do.
-            case "POST /retry", "POST /dead-letter", "POST /requeue-all" -> StreamEdits.serve(request, client.get());
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a node said in its STATUS. A figure that an older node does not give is 0. */
+/** What a node said in its STATUS. A figure that it does not give is 0. */
 final class Status {
     private static final Pattern MEMBER = Pattern.compile("member_([0-9]{1,5}):(?:[^,]*,)*?client=([^,]+).*");
 

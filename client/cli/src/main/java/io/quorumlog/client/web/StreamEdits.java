@@ -4,8 +4,6 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.queue.PendingJobActions;
-import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.JobVerdict;
 import io.quorumlog.client.streams.MessageId;
@@ -59,17 +57,6 @@ final class StreamEdits {
                 tally.add(returned);
                 yield "Requeued as " + returned.id() + " in " + StreamNames.quoted(returned.stream()) + "."
                         + warnings(tally);
-            }
-            case "/requeue-all" -> requeueAll(new Requeue(client, stream, Requeue.Options.NONE));
-            case "/retry" -> {
-                final MessageId id = request.id("id");
-                PendingJobActions.retry(new QueueReader(client, stream, request.name("group")), id);
-                yield id + " is due now.";
-            }
-            case "/dead-letter" -> {
-                final MessageId id = request.id("id");
-                PendingJobActions.deadLetter(new QueueReader(client, stream, request.name("group")), id);
-                yield id + " moves to the dead-letter stream.";
             }
             case "/change-job" -> JobEdits.changeOne(request, client);
             case "/run-scheduled" ->
@@ -158,16 +145,6 @@ final class StreamEdits {
             throw new Refusal(409, "the " + what + " does not exist");
         }
         return "The " + what + " is deleted.";
-    }
-
-    private static String requeueAll(final Requeue requeue) throws Refusal {
-        final RequeueTally tally = new RequeueTally();
-        final StringBuilder reason = new StringBuilder();
-        final long left = requeue.all(tally::add, reason::append);
-        if (left > 0) {
-            throw new Refusal(409, tally.count() + " requeued, but " + left + " left: " + reason + warnings(tally));
-        }
-        return "Dead letters requeued: " + tally.count() + "." + warnings(tally);
     }
 
     private static String warnings(final RequeueTally tally) {

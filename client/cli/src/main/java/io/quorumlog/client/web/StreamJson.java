@@ -5,7 +5,6 @@ import io.quorumlog.client.json.JsonSpaces;
 import io.quorumlog.client.queue.FailureRecord;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.FailedAttempt;
-import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupActivity;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
@@ -117,37 +116,30 @@ final class StreamJson {
         }
     }
 
-    /** What only a leader from version 0.7 on knows about a group. */
+    /** What only the leader knows about a group. */
     static void outcomes(JsonGenerator json, GroupReader reader, byte[] group) throws IOException {
-        final GroupActivity activity = reader.activity(group).orElse(null);
-        if (activity != null) {
-            json.writeObjectFieldStart("activity");
-            json.writeNumberField("at", System.currentTimeMillis());
-            json.writeNumberField("since", activity.sinceMs());
-            json.writeNumberField("added", activity.added());
-            json.writeNumberField("finished", activity.finished());
-            json.writeNumberField("failed", activity.failed());
-            json.writeEndObject();
-        }
-        final List<FailureGroup> failures =
-                reader.failureGroups(group, MAX_REASONS).orElse(null);
-        if (failures != null) {
-            objects(json, "failures", failures, equal -> {
-                final FailedAttempt failure = equal.latest();
-                json.writeNumberField("count", equal.count());
-                json.writeStringField("id", failure.id().toString());
-                json.writeNumberField("atMs", failure.timeMs());
-                json.writeNumberField("attempt", failure.attempt());
-                name(json, "reason", failure.reason());
-            });
-        }
+        final GroupActivity activity = reader.activity(group);
+        json.writeObjectFieldStart("activity");
+        json.writeNumberField("at", System.currentTimeMillis());
+        json.writeNumberField("since", activity.sinceMs());
+        json.writeNumberField("added", activity.added());
+        json.writeNumberField("finished", activity.finished());
+        json.writeNumberField("failed", activity.failed());
+        json.writeEndObject();
+        objects(json, "failures", reader.failureGroups(group, MAX_REASONS), equal -> {
+            final FailedAttempt failure = equal.latest();
+            json.writeNumberField("count", equal.count());
+            json.writeStringField("id", failure.id().toString());
+            json.writeNumberField("atMs", failure.timeMs());
+            json.writeNumberField("attempt", failure.attempt());
+            name(json, "reason", failure.reason());
+        });
     }
 
     static void message(JsonGenerator json, Message message, StreamRights rights) throws IOException {
         List<byte[]> fields = message.fields();
         json.writeStringField("id", message.id().toString());
         final DeadLetter letter = DeadLetter.of(message);
-        json.writeBooleanField("isDeadLetter", letter != null);
         if (letter != null) {
             json.writeObjectFieldStart("origin");
             json.writeFieldName("stream");

@@ -10,11 +10,9 @@ import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.PendingJob;
 import io.quorumlog.client.streams.ScheduledJobs;
 import io.quorumlog.client.streams.StreamActions;
 import io.quorumlog.client.streams.StreamException;
-import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamReader;
 import io.quorumlog.client.streams.TrackedJobs;
 import java.io.IOException;
@@ -40,9 +38,6 @@ final class StreamPages {
     private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int SEARCH_STEP = 240;
-
-    /** With this parameter, the page saves the reads for fields that only scripts use. */
-    private static final String BRIEF = "brief";
 
     private final Supplier<QuorumLogClient> client;
     private final Supplier<List<String>> responding;
@@ -72,7 +67,7 @@ final class StreamPages {
 
     /** The streams whose names contain {@code text}, and the groups in trouble. */
     void streams(Request request) throws IOException, Refusal {
-        long offset = request.number(request.has("cursor") ? "cursor" : "offset", 0, Integer.MAX_VALUE, 0);
+        long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
         Predicate<byte[]> filter = containing(request.text("text"));
         ToLongFunction<StreamSurvey.Row> order = switch (request.text("sort")) {
             case "", "lag" -> StreamSurvey.Row::lag;
@@ -89,7 +84,6 @@ final class StreamPages {
             json.writeNumberField("total", matching.size());
             json.writeBooleanField("isComplete", all.isComplete());
             json.writeNumberField("staleMs", System.currentTimeMillis() - all.atMs());
-            json.writeStringField("next", offset + LENGTH < matching.size() ? Long.toString(offset + LENGTH) : null);
             StreamJson.objects(json, "streams", page(matching, order, offset), row -> {
                 StreamJson.name(json, "name", row.name);
                 json.writeNumberField("length", row.length);
@@ -98,9 +92,6 @@ final class StreamPages {
                 json.writeNumberField("pending", row.pending());
                 json.writeNumberField("ageMs", row.ageMs());
                 StreamJson.outcomesOf(json, row.name, all);
-                if (!request.has(BRIEF)) {
-                    json.writeStringField("lastId", lastId(row.name));
-                }
             });
             StreamJson.objects(
                     json,
@@ -122,15 +113,6 @@ final class StreamPages {
                     all.inTrouble().stream().limit(LENGTH).toList(),
                     state -> state.write(json, all.delayedFor(state.stream)));
         });
-    }
-
-    private @Nullable String lastId(final byte[] stream) {
-        try {
-            final StreamInfo info = new StreamReader(client.get(), stream).info();
-            return info == null ? null : info.lastId().toString();
-        } catch (StreamException e) {
-            return null; // A stream that the user may not read must not hide the list.
-        }
     }
 
     /** The groups of all streams whose names contain {@code text}. Those in trouble come first. */
@@ -221,12 +203,11 @@ final class StreamPages {
         });
     }
 
-    /** One group, with its consumers from {@code offset} and its pending messages after the ID {@code after}. */
+    /** One group, with its consumers from {@code offset}. */
     void group(Request request) throws IOException, Refusal {
         byte[] stream = request.name("stream");
         byte[] name = request.name("group");
         long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
-        final MessageId after = request.has("after") ? request.id("after") : MessageId.ZERO;
         answer(request, json -> {
             GroupState state = groupsOf(stream).stream()
                     .filter(found -> Arrays.equals(found.group.name(), name))
@@ -234,8 +215,7 @@ final class StreamPages {
                     .orElseThrow(() -> new StreamException("there is no such group"));
             survey.examine(client.get(), List.of(state));
             writeQueue(json, state, survey.advance());
-            final StreamRights rights = new StreamRights(client.get());
-            rights.write(json, "rights", stream);
+            new StreamRights(client.get()).write(json, "rights", stream);
             StreamJson.objects(json, "history", history.record(state), sample -> {
                 json.writeNumberField("at", sample.atMs());
                 json.writeNumberField("lag", sample.lag());
@@ -250,28 +230,6 @@ final class StreamPages {
                     });
             StreamJson.outcomes(json, reader, name);
             StreamJson.tracking(json, TrackedJobs.of(client.get(), stream, name));
-            if (!request.has(BRIEF)) {
-                final List<PendingJob> pending = reader.pendingAfter(name, after, LENGTH + 1);
-                writeDeliveries(json, pending, new StreamReader(client.get(), stream), rights);
-            }
-        });
-    }
-
-    private static void writeDeliveries(
-            final JsonGenerator json,
-            final List<PendingJob> pending,
-            final StreamReader stream,
-            final StreamRights rights)
-            throws IOException {
-        json.writeBooleanField("hasMore", pending.size() > LENGTH);
-        StreamJson.objects(json, "deliveries", pending.stream().limit(LENGTH).toList(), job -> {
-            StreamJson.pending(json, job);
-            final Message message = stream.message(job.pending().id());
-            if (message != null) {
-                json.writeObjectFieldStart("message");
-                StreamJson.message(json, message, rights);
-                json.writeEndObject();
-            }
         });
     }
 
@@ -319,7 +277,6 @@ final class StreamPages {
                 });
             } else {
                 next = search(stream, start, request.text("text"), found);
-                json.writeBooleanField("hasOlder", isFull(found) || next != null);
                 StreamJson.compactText(json, request.text("text"));
             }
             json.writeStringField(
@@ -330,10 +287,7 @@ final class StreamPages {
     }
 
     private static String newestWanted(final Request request) throws Refusal {
-        if (request.has("to")) {
-            return request.id("to").toString();
-        }
-        return request.has("before") ? request.id("before").previous().toString() : "+";
+        return request.has("to") ? request.id("to").toString() : "+";
     }
 
     /** The last message then starts the next page. */

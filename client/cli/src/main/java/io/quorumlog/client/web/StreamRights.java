@@ -3,8 +3,6 @@ package io.quorumlog.client.web;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -31,12 +29,9 @@ final class StreamRights {
         json.writeEndArray();
     }
 
-    /** A node before version 0.6 does not tell them, and then every button is offered. */
     private List<String> ask(final byte[] stream) {
-        return client.command(StreamReplies.words("CLIENT", "RIGHTS", stream)) instanceof Reply.Array held
-                ? held.values().stream()
-                        .map(right -> new String(StreamReplies.bytes(right), StandardCharsets.US_ASCII))
-                        .toList()
-                : Arrays.stream(StreamRight.values()).map(StreamRight::text).toList();
+        return StreamReplies.array(client.command(StreamReplies.words("CLIENT", "RIGHTS", stream)), 0).stream()
+                .map(right -> new String(StreamReplies.bytes(right), StandardCharsets.US_ASCII))
+                .toList();
     }
 }

@@ -21,7 +21,7 @@ final class StreamSettingsJson {
         json.writeNumberField("length", number(client.command(words("XLEN", stream))));
         final StreamRights rights = new StreamRights(client);
         rights.write(json, "rights", stream);
-        // The stream may not exist, or the cluster may be too old for settings.
+        // The stream may not exist.
         final List<Reply> settings =
                 client.command(words("XINFO", "CONFIG", stream)) instanceof Reply.Array map ? map.values() : List.of();
         if (optional(settings, "maxage") instanceof Reply.Number age && age.value() > 0) {

@@ -228,15 +228,6 @@ final class StreamSurvey {
                     state.waiting = Waiting.Group.of(reply);
                     state.counts = GroupCounts.of(reply);
                 });
-        // Version 0.5 refuses FULL.
-        ask(
-                log,
-                groups.stream()
-                        .filter(state -> state.policy.maxPending() > 0 && state.waiting.equals(Waiting.Group.NONE))
-                        .toList(),
-                READS_AT_ONCE,
-                state -> words("XINFO", "WAITING", state.stream, state.group.name()),
-                (state, reply) -> state.waiting = Waiting.Group.of(reply));
         final List<GroupState> withDeadLetters = groups.stream()
                 .filter(state -> state.policy.deadLetters() != null)
                 .toList();
@@ -258,15 +249,6 @@ final class StreamSurvey {
                 groups.stream().filter(state -> state.group.pending() > 0).toList(),
                 StreamNames.MAX_COUNT,
                 StreamSurvey::oldestPending,
-                (state, reply) -> state.onOldestPending(PendingJob.listOf(reply)));
-        // Versions before 0.7 refuse XINFO PENDING.
-        ask(
-                log,
-                groups.stream()
-                        .filter(state -> state.group.pending() > 0 && !state.knowsPending)
-                        .toList(),
-                StreamNames.MAX_COUNT,
-                state -> words("XPENDING", state.stream, state.group.name(), "-", "+", 1),
                 (state, reply) -> state.onOldestPending(PendingJob.listOf(reply)));
         ask(
                 log,

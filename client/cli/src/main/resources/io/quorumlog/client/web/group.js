@@ -14,7 +14,6 @@ import {Throughput} from './throughput.js';
 import {go, here} from './views.js';
 
 const PARTS = ['group-state', 'throughput-chart', 'group-chart', 'failure-list', 'consumer-list', 'group-policy'];
-const TOO_OLD = 'This needs version 0.7 on all members.';
 const ON_DEAD = 'Each job here is a call to the handler of dead jobs. Acknowledging or purging skips calls, and keeps their dead letters.';
 
 export class GroupView {
@@ -65,10 +64,8 @@ export class GroupView {
             page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
             page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
                 ...page.keys.map(key => note(...keyInWords(key)))));
-        if (page.activity) {
-            this.#throughput.add(page.activity);
-        }
-        render('throughput-chart', ...page.activity ? throughputChart(this.#throughput, $('throughput-chart').clientWidth) : [note(TOO_OLD)]);
+        this.#throughput.add(page.activity);
+        render('throughput-chart', ...throughputChart(this.#throughput, $('throughput-chart').clientWidth));
         render('failure-list', failureList(page, this.#target));
         render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
         render('consumer-list', workerList(page), pager(page.consumers, 'workers'));
@@ -96,8 +93,8 @@ function workerList({members, policy}) {
 
 /** @param {GroupDetails} page @param {import('./route.js').Route} target */
 function failureList({failures, policy}, target) {
-    if (!failures?.length) {
-        return note(failures ? 'No failure is recorded.' : TOO_OLD);
+    if (!failures.length) {
+        return note('No failure is recorded.');
     }
     const rows = failures.map(({count, id, atMs, attempt, reason}) => make('li', {class: 'failure'},
         make('bdi', {class: 'reason'}, shown(reason, 'text')),

@@ -211,7 +211,7 @@ export class Source {
 
     /** @param {Route} query @returns {Promise<StreamPage | Problem>} */
     streams(query) {
-        return this.#poll(`streams?${parameters(query)}&brief=1`);
+        return this.#poll(`streams?${parameters(query)}`);
     }
 
     /** @param {Route} query @returns {Promise<QueuePage | Problem>} */
@@ -231,7 +231,7 @@ export class Source {
 
     /** @param {Route} query @returns {Promise<GroupDetails | Problem>} */
     group(query) {
-        return this.#poll(`group?${parameters(query)}&brief=1`);
+        return this.#poll(`group?${parameters(query)}`);
     }
 
     /** @param {Route} query @returns {Promise<MessagePage | Problem>} */

@@ -117,9 +117,11 @@ export class StreamView {
             return this.#kept.page;
         }
         const {from, to, text = ''} = here();
-        // A node before version 0.6 can't list them by their time.
         const scheduled = this.#settings?.schedule && !to && (text || !from) ? await this.#source.scheduled({stream: this.#stream, text: textOf(text)}) : null;
-        if (scheduled && !('problem' in scheduled) && (!text || scheduled.messages.length)) {
+        if (scheduled && 'problem' in scheduled) {
+            return scheduled;
+        }
+        if (scheduled && (!text || scheduled.messages.length)) {
             return {...scheduled, next: null, isByTime: true};
         }
         const query = {stream: this.#stream, from, to, text: textOf(text)};

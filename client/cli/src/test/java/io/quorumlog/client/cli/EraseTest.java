@@ -38,7 +38,8 @@ class EraseTest {
                 switch (String.join(" ", words)) {
                     case "MEMBERS" ->
                         session.reply("*2\r\n" + member(1, leader, "leader") + member(2, follower, "follower"));
-                    case "ERASE CHECK" -> session.reply(":10\r\n");
+                    case "SCAN 0 MATCH * COUNT 1000" -> session.reply("*2\r\n" + FakeNode.bulk("0") + "*0\r\n");
+                    case "ERASE CHECK DRYRUN", "ERASE CHECK" -> session.reply(":10\r\n");
                     case "ERASE CLOSE 10" -> session.reply(node.equals(leader) ? ":11\r\n" : ":14\r\n");
                     case "ERASE TRIM 14" -> {
                         // The follower keeps the last entry for one more round.
@@ -86,12 +87,6 @@ class EraseTest {
     @Test
     void needsConfirmation() {
         expect("erase", 1, "plain entries must be stopped", "nothing was erased");
-    }
-
-    @Test
-    void memberThatCannotEraseStopsIt() {
-        follower.withStatus();
-        expect("erase --yes", 1, "upgrade member 2");
     }
 
     @ParameterizedTest

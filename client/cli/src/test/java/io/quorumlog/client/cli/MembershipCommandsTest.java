@@ -182,8 +182,6 @@ class MembershipCommandsTest {
         assertEquals(List.of(), one.received());
         answer(one, "-ERR member 1 is the last voter\r\n");
         assertEnds(1, start("remove 1"), "client: ERR member 1 is the last voter\n");
-        answer(one, "-ERR unknown command 'REMOVE'\r\n");
-        assertEnds(1, start("remove 1"), "need feature level 4");
     }
 
     @Test

@@ -87,6 +87,7 @@ class NamesAndOptionsTest {
         "2, groups --all",
         "2, xadd --force * a b",
         "2, xadd --force --json",
+        "2, xadd t * a b --yes c",
         "2, xadd t * a b --servers other:6500",
         "2, xadd t maxlen ~ 5 idmp p i * --timeout 3",
         "2, xgroup create --dry-run g 0",
@@ -159,9 +160,9 @@ class NamesAndOptionsTest {
                 out.toString(UTF_8));
     }
 
-    @ParameterizedTest
-    @CsvSource({"--own", "--to", "--yes"})
-    void fieldThatVersion05AcceptedIsSentWithAWarning(final String field) {
+    @Test
+    void fieldThatOnlyLooksLikeAnOptionIsSentWithAWarning() {
+        final String field = "--own";
         answer(Pattern.quote("xadd t * " + field + " b"), ":7\r\n");
 
         assertEquals(

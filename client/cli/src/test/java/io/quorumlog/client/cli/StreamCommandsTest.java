@@ -165,14 +165,18 @@ class StreamCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"streams", "groups", "groups s", "consumers s g", "xadd s * f v", "xrange s", "xtail s", "xlen s"
-            })
-    void oldNodeIsNamedAsTheCause(String line) {
-        Result result = run("", line.split(" ", -1));
+    @ValueSource(strings = {"streams", "groups s", "pending s g", "waiting s g", "xadd s * f v", "queue create s"})
+    void errorThatNamesALevelReachesTheUser(String line) {
+        String error = "ERR this needs feature level 13";
+        node.script((words, session) -> {
+            boolean isRefused = words.get(0).matches("(?i)scan|x.*");
+            if (isRefused) {
+                session.reply("-" + error + "\r\n");
+            }
+            return isRefused;
+        });
 
-        assertEquals(1, result.status());
-        assertTrue(result.errors().startsWith("client: the node's version has no streams: upgrade"), result.errors());
+        assertEquals(new Result(1, "", "client: " + error + "\n"), run("", line.split(" ", -1)));
     }
 
     private static String group(String name, int pending) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The CLI against a scripted node at feature level 3: writers, batches, and where reads start. */
+/** The CLI against a scripted node: writers, batches, and where reads start. */
 @Timeout(90)
 class WriterCommandsTest {
     private final FakeNode node = new FakeNode().atLevel(3);
@@ -110,11 +110,9 @@ class WriterCommandsTest {
     }
 
     @Test
-    void batchIsDiscardedOrRefusedAsAWhole() {
+    void batchIsDiscardedAsAWhole() {
         assertEquals(printed("1\n"), run("multi\nappend a\ndiscard\nappend b\n"));
         assertEquals(1, run("", "multi").status());
-        node.atLevel(1);
-        assertTrue(run("multi\nappend a\nexec\n").errors().contains("feature level 3"));
         assertEquals(List.of("b"), node.log());
     }
 

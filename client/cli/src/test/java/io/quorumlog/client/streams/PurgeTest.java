@@ -88,14 +88,6 @@ class PurgeTest {
     }
 
     @Test
-    void keepsEveryJobWithAConsumerIfTheServerReportsNoState() {
-        replies.put(PENDING, "-ERR unknown subcommand\r\n");
-        replies.put("XPENDING q", "*2\r\n" + array("1-0", "c", 9000, 1) + array("2-0", "", -1, 1));
-        queue.purge();
-        assertEquals("XACK q g 2-0", changes().get(2));
-    }
-
-    @Test
     void pausedGroupStaysPaused() {
         replies.put("XGROUP PAUSE", ":0\r\n");
         assertTrue(queue.purge());

@@ -30,7 +30,8 @@ final class QueueSummariesTest {
             return ":0\r\n";
         }
         if (words.contains("WAITING")) {
-            return "-ERR unknown subcommand\r\n";
+            return array(
+                    "ready", 0, "in-flight", 0, "retrying", 0, "delayed-retries", 0, "exhausted", 0, "paused-since", 0);
         }
         final String stream = words.get(2);
         if (words.contains("GROUPS")) {

@@ -58,8 +58,8 @@ class StreamPagesTest {
                 case "XLEN" -> session.reply(":1\r\n");
                 case "XRANGE" -> session.reply("*0\r\n");
                 case "XINFO" ->
-                    session.reply(
-                            words.get(1).equals("GROUPS") ? groupsOf(words.get(2)) : "-ERR unknown subcommand\r\n");
+                    session.reply(words.get(1).equals("GROUPS") ? groupsOf(words.get(2)) : "-ERR no such key\r\n");
+                case "CLIENT" -> session.reply("*0\r\n");
                 case "SCAN" -> {
                     int from = Integer.parseInt(words.get(1));
                     int end = Math.min(STREAMS, from + Integer.parseInt(words.get(5)));
@@ -117,8 +117,6 @@ class StreamPagesTest {
         assertEquals(StreamPages.LENGTH, names(page).size());
         assertEquals(List.of("s2998", "s2999"), names(get("/streams?sort=name&text=s299&offset=9")));
         assertEquals(List.of(), names(get("/streams?text=s*")));
-        assertTrue(get("/streams?sort=name&text=s29&cursor=80").contains("\"next\":\"100\""));
-        assertTrue(get("/streams?sort=name&text=s29&cursor=100").contains("\"next\":null"));
     }
 
     @Test
@@ -129,8 +127,8 @@ class StreamPagesTest {
     }
 
     @Test
-    void nodeWithoutStreamsIsAStateAndBadInputIsRefused() throws IOException {
-        assertTrue(get("/streams").startsWith("{\"problem\":\"the node's version has no streams"));
+    void nodesErrorIsAStateAndBadInputIsRefused() throws IOException {
+        assertTrue(get("/streams").startsWith("{\"problem\":\"ERR unknown command"));
         for (String path :
                 List.of("/streams?sort=x", "/groups?stream=!", "/messages?stream=!", "/messages?stream=&to=x")) {
             assertEquals(400, new Browser(console.port()).get(path).status(), path);

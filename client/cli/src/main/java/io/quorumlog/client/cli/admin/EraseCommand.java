@@ -16,7 +16,6 @@ import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +40,6 @@ final class EraseCommand {
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long REPLY_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final String FIRST_STORED = "first_stored_index";
 
     private final ClusterNodes nodes;
     private final QuorumLogClient client;
@@ -56,7 +54,6 @@ final class EraseCommand {
     /** The highest first index that a member has reported. */
     private long firstIndex;
 
-    private boolean mayTrackJobs;
     private String delay = "";
     private final Set<Integer> awaited = new HashSet<>();
 
@@ -96,7 +93,7 @@ final class EraseCommand {
     }
 
     private Optional<String> keptOutcomes() {
-        final List<byte[]> streams = mayTrackJobs ? OutcomeStreams.notEmpty(client) : List.of();
+        final List<byte[]> streams = OutcomeStreams.notEmpty(client);
         if (streams.isEmpty()) {
             return Optional.empty();
         }
@@ -108,22 +105,16 @@ final class EraseCommand {
 
     private void check(final boolean isConfirmed) throws IOException {
         for (final Member member : client.members()) {
-            try (NodeConnection node = open(member)) {
-                if (!node.status().containsKey(FIRST_STORED)) {
-                    throw new CommandFailure(
-                            "nothing was erased: upgrade member " + member.id() + ", whose version can't erase");
-                }
+            try {
+                open(member).close();
             } catch (IOException e) {
                 throw new CommandFailure("nothing was erased: " + absent(member, e) + "; " + remedy(member));
             }
         }
         try (NodeConnection leader = nodes.openLeader()) {
-            final long level = Words.number(leader.status().getOrDefault("level", ""));
-            mayTrackJobs = level >= Level.VERSION_0_9;
-            // From that level on, the check also deletes the failure records, which must wait for the confirmation.
-            final boolean isDryRun = !isConfirmed && level >= Level.VERSION_0_10;
+            // The check also deletes the failure records, which must wait for the confirmation.
             // The leader replies after it has swept the rows of deleted jobs.
-            lastIndex = ask(leader, isDryRun ? "CHECK DRYRUN" : "CHECK", Math.max(REPLY_NS, patience.toNanos()));
+            lastIndex = ask(leader, isConfirmed ? "CHECK" : "CHECK DRYRUN", Math.max(REPLY_NS, patience.toNanos()));
         }
     }
 
@@ -223,7 +214,7 @@ final class EraseCommand {
 
     private boolean isErased(final int id, final NodeConnection node, final Map<Integer, Long> stored)
             throws IOException {
-        final long first = Words.number(node.status().getOrDefault(FIRST_STORED, ""));
+        final long first = Words.number(node.status().getOrDefault("first_stored_index", ""));
         firstIndex = Math.max(firstIndex, Words.number(node.status().getOrDefault("first_index", "")));
         if (first > 0) {
             stored.put(id, Math.min(first, lastIndex + 1));

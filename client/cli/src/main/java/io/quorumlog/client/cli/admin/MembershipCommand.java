@@ -1,7 +1,6 @@
 package io.quorumlog.client.cli.admin;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.client.cli.members.MemberList;
 import io.quorumlog.client.cli.members.MembershipChange;
@@ -77,12 +76,6 @@ public final class MembershipCommand {
             return request.get();
         } catch (UncertainException e) {
             throw new CommandFailure(e.getMessage() + "; " + REPEAT);
-        } catch (ServerErrorException e) {
-            if (e.getMessage().startsWith("ERR unknown command")) {
-                throw new CommandFailure("membership changes need feature level 4, which the leader does not support:"
-                        + " upgrade the cluster");
-            }
-            throw e;
         }
     }
 

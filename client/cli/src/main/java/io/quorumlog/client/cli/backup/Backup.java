@@ -125,7 +125,7 @@ public final class Backup {
         try {
             return client != null
                             && client.command("BACKUP", step, Long.toString(index)) instanceof Reply.Failure failure
-                    ? failure.text().startsWith("ERR unknown command") ? "that needs version 0.5" : failure.text()
+                    ? failure.text()
                     : null;
         } catch (QuorumLogException e) {
             return e.getMessage();

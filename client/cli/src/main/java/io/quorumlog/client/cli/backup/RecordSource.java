@@ -95,11 +95,7 @@ final class RecordSource implements AutoCloseable {
                 case "TRIMMED" -> new Trimmed(Long.parseLong(words[1]));
                 case "NOPERM", "NOAUTH" -> new RefusedException(failure.text());
                 case "NOLEADER" -> new IOException("has no leader; --stale copies what it has");
-                default ->
-                    new IOException(
-                            failure.text().startsWith("ERR unknown command")
-                                    ? "needs version 0.4 or later for a backup"
-                                    : failure.text());
+                default -> new IOException(failure.text());
             };
         }
         return StreamReplies.array(reply, 2);

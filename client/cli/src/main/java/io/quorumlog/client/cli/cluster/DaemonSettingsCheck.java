@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.ZipFile;
 
 /** Has the daemon check the settings in the environment, in a JVM of its own. Only the daemon knows the rules. */
 record DaemonSettingsCheck(Installation installation, Environment environment, Terminal terminal) {
@@ -33,22 +32,12 @@ record DaemonSettingsCheck(Installation installation, Environment environment, T
         }
         List<String> command = new ArrayList<>(List.of(java().toString()));
         command.addAll(installation.javaFlags());
-        command.addAll(List.of("-cp", installation.daemonJar().toString()));
-        command.addAll(entryPoint());
+        command.addAll(List.of("-cp", installation.daemonJar().toString(), MAIN_CLASS));
         // The check poses as node 1, which may have been removed.
         command.add(new Topology(topology.nodes(), topology.firstClientPort(), topology.firstPeerPort()).members());
         Subprocess check = Subprocess.run(command);
         terminal.err().print(RawText.decode(check.errors()));
         return check;
-    }
-
-    /** The jar is not rebuilt while nodes run, so it may be that of release 0.1 or 0.2. */
-    private List<String> entryPoint() throws IOException {
-        try (ZipFile jar = new ZipFile(installation.daemonJar().toFile())) {
-            return jar.getEntry(MAIN_CLASS.replace('.', '/') + ".class") != null
-                    ? List.of(MAIN_CLASS)
-                    : List.of("io.quorumlog.node.ClusterProbe", "startable");
-        }
     }
 
     private static Path java() {

@@ -3,7 +3,7 @@
  * and runs {@link io.quorumlog.client.cli.cluster.ClusterMain}.
  *
  * <p>The output, the exit codes and the files in {@code data/} are released interfaces. The nodes may have been started
- * by an earlier release, and the daemon's jar may still be that release's.
+ * by the previous release, and the daemon's jar may still be that release's.
  */
 @NullMarked
 package io.quorumlog.client.cli.cluster;

@@ -194,7 +194,7 @@ public final class Migration {
         state.addSource(source);
         for (String name : some) {
             StreamCopy stream = copier(name);
-            if (!preflight.check(stream.source(), prefix + name, maxCount)) {
+            if (!preflight.check(stream.source(), prefix + name)) {
                 continue;
             }
             MessageId after = ownLastId(name, state);

@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class PolicyCopy {
     private PolicyCopy() {}
 
-    /** Of XCFGSET. They are empty if the stream is gone, or its cluster is too old for policies. */
+    /** Of XCFGSET. They are empty if the stream is gone. */
     static List<Reply> settings(final RemoteStream source) throws IOException {
         return settingsIn(source.server().attempt("XINFO", "CONFIG", source.key()), source.server());
     }
 
     /** The same, from the reply to XINFO CONFIG. */
     static List<Reply> settingsIn(final Reply settings, final Server server) throws IOException {
-        if (StreamReplies.isNoStream(settings)
-                || (settings instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown"))) {
+        if (StreamReplies.isNoStream(settings)) {
             return List.of();
         }
         return StreamReplies.array(server.checked(settings, "XINFO"), 0);
@@ -86,12 +85,8 @@ final class PolicyCopy {
         return count;
     }
 
-    /** Version 0.5 refuses FULL, and has neither pauses nor delays. */
-    static GroupCounts state(final RemoteStream source, final String group) throws IOException {
-        final Reply reply = source.server().attempt("XINFO", "WAITING", source.key(), group, "FULL");
-        return GroupCounts.isRefused(reply)
-                ? GroupCounts.NONE
-                : GroupCounts.of(source.server().checked(reply, "XINFO"));
+    private static GroupCounts state(final RemoteStream source, final String group) throws IOException {
+        return GroupCounts.of(source.server().call("XINFO", "WAITING", source.key(), group, "FULL"));
     }
 
     /** The same for TRIMACKED, KEEPLAST and SCHEDULE, which start to change the target at once. */

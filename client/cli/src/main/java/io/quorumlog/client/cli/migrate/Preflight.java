@@ -1,10 +1,8 @@
 package io.quorumlog.client.cli.migrate;
 
-import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -38,7 +36,7 @@ final class Preflight {
     }
 
     /** Returns false if not even the stream's messages can be copied. */
-    boolean check(final RemoteStream source, final String key, final int maxCount) throws IOException {
+    boolean check(final RemoteStream source, final String key) throws IOException {
         final String stream = "stream " + Server.shown(source.key());
         if (source.server().clusterId != null) {
             final List<Reply> settings = PolicyCopy.settings(source);
@@ -47,10 +45,6 @@ final class Preflight {
             }
             findLosses(source, stream, settings);
             findObstacles(source, stream, settings);
-            NewerRules.findFirst(source, settings, target, maxCount)
-                    .ifPresent(rule -> obstacles.add(
-                            stream + " has rules such as " + rule.quoted() + " that need LEVEL " + Level.VERSION_0_8
-                                    + " on " + target.name + "; raise its level, or change those rules"));
         }
         if (target.clusterId == null) {
             return true;
@@ -107,35 +101,18 @@ final class Preflight {
                     "the SCHEDULE of " + stream
                             + " could move a message during the copy; run XCFGSET key SCHEDULE OFF on the source, and set it on the target afterwards");
         }
-        int level = isScheduled || StreamReplies.optional(settings, "trimacked") != null ? Level.VERSION_0_5 : 0;
-        level = StreamReplies.optional(settings, "replaceby") == null ? level : Level.VERSION_0_7;
-        level = StreamReplies.optional(settings, "keeplast") == null ? level : Level.VERSION_0_10;
-        for (final String group : settings.isEmpty() ? List.<String>of() : source.groupNames()) {
+        if (target.clusterId != null || settings.isEmpty()) {
+            return;
+        }
+        for (final String group : source.groupNames()) {
             final GroupReader.Policy policy =
                     GroupReader.Policy.of(source.server().call("XINFO", "CONFIG", source.key(), group));
-            level = Math.max(level, levelOf(policy, PolicyCopy.state(source, group)));
-            if (target.clusterId == null && policy.orderBy() != null && hasUndelivered(source, group)) {
+            if (policy.orderBy() != null && hasUndelivered(source, group)) {
                 obstacles.add(
                         "group " + Server.shown(group) + " of " + stream
                                 + " has messages that ORDERBY has held back, and Redis would never deliver them; stop its producers, and let its consumers catch up");
             }
         }
-        if (level > 0 && target.clusterId != null && target.figure("level") < level) {
-            obstacles.add(stream + " has settings that need LEVEL " + level + " on " + target.name);
-        }
-    }
-
-    private static int levelOf(final GroupReader.Policy policy, final GroupCounts state) {
-        if (policy.isUnordered()) {
-            return Level.VERSION_0_8;
-        }
-        if (state.rate().isOn()) {
-            return Level.VERSION_0_7;
-        }
-        if (state.isPaused()) {
-            return Level.VERSION_0_6;
-        }
-        return policy.maxPending() > 0 ? Level.VERSION_0_5 : 0;
     }
 
     private static boolean hasUndelivered(final RemoteStream source, final String group) throws IOException {

@@ -2,7 +2,6 @@ package io.quorumlog.client.cli.migrate;
 
 import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +44,6 @@ final class TrackedCopy {
         queues.clear();
         for (final SourceQueue queue : SourceQueue.findAll(source)) {
             if (queue.streams().stream().anyMatch(name -> copied.contains(name) && !state.isTracked(queue, name))) {
-                checkLevel(queue);
                 checkStreams(queue);
                 queues.put(queue.name(), queue);
             }
@@ -58,15 +56,6 @@ final class TrackedCopy {
                 throw new StreamException("--tracked copies from one quorumlog cluster to another, but " + server.name
                         + " is not known to be one; leave the option out");
             }
-        }
-    }
-
-    private void checkLevel(final SourceQueue queue) {
-        if (target.figure("level") < Level.VERSION_0_10) {
-            throw new StreamException("the tracked queue " + Server.shown(queue.name()) + " needs feature level "
-                    + Level.VERSION_0_10 + " on " + target.name + "; raise it with the command 'level "
-                    + Level.VERSION_0_10
-                    + "', which rules out a downgrade, or leave out --tracked to copy the jobs as plain ones");
         }
     }
 

@@ -3,7 +3,6 @@ package io.quorumlog.client.cli.queue;
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
 import io.quorumlog.client.cli.session.Session;
-import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.JsonLine;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.json.JsonText;
@@ -11,14 +10,11 @@ import io.quorumlog.client.streams.FailedAttempt;
 import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -29,6 +25,8 @@ final class FailureList {
     private static final String COLUMNS = "%8s  %-24s %-17s %7s  %-24s %s";
     private static final int MAX_REASONS = 1000;
     private static final int REASONS_IN_TABLE = 20;
+    private static final String LIMITS =
+            "the cluster keeps a limited number of failures; --id ID prints a job's attempts, with their stacks and timeouts";
 
     private FailureList() {}
 
@@ -41,11 +39,9 @@ final class FailureList {
             final ReplyPrinter printer) {
         final boolean isTable = printer.isForPerson() && !printer.isJson();
         final boolean isGrouped = isTable || byReason;
-        final Optional<List<FailureGroup>> known = isGrouped
+        final List<FailureGroup> failures = isGrouped
                 ? reader.failureGroups(group, byReason ? MAX_REASONS : REASONS_IN_TABLE)
-                : reader.failures(group).map(FailureList::ungrouped);
-        final List<FailureGroup> failures = known.orElseThrow(() -> new CommandFailure(
-                "the node's version keeps no reasons of failures: upgrade all members to 0.7 or later"));
+                : ungrouped(reader.failures(group));
         if (isTable && !failures.isEmpty()) {
             printer.line(COLUMNS.formatted("failures", "last at", "ID", "attempt", "next attempt", "reason"));
         }
@@ -59,14 +55,8 @@ final class FailureList {
         }
         if (isTable) {
             printer.flush();
-            session.errors().line(limits(session));
+            session.errors().line(LIMITS);
         }
-    }
-
-    private static String limits(final Session session) {
-        return StreamReplies.level(session.client().command("LEVEL")) < Level.VERSION_0_10
-                ? "below feature level 12, the leader keeps a limited number of reasons, and loses them at a failover; jobs that exceed the queue's timeout are not listed"
-                : "the cluster keeps a limited number of failures; --id ID prints a job's attempts, with their stacks and timeouts";
     }
 
     private static List<FailureGroup> ungrouped(final List<FailedAttempt> failures) {

@@ -19,7 +19,6 @@ import io.quorumlog.client.streams.OutcomeStreams;
 import io.quorumlog.client.streams.Rate;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.client.streams.StreamSettings;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.text.TimeText;
@@ -89,7 +88,6 @@ final class QueueCreation {
     private final byte[] stream;
     private final NamedOptions options;
     private final List<byte[][]> commands = new ArrayList<>();
-    private int neededLevel = Level.VERSION_0_5;
 
     QueueCreation(final Session session, final byte[] stream, final NamedOptions options) {
         this.session = session;
@@ -145,15 +143,11 @@ final class QueueCreation {
         }
         final Optional<byte[][]> keepResults = planKeptResults(tracked);
         if (options.has(OnDeadPlan.OPTION)) {
-            neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
             commands.addAll(new OnDeadPlan(client, new GroupName(stream, group), policy).commands());
         }
         options.value(KeepDeadPlan.OPTION)
                 .flatMap(value -> KeepDeadPlan.command(client, policy, value))
-                .ifPresent(command -> {
-                    neededLevel = Level.VERSION_0_10;
-                    commands.add(command);
-                });
+                .ifPresent(commands::add);
         if (commands.isEmpty() && keepResults.isEmpty()) {
             session.errors().line("nothing was sent, because the queue has these settings already");
             return;
@@ -209,9 +203,6 @@ final class QueueCreation {
         if (Arrays.deepEquals(policy.options().toArray(), old.options().toArray())) {
             return policy;
         }
-        if (policy.isUnordered()) {
-            neededLevel = Level.VERSION_0_8;
-        }
         if (deadLetters != null && old.deadLetters() == null) {
             require(
                     !leadsTo(deadLetters, stream, new HashSet<>()),
@@ -244,7 +235,6 @@ final class QueueCreation {
 
     private void planRate(final byte[] group, final Rate rate, final Rate old) {
         if (!rate.text().equals(old.text())) {
-            neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
             commands.add(
                     rate.isOn()
                             ? words("XGROUP", "RATE", stream, group, rate.messages(), rate.spanMs())
@@ -274,7 +264,6 @@ final class QueueCreation {
                 old.scheduleTarget() != null || old.keyField() == null,
                 "'" + escaped(later) + "' is suspended, as after an import; to resume it, run: xcfgset "
                         + escaped(later) + " schedule " + JOB_TIME_FIELD + " " + escaped(stream));
-        neededLevel = Math.max(neededLevel, Level.VERSION_0_7);
         planSchedule(later, "SCHEDULE", JOB_TIME_FIELD, stream, "REPLACEBY", JOB_KEY_FIELD);
     }
 
@@ -285,7 +274,6 @@ final class QueueCreation {
                     "a stream tracks the jobs of only one group, and that is '" + escaped(old.group()) + "'");
             return;
         }
-        neededLevel = Level.VERSION_0_9;
         final byte[] schedule = withSuffix(":scheduled");
         final byte[] outcomes = withSuffix(OutcomeStreams.SUFFIX);
         require(
@@ -361,14 +349,6 @@ final class QueueCreation {
                 batch.stream().flatMap(Arrays::stream).allMatch(word -> word.length <= MessageEntry.MAX_NAME_LENGTH),
                 "a name, also that of the dead-letter stream, can have at most " + MessageEntry.MAX_NAME_LENGTH
                         + " bytes");
-        final long level = StreamReplies.level(client.command("LEVEL"));
-        require(
-                level >= neededLevel,
-                (neededLevel > Level.VERSION_0_5 ? "with these options, " : "") + "a queue needs feature level "
-                        + neededLevel + ", and the cluster has level " + level
-                        + (neededLevel >= Level.VERSION_0_9 || options.has(TRACKED)
-                                ? "; upgrade all members, and run level " + neededLevel
-                                : ""));
         final List<Reply> replies = StreamReplies.array(
                 StreamWrites.checked(List.of(words("exec")), client.transaction(batch)), batch.size());
         batch.forEach(command -> printer.line(typed(command)));

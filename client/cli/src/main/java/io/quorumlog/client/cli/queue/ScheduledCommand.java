@@ -110,18 +110,10 @@ final class ScheduledCommand {
     }
 
     private void cancelKey(final TrackedJobs tracked, final byte[] reference, final JobRecord latest) {
-        if (tracked.reachesPredecessors()) {
-            tracked.cancel(reference, "EARLIER").require("the job");
-            final JobRecord after = tracked.get(reference);
-            if (after.isUnfinished() && after.serial().equals(latest.serial())) {
-                session.errors()
-                        .line("only earlier jobs with this key were canceled, because its latest one is running");
-            }
-        } else {
-            tracked.cancel(reference).require("the job");
-            session.errors()
-                    .line(
-                            "warning: below feature level 12, an earlier job with this key that waits for its retry still runs");
+        tracked.cancel(reference, "EARLIER").require("the job");
+        final JobRecord after = tracked.get(reference);
+        if (after.isUnfinished() && after.serial().equals(latest.serial())) {
+            session.errors().line("only earlier jobs with this key were canceled, because its latest one is running");
         }
         if (isKeyScheduled()) {
             session.errors().line("another scheduled job has this key; to cancel it too, repeat the command");
@@ -131,8 +123,7 @@ final class ScheduledCommand {
     /** Of a key whose latest job has ended. */
     private static boolean cancelPredecessors(final TrackedJobs tracked, final byte[] reference) {
         try {
-            return tracked.reachesPredecessors()
-                    && tracked.cancel(reference, "EARLIER").isChanged();
+            return tracked.cancel(reference, "EARLIER").isChanged();
         } catch (StreamException e) {
             // Canceling a plain scheduled job needs no right on the queue.
             if (String.valueOf(e.getMessage()).startsWith("NOPERM")) {

@@ -4,7 +4,6 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.Words;
-import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.server.QuotedWords;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +84,7 @@ public final class StreamWrites {
             return reply;
         }
         if (!isUncertain(reply)) {
-            throw new CommandFailure(StreamReplies.explain(failure));
+            throw new CommandFailure(failure.text());
         }
         String outcome = Words.command(words).equals(XADD)
                 ? "the message may or may not be in the stream"

@@ -91,12 +91,8 @@ final class WaitingCommand {
 
     private void group(final byte[] stream, final byte[] name) {
         final Reply full = client.command(words("XINFO", "WAITING", stream, name, "FULL"));
-        // Version 0.5 refuses FULL.
-        final Waiting.Group group = Waiting.Group.of(
-                full instanceof Reply.Failure ? client.command(words("XINFO", "WAITING", stream, name)) : full);
-        if (full instanceof Reply.Array map && StreamReplies.optional(map.values(), "rate") != null) {
-            rate(stream, name, GroupCounts.of(full));
-        }
+        final Waiting.Group group = Waiting.Group.of(full);
+        rate(stream, name, GroupCounts.of(full));
         if (group.isFull()) {
             print(
                     stream,
@@ -128,7 +124,7 @@ final class WaitingCommand {
     private void rate(final byte[] stream, final byte[] group, final GroupCounts counts) {
         final Rate rate = counts.rate();
         final long messages = counts.ready() + counts.retrying() - counts.delayedRetries();
-        if (messages == 0) {
+        if (!rate.isOn() || messages == 0) {
             return;
         }
         print(

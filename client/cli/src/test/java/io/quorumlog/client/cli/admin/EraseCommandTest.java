@@ -56,7 +56,8 @@ class EraseCommandTest {
         leader.script((words, session) -> {
             switch (String.join(" ", words)) {
                 case "MEMBERS" -> session.reply(members);
-                case "ERASE CHECK" -> {
+                case "SCAN 0 MATCH * COUNT 1000" -> session.reply("*2\r\n" + FakeNode.bulk("0") + "*0\r\n");
+                case "ERASE CHECK DRYRUN", "ERASE CHECK" -> {
                     if (checks.incrementAndGet() == check) {
                         follower.close();
                     }
