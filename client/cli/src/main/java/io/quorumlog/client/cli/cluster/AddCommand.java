@@ -53,15 +53,13 @@ record AddCommand(Installation installation, Environment environment, Terminal t
         Topology topology = current.withJoiningNode();
         Ports.checkRoomForJoiningNode(topology);
         try (QuorumLogClient client = ClusterClient.open(current, installation.data(), environment)) {
-            if (!ClusterClient.leaderStatus(client).containsKey("membership_index")) {
-                throw CommandException.failure("the nodes run a version that can't change members; upgrade them with"
-                        + " scripts/cluster stop, then start");
-            }
+            ClusterClient.leaderStatus(client); // It fails unless there is a leader.
         }
         new DaemonSettingsCheck(installation, environment, terminal).validate(topology);
         Ports.checkFree(topology, List.of(topology.joiningId()));
-        // Before the node is recorded, because from then on start and restart use these settings.
         SavedSettings saved = new SavedSettings(installation.data());
+        saved.checkRestorable(current.memberIds().get(0), environment);
+        // Before the node is recorded, because from then on start and restart use these settings.
         saved.write(topology.joiningId(), saved.read(current.memberIds().get(0)).orElse(Map.of()));
         installation.data().writeTopology(topology);
         return topology;

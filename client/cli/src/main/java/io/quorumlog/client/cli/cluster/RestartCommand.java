@@ -10,8 +10,8 @@ record RestartCommand(Installation installation, Environment environment, Termin
     int run(Topology topology, int id) throws IOException, InterruptedException {
         DataDirectory data = installation.data();
         NodeSignals node = NodeSignals.of(data, List.of(id));
-        // If the settings are damaged, fail while the node still runs.
-        new SavedSettings(data).read(id);
+        // If the settings can't be used, fail while the node still runs.
+        new SavedSettings(data).checkRestorable(id, environment);
         node.terminateOrFail();
         OsProcess process = new NodeLauncher(installation, topology, environment, terminal).launch(id, true);
         new DaemonSettingsCheck(installation, environment, terminal).warn(topology);

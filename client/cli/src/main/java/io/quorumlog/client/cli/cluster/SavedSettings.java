@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli.cluster;
 
+import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,9 +13,11 @@ import java.util.TreeMap;
 
 /**
  * The files {@code data/settings-ID}, which hold the {@linkplain RawText raw} settings of each node's last start. They
- * are in shell syntax because release 0.2 sources them: {@code last_names}, and {@code last_NAME} for each name.
+ * are in shell syntax: {@code last_names}, and {@code last_NAME} for each name.
  */
 record SavedSettings(DataDirectory data) {
+    private static final String MAX_LEVEL = "QUORUMLOG_MAX_LEVEL";
+
     /**
      * Returns nothing if no start was recorded.
      *
@@ -29,6 +32,18 @@ record SavedSettings(DataDirectory data) {
             return Optional.of(parse(Files.readString(file, StandardCharsets.ISO_8859_1)));
         } catch (IOException | IllegalArgumentException e) {
             throw CommandException.failure(file + " is malformed; delete it, and specify the settings again");
+        }
+    }
+
+    /** Fails if a node could not start with its last settings, where the environment does not replace them. */
+    void checkRestorable(int id, Environment environment) {
+        String level = read(id).orElse(Map.of()).getOrDefault(MAX_LEVEL, "").strip();
+        boolean isTooLow = level.matches("[0-9]{1,9}") && Integer.parseInt(level) < Level.OLDEST;
+        if (isTooLow && !environment.variables().containsKey(MAX_LEVEL)) {
+            throw CommandException.failure(data.settingsFile(id) + " has " + MAX_LEVEL + "=" + level
+                    + ", but nodes serve only at feature level " + Level.OLDEST
+                    + " or higher; run scripts/cluster stop, and then scripts/cluster start without that setting,"
+                    + " which raises the level permanently");
         }
     }
 

@@ -39,7 +39,12 @@ record StartCommand(Installation installation, Environment environment, Terminal
         Topology topology = plan.topology();
         new DaemonSettingsCheck(installation, environment, terminal).validate(topology);
         Ports.checkFree(topology, plan.stoppedIds());
-        plan.stoppedIds().forEach(new SavedSettings(installation.data())::read);
+        SavedSettings saved = new SavedSettings(installation.data());
+        if (plan.running().isEmpty()) {
+            plan.stoppedIds().forEach(saved::read);
+        } else {
+            plan.stoppedIds().forEach(id -> saved.checkRestorable(id, environment));
+        }
     }
 
     private void printSummary(StartPlan plan, int leader) throws IOException {

@@ -1,8 +1,11 @@
 package io.quorumlog.client.cli.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +63,22 @@ final class SavedSettingsTest {
 
         assertThrows(CommandException.class, () -> saved.read(1));
         assertEquals(Map.of(), saved.readOrEmpty(1).variables());
+    }
+
+    @Test
+    void savedLevelThatNoNodeAcceptsIsRefusedWithARemedy() {
+        final Environment none = new Environment(Map.of());
+        final Map<String, String> oldest = Map.of("QUORUMLOG_MAX_LEVEL", Integer.toString(Level.OLDEST));
+        saved.write(1, Map.of("QUORUMLOG_MAX_LEVEL", "11"));
+
+        final String refusal = assertThrows(CommandException.class, () -> saved.checkRestorable(1, none))
+                .toString();
+        assertTrue(refusal.contains(file + " has QUORUMLOG_MAX_LEVEL=11"), refusal);
+        assertTrue(refusal.contains("run scripts/cluster stop"), refusal);
+        assertDoesNotThrow(() -> saved.checkRestorable(1, new Environment(oldest)));
+
+        saved.write(1, oldest);
+        assertDoesNotThrow(() -> saved.checkRestorable(1, none));
     }
 
     @Test
