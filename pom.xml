@@ -693,7 +693,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/8ac66fa/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/04cd5e0/api.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -711,76 +711,6 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
-            </execution>
-            <execution>
-              <id>api-of-63dd37b</id>
-              <phase>${lint.phase}</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/63dd37b/api.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>api-of-6f96e1b</id>
-              <phase>${lint.phase}</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/6f96e1b/api.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>api-of-aa89b9e</id>
-              <phase>${lint.phase}</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/aa89b9e/api.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>api-of-46b5767</id>
-              <phase>${lint.phase}</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/46b5767/api.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>api-of-c505a60</id>
-              <phase>${lint.phase}</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/c505a60/api.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
             </execution>
           </executions>
         </plugin>

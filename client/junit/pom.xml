@@ -76,22 +76,6 @@
             </includes>
           </parameter>
         </configuration>
-        <executions>
-          <execution>
-            <id>api-of-b55e79c</id>
-            <phase>${lint.phase}</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/b55e79c/api.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -113,42 +113,13 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <!-- japicmp takes a new element of an annotation for an abstract method, although it has a default. -->
         <configuration>
           <parameter>
             <includes>
               <include>io.quorumlog.spring</include>
             </includes>
-            <excludes>
-              <exclude>io.quorumlog.spring.JobListener#weights()</exclude>
-            </excludes>
           </parameter>
         </configuration>
-        <executions>
-          <execution>
-            <id>api-of-63dd37b</id>
-            <configuration>
-              <parameter>
-                <excludes>
-                  <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
-                  <exclude>io.quorumlog.spring.JobListener#weights()</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-of-6f96e1b</id>
-            <configuration>
-              <parameter>
-                <excludes>
-                  <exclude>io.quorumlog.spring.JobListener#type()</exclude>
-                  <exclude>io.quorumlog.spring.JobListener#retry()</exclude>
-                  <exclude>io.quorumlog.spring.JobListener#weights()</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
