@@ -106,13 +106,6 @@ enum JobApplication {
         return new Built(directory, List.of(Library.installed(tool).toString(), program));
     }
 
-    /** Builds the application as a release shipped it. */
-    Built buildReleased(final Path parent, final Version release) throws IOException {
-        final Path jobs = Files.createTempDirectory(parent, "jobs").toAbsolutePath();
-        release.unpackJobs(jobs);
-        return buildIn(jobs.resolve(name().toLowerCase(Locale.ROOT)), false);
-    }
-
     private Built buildIn(final Path directory, final boolean usesLibrary) throws IOException {
         if (usesLibrary && this == PYTHON) {
             return withPackage(directory, "python/bin/python", "billing.py");
@@ -125,11 +118,7 @@ enum JobApplication {
                 Library.REDIS_PY.assume();
                 yield List.of(Library.installed("conda/bin/python").toString(), "billing.py");
             }
-            case JAVASCRIPT -> {
-                Library.NODE_REDIS.assume();
-                Files.createSymbolicLink(directory.resolve("node_modules"), Library.installed("node/node_modules"));
-                yield List.of("node", "billing.mjs");
-            }
+            case JAVASCRIPT -> throw new IllegalArgumentException("the JavaScript application needs its library");
             case JAVA -> {
                 final String path = directory + ":" + System.getProperty("java.class.path");
                 assertEquals(

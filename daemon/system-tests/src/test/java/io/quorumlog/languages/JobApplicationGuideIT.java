@@ -23,8 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the lines of {@code docs/develop/job-applications.md} and the NestJS example, with installed packages. */
 @NullMarked
@@ -107,21 +105,9 @@ class JobApplicationGuideIT {
 
     @Test
     void nestApplicationCompilesAndPassesItsTests() throws IOException {
-        checkNestApplication(ROOT.resolve("docs/examples/jobs"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"63dd37b", "8ac66fa"})
-    void nestApplicationOfAReleaseRunsOnTheCurrentPackage(final String commit) throws IOException {
-        final Path examples = cluster.directory().resolve("released");
-        Version.released(commit).unpackJobs(examples);
-        checkNestApplication(examples);
-    }
-
-    private void checkNestApplication(final Path examples) throws IOException {
         final Path directory =
                 JAVASCRIPT.build(cluster.directory(), UnaryOperator.identity()).directory();
-        RunningProgram.check(directory, "cp", "-R", examples + "/nestjs/.", ".");
+        RunningProgram.check(directory, "cp", "-R", ROOT + "/docs/examples/jobs/nestjs/.", ".");
         Files.copy(ROOT.resolve("client/javascript/test-support/types.cts"), directory.resolve("src/types.ts"));
         runTool(directory, "tsc --module node16 --strict --noEmit --types node src/types.ts");
         runTool(directory, "tsc");

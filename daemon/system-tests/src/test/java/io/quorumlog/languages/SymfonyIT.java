@@ -2,7 +2,6 @@ package io.quorumlog.languages;
 
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -48,31 +47,9 @@ final class SymfonyIT {
         }
         try (LoadBalancer balancer = LoadBalancer.toAnyNode(cluster, id -> firstHttpPort + id - 1)) {
             cluster.startAll();
-            cluster.awaitLevel(Level.VERSION_0_5);
+            cluster.awaitLevel(Level.NEWEST);
             setUpAndAbandonAJob(cluster.follower(cluster.awaitLeader()));
             runJobsThroughKills(balancer.port());
-        }
-    }
-
-    @Test
-    void leaderOfVersion05RefusesAForwardedJobButMovesAnAcceptedOne() {
-        cluster.giveVersion(1, Version.released("46b5767"));
-        cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_5);
-        cluster.lead(2);
-        try (RespClient client = cluster.client(3)) {
-            assertEquals("OK", call(client, SETUP));
-            assertEquals("1-0", call(client, "XADD other 1 message job"));
-            final String zadd = "ZADD messages__queue NX " + (System.currentTimeMillis() + 2000) + " job";
-            assertEquals(1L, call(client, zadd));
-
-            cluster.lead(1);
-            assertInstanceOf(RespClient.Failure.class, call(client, zadd));
-            List.of("MULTI", "XDEL other 1", zadd).forEach(request -> call(client, request));
-            assertInstanceOf(RespClient.Failure.class, call(client, "EXEC"));
-            assertEquals(1L, call(client, "XLEN other"));
-            untilTrue("the move", () -> call(client, "XLEN messages__queue").equals(0L));
-            assertEquals(1L, call(client, "XLEN messages"));
         }
     }
 

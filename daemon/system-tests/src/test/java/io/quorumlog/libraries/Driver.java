@@ -79,6 +79,10 @@ final class Driver {
                 .toList();
     }
 
+    String output() {
+        return read("output");
+    }
+
     List<String> await(final String start, final int count) {
         ProcessCluster.untilTrue(
                 count + " of '" + start + "'", () -> lines(start).size() >= count || !process.isAlive());

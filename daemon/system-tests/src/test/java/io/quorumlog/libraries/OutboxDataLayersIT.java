@@ -20,8 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each data layer commits, rolls back and tries its pool, with the manual's line and rights. Only the commit may leave a row. */
 @NullMarked
@@ -56,38 +54,31 @@ final class OutboxDataLayersIT {
         postgres.sql("TRUNCATE quorumlog_outbox, " + TENANT + ".quorumlog_outbox");
     }
 
-    static List<Installation> installations() {
-        return List.of(Installation.CURRENT, Installation.released(Release.V0_9), Installation.upgraded(Release.V0_9));
-    }
-
-    @ParameterizedTest
-    @MethodSource("installations")
-    void javaScript(final Installation installation) throws IOException {
-        final Path programs = installation.application(Language.JAVASCRIPT, "data-layers");
-        final Path directory = installation.directory(Language.JAVASCRIPT).resolve("layers");
+    @Test
+    void javaScript() throws IOException {
+        final Path directory =
+                Installation.CURRENT.directory(Language.JAVASCRIPT).resolve("layers");
         Files.createDirectory(directory);
         Files.createSymbolicLink(
                 directory.resolve("node_modules"), ROOT.resolve("target/libraries/node-layers/node_modules"));
         for (final String file : List.of("checks.mts", "layers.mts", "tsconfig.json")) {
-            Files.copy(programs.resolve(file), directory.resolve(file));
+            Files.copy(PROGRAMS.resolve(file), directory.resolve(file));
         }
         final String compiler = ROOT + "/client/javascript/node_modules/.bin/tsc";
-        run(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", compiler));
-        send(directory, Language.JAVASCRIPT.installed(installation, "nodejs/bin/node", "layers/layers.mts"));
+        run(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", compiler));
+        send(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", "layers/layers.mts"));
 
-        assertLayers(installation, "Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
+        assertLayers("Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
         assertRows(TENANT, "the option");
     }
 
-    @ParameterizedTest
-    @MethodSource("installations")
-    void python(final Installation installation) throws IOException {
-        final Path programs = installation.application(Language.PYTHON, "data-layers");
-        final Path directory = installation.directory(Language.PYTHON);
-        Files.copy(programs.resolve("layers.py"), directory.resolve("layers.py"));
-        send(directory, Language.PYTHON.installed(installation, "python-layers/bin/python", "layers.py"));
+    @Test
+    void python() throws IOException {
+        final Path directory = Installation.CURRENT.directory(Language.PYTHON);
+        Files.copy(PROGRAMS.resolve("layers.py"), directory.resolve("layers.py"));
+        send(directory, Language.PYTHON.installed("python-layers/bin/python", "layers.py"));
 
-        assertLayers(installation, "SQLAlchemy", "async SQLAlchemy", "asyncpg", "psycopg2");
+        assertLayers("SQLAlchemy", "async SQLAlchemy", "asyncpg", "psycopg2");
         assertRows(TENANT, "the function", "the option");
     }
 
@@ -123,12 +114,10 @@ final class OutboxDataLayersIT {
         assertEquals(TEXT, postgres.sql("SELECT DISTINCT fields ->> 'text' FROM quorumlog_outbox"));
     }
 
-    /** Only the current programs also submit, with the layer's name as the key. */
-    private void assertLayers(final Installation installation, final String... layers) {
+    /** The programs also submit, with the layer's name as the key. */
+    private void assertLayers(final String... layers) {
         final String keys = postgres.sql("DELETE FROM quorumlog_outbox WHERE submit = 'ended' RETURNING job_key");
-        assertEquals(
-                installation.equals(Installation.CURRENT) ? Set.of(layers) : Set.of(),
-                Set.copyOf(keys.lines().toList()));
+        assertEquals(Set.of(layers), Set.copyOf(keys.lines().toList()));
         assertRows("public", layers);
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A FastAPI and a Django application on the installed Python package. */
 @Tag("slow")
-class PythonFrameworksIT extends Scenarios {
+final class PythonFrameworksIT extends Scenarios {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster(1, cluster -> {
         cluster.startAll();
@@ -37,6 +37,8 @@ class PythonFrameworksIT extends Scenarios {
     });
 
     private static final Path ROOT = Version.ROOT.toAbsolutePath().normalize();
+    private static final Path FAST_API = ROOT.resolve("docs/examples/jobs/fastapi");
+    private static final Path DJANGO = ROOT.resolve("daemon/system-tests/src/test/resources/libraries/django");
 
     private final int port = FreePorts.next();
     private final Map<String, String> environment = new HashMap<>();
@@ -48,18 +50,9 @@ class PythonFrameworksIT extends Scenarios {
         return SHARED.get();
     }
 
-    Path fastApi() {
-        return ROOT.resolve("docs/examples/jobs/fastapi");
-    }
-
-    Path django() {
-        return ROOT.resolve("daemon/system-tests/src/test/resources/libraries/django");
-    }
-
     @Test
     void examplePassesItsOwnTests() {
-        final Driver pytest =
-                python(fastApi(), "pytest", "-p", "no:cacheprovider", fastApi().toString());
+        final Driver pytest = python(FAST_API, "pytest", "-p", "no:cacheprovider", FAST_API.toString());
         assertEquals(0, pytest.exit());
     }
 
@@ -71,7 +64,7 @@ class PythonFrameworksIT extends Scenarios {
             environment.put(
                     "MAIL_API", "http://127.0.0.1:" + mailApi.getAddress().getPort());
             cluster().pause(1);
-            final Driver web = python(fastApi(), "uvicorn", "--port=" + port, "--factory", "signups:from_environment");
+            final Driver web = python(FAST_API, "uvicorn", "--port=" + port, "--factory", "signups:from_environment");
             awaitEquals(1L, () -> web.logged("Uvicorn running"));
             cluster().resume(1);
             for (final String number : numbers(20)) {
@@ -96,8 +89,8 @@ class PythonFrameworksIT extends Scenarios {
             environment.put("PGPORT", Integer.toString(database.port()));
             environment.put("DJANGO_SETTINGS_MODULE", "settings");
             final String bind = "--bind=127.0.0.1:" + port;
-            final Driver web = python(django(), "gunicorn", "--preload", "-w2", "--no-control-socket", bind, "wsgi");
-            final Driver worker = python(django(), "django", "quorumlog_worker");
+            final Driver web = python(DJANGO, "gunicorn", "--preload", "-w2", "--no-control-socket", bind, "wsgi");
+            final Driver worker = python(DJANGO, "django", "quorumlog_worker");
             awaitEquals(2L, () -> web.logged("Booting worker"));
             post("/orders", "before");
             awaitEquals("3", () -> database.sql("SELECT count(DISTINCT name) FROM orders"));

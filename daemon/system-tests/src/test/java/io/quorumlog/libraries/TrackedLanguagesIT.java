@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Programs in all languages use tracked jobs together, so that each failover or upgrade serves all of them. */
+/** Programs in all languages use tracked jobs together, so that each failover serves all of them. */
 @Tag("slow")
 final class TrackedLanguagesIT extends Scenarios {
     private static final Path CLIENT = Version.ROOT.toAbsolutePath().resolve("client");
@@ -32,9 +32,6 @@ final class TrackedLanguagesIT extends Scenarios {
     @RegisterExtension
     static final SharedCluster SMALL =
             new SharedCluster(1, cluster -> start(cluster.setting("max-entry-bytes", SMALL_ENTRY_BYTES)));
-
-    @RegisterExtension
-    static final SharedCluster OLD = new SharedCluster(1, Release.V0_8::startNodes);
 
     private final Map<Language, Driver> apps = new EnumMap<>(Language.class);
     private SharedCluster used = THREE;
@@ -186,56 +183,28 @@ final class TrackedLanguagesIT extends Scenarios {
         worker.await("result " + key + " DONE");
     }
 
+    /** An import can bring messages that look tracked to a queue that is not. */
     @Test
-    void anOldClusterNamesTheLevelAndItsProgramsNeedNoRestartAfterTheUpgrade() {
-        used = OLD;
+    void importedJobsEndAndWorkersNeedNoRestartWhenTheirQueueBecomesTracked() {
         declareInAll("");
         apps.forEach((language, app) -> {
-            app.call("declare", queueOf(language), "timeout=" + HOUR);
-            app.call("start", queueOf(language));
-        });
-        apps.forEach(this::assertLacksTrackedJobs);
+            final String name = queue + "-" + language;
+            app.call("declare", name, "timeout=" + HOUR);
+            app.call("start", name);
+            assertImportedJobsEnd(app, name);
 
-        assertEquals(0, cluster().terminate(1));
-        cluster().giveVersion(1, Version.TODAY);
-        cluster().startAll();
-        assertEquals(Level.VERSION_0_8, cluster().figure(1, "level"));
-        apps.forEach(this::assertLacksTrackedJobs);
-
-        redis("LEVEL", Level.VERSION_0_9);
-        apps.forEach((language, app) -> {
-            app.call("declare", queueOf(language), "tracked=yes");
-            app.call("submit", queueOf(language), "a do=result:stored");
-            assertEquals("stored", app.call("wait", queueOf(language), "a", HOUR));
+            app.call("declare", name, "tracked=yes");
+            app.call("submit", name, "a do=result:stored");
+            assertEquals("stored", app.call("wait", name, "a", HOUR));
         });
     }
 
-    private String queueOf(final Language language) {
-        return queue + "-" + language;
-    }
-
-    private void assertLacksTrackedJobs(final Language language, final Driver app) {
-        final String name = queueOf(language);
-        final String remedy = "(?i)^(?=.*level " + Level.VERSION_0_9 + ").*upgrade";
-        app.fails(remedy, "declare", name, "tracked=yes");
-        for (final String call : List.of("submit", "submitAll", "status", "cancelJob", "retryJob")) {
-            app.fails(remedy, call, name, "a");
-        }
-        app.fails(remedy, "wait", name, "a", HOUR);
-        app.fails(remedy, "list", name, "dead");
-        app.call("yearly", name, "a UTC");
-        assertEquals("CANCELED", app.call("cancel", name, "a"));
-        assertImportedJobsEnd(app, name);
-    }
-
-    /** An import can bring messages that look tracked to a cluster without XJOBDONE. */
     private void assertImportedJobsEnd(final Driver app, final String name) {
-        final int done = app.lines("result imported DONE").size();
         final long followUps = (Long) redis("XLEN", queue);
         for (final String step : List.of("return", "follow:" + queue)) {
             redis("XADD", name, "* job-serial 1000 job-key a n imported do progress:half,result:whole," + step);
         }
-        app.await("result imported DONE", done + 2);
+        app.await("result imported DONE", 2);
         awaitEquals(List.of(), () -> redis("XPENDING", name, "workers - + 1"));
         assertEquals(followUps + 1, redis("XLEN", queue));
     }

@@ -1,59 +1,67 @@
 package io.quorumlog.libraries;
 
-import io.quorumlog.codec.record.Level;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
+import io.quorumlog.process.Version;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Starts the programs of any {@link Installation}, by default on a current node at the newest level. */
+/** Starts the programs of either version. Each test has a cluster of its own, which it starts itself. */
+@NullMarked
 abstract class VersionScenarios extends Scenarios {
+    /** It closes last, because its directory holds the programs' output. */
+    @Order(1)
     @RegisterExtension
-    static final SharedCluster CURRENT_NODE = new SharedCluster(1, cluster -> {
-        cluster.startAll();
-        cluster.awaitLevel(Level.NEWEST);
-    });
+    final ProcessCluster cluster;
 
-    @RegisterExtension
-    static final SharedCluster NODES_OF_0_7 = new SharedCluster(3, Release.V0_7::startNodes);
-
-    @RegisterExtension
-    static final SharedCluster NODES_OF_0_8 = new SharedCluster(3, Release.V0_8::startNodes);
-
-    @RegisterExtension
-    static final SharedCluster NODES_OF_0_9 = new SharedCluster(3, Release.V0_9::startNodes);
-
-    @Override
-    ProcessCluster cluster() {
-        return CURRENT_NODE.get();
+    VersionScenarios(final int nodes) {
+        cluster = new ProcessCluster(nodes);
     }
 
-    static ProcessCluster nodesOf(final Release release) {
-        return switch (release) {
-            case V0_7 -> NODES_OF_0_7.get();
-            case V0_8 -> NODES_OF_0_8.get();
-            case V0_9 -> NODES_OF_0_9.get();
-        };
+    @Override
+    final ProcessCluster cluster() {
+        return cluster;
     }
 
     Driver connect(final Language language, final Installation installation) {
-        final Map<String, String> environment =
-                Map.of("QUORUMLOG_SERVERS", cluster().servers());
-        final Driver driver = launch(installation + "-" + language, language.driver(installation), environment);
+        final Driver driver = start(installation + "-" + language, language.driver(installation), Map.of());
         driver.call("connect", 60_000);
         return driver;
     }
 
+    /** Starts the application of {@code celery_app.py} on the queue "celery". */
     Driver celery(final Installation installation, final String... arguments) {
-        final ProcessBuilder builder = Language.PYTHON.program(installation, "celery_app");
-        builder.command().addAll(List.of(arguments));
         final Map<String, String> environment =
-                Map.of("SERVERS", cluster().servers(), "QUEUE", queue, "TIMEOUT_MS", "" + HOUR, "SETTINGS", "");
-        return launch(installation + "-celery", builder, environment);
+                Map.of("SERVERS", cluster.servers(), "QUEUE", "celery", "TIMEOUT_MS", "" + HOUR, "SETTINGS", "");
+        return start("celery", Language.PYTHON.program(installation, "celery_app"), environment, arguments);
     }
 
-    Driver celeryWorker(final Installation installation) {
-        return celery(installation, "--quiet", "worker", "-c", "1", "-Q", queue + "," + other);
+    /** Starts the CLI. Spaces separate the command's words. */
+    Driver startCli(final Version version, final Map<String, String> environment, final String command) {
+        return start("cli", version.script("client", List.of("--timeout", "60")), environment, command.split(" ", -1));
+    }
+
+    /** Runs a command of the CLI that must succeed. */
+    Driver cli(final Version version, final String command) {
+        final Driver cli = startCli(version, Map.of(), command);
+        assertEquals(0, cli.exit(), cli::toString);
+        return cli;
+    }
+
+    /** Starts a program that finds the cluster through its environment. */
+    Driver start(
+            final String name,
+            final ProcessBuilder program,
+            final Map<String, String> variables,
+            final String... arguments) {
+        program.command().addAll(List.of(arguments));
+        final Map<String, String> environment = new HashMap<>(variables);
+        environment.put("QUORUMLOG_SERVERS", cluster.servers());
+        return launch(name, program, environment);
     }
 }
