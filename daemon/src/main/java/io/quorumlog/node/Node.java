@@ -8,6 +8,7 @@ import io.quorumlog.log.format.StorageException;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.NodeMetrics;
 import io.quorumlog.node.notice.DamageAdvice;
@@ -135,6 +136,8 @@ final class Node {
         if (thrown instanceof DamagedLogException damage) {
             processExit.withError(
                     inDirectory(thrown.getMessage()) + "; " + DamageAdvice.of(orConfigured(damage.members())));
+        } else if (thrown instanceof ConfigException) {
+            processExit.withLine(ProcessExit.WRONG_SETTING, thrown.getMessage());
         } else if (thrown instanceof StorageException) {
             processExit.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {
@@ -174,6 +177,7 @@ final class Node {
                 FirstStart.check(config.dataDir());
             }
             NativeLibrary.extractTo(config.dataDir());
+            DormantRetention.check(config.dataDir(), config.retained(), System.currentTimeMillis());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             final WriteMode writeMode = config.isMapped() ? WriteMode.MAPPED : WriteMode.DIRECT;

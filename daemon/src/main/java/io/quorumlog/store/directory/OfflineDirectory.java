@@ -81,6 +81,11 @@ public final class OfflineDirectory implements AutoCloseable {
         throw LogDirectory.isInUse(directory);
     }
 
+    /** Whether a path is a directory with log files. */
+    public static boolean hasLog(final Path directory) {
+        return Files.isDirectory(directory) && new ChronicleFiles(directory).numbers().length > 0;
+    }
+
     /** The log's files. */
     public StoredFiles files() {
         return files;

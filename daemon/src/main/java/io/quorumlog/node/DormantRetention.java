@@ -1,0 +1,122 @@
+package io.quorumlog.node;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.Retained;
+import io.quorumlog.log.format.FileHeaderRecord;
+import io.quorumlog.log.recovery.StoredFiles;
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.store.directory.OfflineDirectory;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Refuses a start at which the raise of the feature level would delete entries. Retention has no effect at level 1, so such a log
+ * can be far beyond its limits without anybody having meant that.
+ *
+ * <p>Each node checks only its own settings. That is enough, because the most generous value among the members applies.
+ */
+@NullMarked
+final class DormantRetention {
+    /** A start takes up to this much disk space for its reserve and the next file, and at most a quarter of the disk. */
+    private static final long START_BYTES = 256L << 20;
+
+    private long oldestEntryMs = Long.MAX_VALUE;
+    private long lastTerm;
+    private boolean isRaised;
+    /** The term of the batch in which {@code --restore} or {@code --survivor} has left level 1; 0 if neither has. */
+    private long offlineRaiseTerm;
+
+    private DormantRetention() {}
+
+    /**
+     * Changes no file.
+     *
+     * @throws ConfigException if a limit has had no effect so far, and would now delete entries
+     */
+    static void check(final Path dataDir, final Retained limits, final long nowMs) {
+        if (!limits.isLimited() || !OfflineDirectory.hasLog(dataDir)) {
+            return;
+        }
+        try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
+            if (hasLaterFormat(directory.files())) {
+                return;
+            }
+            final DormantRetention log = new DormantRetention();
+            directory.survey(false).visitEntries(1, Long.MAX_VALUE, log::onEntry);
+            final List<String> exceeded = log.isDormant() ? log.exceeded(limits, dataDir, directory, nowMs) : List.of();
+            if (!exceeded.isEmpty()) {
+                throw refusal(dataDir, String.join(" and ", exceeded));
+            }
+        }
+    }
+
+    /** A shortcut that spares most starts the reading of the whole log. A file's format is the level at its creation. */
+    private static boolean hasLaterFormat(final StoredFiles files) {
+        final int[] numbers = files.numbers();
+        // The newest file can lack its header after a crash.
+        return Arrays.stream(numbers, Math.max(0, numbers.length - 2), numbers.length)
+                .anyMatch(file -> hasLaterFormat(files, file));
+    }
+
+    private static boolean hasLaterFormat(final StoredFiles files, final int file) {
+        try (StoredFiles.Scan scan = files.scan(file)) {
+            if (scan.next() != StoredFiles.Found.RECORD) {
+                return false;
+            }
+            final FileHeaderRecord header = new FileHeaderRecord().wrap(scan.record());
+            return header.isWellFormed() && header.format() > Level.FIRST;
+        }
+    }
+
+    private void onEntry(final LogRecord entry, final boolean isSuperseded) {
+        if (isSuperseded) {
+            return;
+        }
+        lastTerm = entry.term();
+        final byte kind = entry.kind();
+        if (kind == RecordKind.CLIENT) {
+            oldestEntryMs = Math.min(oldestEntryMs, entry.timestampMs());
+        } else if (!isRaised && (kind == RecordKind.LEVEL || kind == RecordKind.CLUSTER)) {
+            isRaised = entry.version() > Level.FIRST;
+            offlineRaiseTerm = isRaised && entry.hasMore() ? entry.term() : 0;
+        }
+    }
+
+    /** Whether the log has entries, and no leader has run with it above level 1. */
+    private boolean isDormant() {
+        return oldestEntryMs != Long.MAX_VALUE && (!isRaised || offlineRaiseTerm == lastTerm);
+    }
+
+    private List<String> exceeded(
+            final Retained limits, final Path dataDir, final OfflineDirectory directory, final long nowMs) {
+        final long logBytes = Arrays.stream(directory.files().numbers())
+                .mapToLong(directory::bytes)
+                .sum();
+        final List<String> settings = new ArrayList<>();
+        if (limits.bytes() > 0 && logBytes > limits.bytes()) {
+            settings.add("retain-bytes=" + limits.bytes());
+        }
+        if (limits.ms() > 0 && oldestEntryMs < nowMs - limits.ms()) {
+            settings.add("retain-ms=" + limits.ms());
+        }
+        final File disk = dataDir.toFile();
+        final long freeBytes = disk.getUsableSpace() - Math.min(START_BYTES, disk.getTotalSpace() / 4);
+        if (limits.freeBytes() > 0 && freeBytes < limits.freeBytes()) {
+            settings.add("retain-free-bytes=" + limits.freeBytes());
+        }
+        return settings;
+    }
+
+    private static ConfigException refusal(final Path dataDir, final String settings) {
+        return new ConfigException(settings + " would delete entries in " + dataDir
+                + ": retention has had no effect at feature level 1, and this version raises the cluster to level "
+                + Level.OLDEST + ". Nothing was changed. Start all members without the retain-* settings; if you want"
+                + " those entries deleted, set them again once the cluster is at level " + Level.OLDEST);
+    }
+}
