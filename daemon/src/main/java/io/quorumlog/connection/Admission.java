@@ -22,7 +22,7 @@ public final class Admission {
         return switch (route) {
             case LOCAL -> null;
             case FRESH_READ -> freshRead(command, context);
-            case LEADER -> leader(command, command.level(), context);
+            case LEADER -> leader(command, context);
         };
     }
 
@@ -37,9 +37,9 @@ public final class Admission {
         }
         context.request().noteReadIndex();
         context.request().onLeaderReached();
-        return context.consensus().level() < command.level()
-                ? levelTooLow(command, command.level(), context)
-                : resources(command, command.level(), context);
+        return context.consensus().level() < Level.OLDEST
+                ? context.fail("ERR " + LevelMessages.tooLow(context.admin().status()))
+                : resources(command, context);
     }
 
     private static Outcome awaitFresh(final CommandContext context) {
@@ -52,26 +52,23 @@ public final class Admission {
             request.freshUpTo = request.arrived;
             request.freshStartNs = consensus.nowNs();
         }
-        if (request.freshRead != Consensus.NOT_LEADER
-                && consensus.nowNs() < context.request().freshDeadlineNs()) {
+        if (consensus.nowNs() < context.request().freshDeadlineNs()) {
             return Outcome.AFTER_FRESH_READ;
         }
-        if (request.freshRead != Consensus.NOT_LEADER) {
-            context.request().onWaitExpired();
-            if (request.quitsWithoutLeader) {
-                context.closing().quit();
-                return Outcome.TAKEN;
-            }
+        context.request().onWaitExpired();
+        if (request.quitsWithoutLeader) {
+            context.closing().quit();
+            return Outcome.TAKEN;
         }
         if (consensus.isLeader()) {
             return context.fail(Errors.UNCONFIRMED_LEADER);
         }
-        final boolean isStale = request.isStreamRead && request.freshRead != Consensus.NOT_LEADER;
-        return redirect(isStale ? context.staleReadError() : context.node().notLeader(), context);
+        return redirect(
+                request.isStreamRead ? context.staleReadError() : context.node().notLeader(), context);
     }
 
-    /** Admits a request that needs the leader and a feature level. A transaction's level depends on its commands. */
-    public static @Nullable Outcome leader(final Command command, final int level, final CommandContext context) {
+    /** Admits a request that needs the leader. */
+    public static @Nullable Outcome leader(final Command command, final CommandContext context) {
         final Consensus consensus = context.consensus();
         final RequestState request = context.request();
         if (!consensus.isLeader() || consensus.term() != request.term) {
@@ -100,31 +97,30 @@ public final class Admission {
             if (command == Command.TRANSFER || consensus.nowNs() < request.retriesEndNs) {
                 return context.fail(context.node().notLeader()); // Unlike a redirect, this keeps a library connected.
             }
-            return level >= Level.STREAMS
+            return command.is(CommandFlag.USES_STREAMS)
                     ? redirectAfterElection(context)
                     : redirect(context.node().notLeader(), context);
         }
-        // A membership change needs only the next level here, because it waits for that level's commit itself.
-        final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? consensus.nextLevel() : consensus.level()) < level;
-        if ((isLevelTooLow || command.is(CommandFlag.CONTROL)) && !consensus.knowsWhatIsCommitted()) {
-            return Outcome.AFTER_FIRST_COMMIT;
-        }
-        return isLevelTooLow ? levelTooLow(command, level, context) : resources(command, level, context);
+        // A leader's first entry raises an old log, or is the first of a new cluster. Either way, its commit ends the
+        // wait.
+        final boolean needsCommit = consensus.level() < Level.OLDEST || command.is(CommandFlag.CONTROL);
+        return needsCommit && !consensus.knowsWhatIsCommitted()
+                ? Outcome.AFTER_FIRST_COMMIT
+                : resources(command, context);
     }
 
     /**
      * Checks the table, the disks and the append queue. MULTI stands for a transaction's appends, which need the table
      * only if they have a writer.
      */
-    private static @Nullable Outcome resources(final Command command, final int level, final CommandContext context) {
-        if (level == Level.WRITERS
-                && command != Command.MULTI
-                && !context.writers().isReady()) {
+    private static @Nullable Outcome resources(final Command command, final CommandContext context) {
+        if (command.is(CommandFlag.USES_WRITERS) && !context.writers().isReady()) {
             return Outcome.POLL_TABLE;
         }
-        final Outcome wait = level >= Level.STREAMS && !context.streams().isReady()
-                ? awaitTable(context)
-                : awaitRoom(command, context);
+        final Outcome wait =
+                command.is(CommandFlag.USES_STREAMS) && !context.streams().isReady()
+                        ? awaitTable(context)
+                        : awaitRoom(command, context);
         if (wait != null) {
             return wait;
         }
@@ -180,10 +176,6 @@ public final class Admission {
         return command.is(CommandFlag.AS_IN_REDIS)
                 ? context.call().diskError(command.diskUse())
                 : context.consensus().diskError(command.diskUse(), 0);
-    }
-
-    private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {
-        return context.fail(LevelMessages.tooLow(context.admin().status(), command.name(), level));
     }
 
     /** Answers NOTLEADER or NOLEADER, in request order. */

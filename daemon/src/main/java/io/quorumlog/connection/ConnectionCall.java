@@ -14,7 +14,6 @@ import io.quorumlog.request.Parts;
 import io.quorumlog.request.ReplyPlan;
 import io.quorumlog.request.RequestLimits;
 import io.quorumlog.request.RequestPart;
-import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -165,13 +164,6 @@ public final class ConnectionCall implements Call, Parts.Recorder {
     @Override
     public boolean isReplyMemoryExceeded() {
         return node.readMemory().freeBytes() < 0;
-    }
-
-    @Override
-    public @Nullable String levelError(final String feature, final int level) {
-        return ports.consensus().level() >= level
-                ? null
-                : LevelMessages.tooLow(ports.admin().status(), feature, level);
     }
 
     @Override

@@ -114,7 +114,7 @@ public interface Consensus {
      * Begins a linearizable read, on any member.
      *
      * @return a positive number that {@link #freshRead()} reaches when this node has all entries that were committed
-     *     before this call; {@link #NOT_LEADER} if the leader's version does not support such reads
+     *     before this call
      */
     long requestFreshRead();
 

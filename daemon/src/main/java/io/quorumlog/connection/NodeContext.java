@@ -83,7 +83,7 @@ public final class NodeContext {
 
     /** Whether this node forwards stream commands, and repeats them after a failover. */
     public boolean forwards() {
-        return forwardMode != ForwardMode.OFF && ports.consensus().level() >= Level.VERSION_0_4;
+        return forwardMode != ForwardMode.OFF && ports.consensus().level() >= Level.OLDEST;
     }
 
     /** Whether ROLE, HELLO and INFO report this node as a master. */

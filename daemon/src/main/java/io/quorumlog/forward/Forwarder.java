@@ -115,7 +115,7 @@ final class Forwarder implements LogListener, Router {
         }
         if (context.origin() == null && !node.forwards()) {
             final boolean maySoonForward = node.forwardMode() != ForwardMode.OFF
-                    && (log.lastIndex() == 0 || consensus.nextLevel() >= Level.VERSION_0_4);
+                    && (log.lastIndex() == 0 || consensus.nextLevel() >= Level.OLDEST);
             return maySoonForward && consensus.nowNs() < context.request().leaderDeadlineNs()
                     ? Outcome.POLL_CLUSTER
                     : null;

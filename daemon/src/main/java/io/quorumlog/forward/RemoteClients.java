@@ -2,7 +2,6 @@ package io.quorumlog.forward;
 
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.ForwardMessage;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.Ports;
@@ -170,9 +169,7 @@ final class RemoteClients {
     /** Appends a channel's barrier. It may use a full disk's reserve, because forwarded deletions must get through. */
     private void logBarrier(final Channel channel) {
         final Proposer proposer = ports.proposer();
-        if (consensus.level() >= Level.VERSION_0_4
-                && ports.streams().isReady()
-                && proposer.reserveDeletion(RemoteClient.SHORT_REPLY_BYTES)) {
+        if (ports.streams().isReady() && proposer.reserveDeletion(RemoteClient.SHORT_REPLY_BYTES)) {
             proposer.replies().begin(Segment.OPEN).number(channel.barrier);
             channel.index = ports.log().lastIndex() + 1;
             proposer.endBatch();

@@ -1,7 +1,6 @@
 package io.quorumlog.job;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.IdmpOptions;
 import io.quorumlog.command.stream.Replacement;
@@ -64,11 +63,7 @@ final class JobAddCommand extends JobWriteCommand {
 
     @Override
     Step plan(final Request request, final JobQueue queue) {
-        final String tooLow =
-                submission.replacesRetrying ? call.levelError("REPLACE RETRYING", Level.VERSION_0_10) : null;
-        if (tooLow != null) {
-            return refuse(tooLow);
-        }
+
         token = submission.token(request);
         final StreamId remembered = new StreamId();
         if (token != null && streams.idmp().find(token, remembered)) {

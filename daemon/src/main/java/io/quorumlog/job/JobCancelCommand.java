@@ -1,7 +1,6 @@
 package io.quorumlog.job;
 
 import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -63,11 +62,7 @@ final class JobCancelCommand extends JobActionCommand {
 
     @Override
     Step plan(final Request request, final JobQueue queue) {
-        if (successor == null) {
-            return super.plan(request, queue);
-        }
-        final String tooLow = call.levelError("EARLIER", Level.VERSION_0_10);
-        return tooLow == null ? planPart(request, successor, queue) : refuse(tooLow);
+        return successor == null ? super.plan(request, queue) : planPart(request, successor, queue);
     }
 
     /**

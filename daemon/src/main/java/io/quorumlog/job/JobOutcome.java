@@ -119,7 +119,7 @@ final class JobOutcome {
      * @param otherBytes reserved in the same batch, for ending the job
      */
     boolean store(final int otherBytes) {
-        if (streams.failures().areReplicated() && streams.writer().admitsOptionalChange()) {
+        if (streams.writer().admitsOptionalChange()) {
             addHistory();
         }
         queue.select(JobStream.OUTCOME);

@@ -1,6 +1,5 @@
 package io.quorumlog.job;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyPlan;
@@ -64,7 +63,7 @@ final class JobRecord {
         if (job.state() == JobState.RETRYING) {
             addRetry(isFull);
         }
-        if (isFull && queue.streams.failures().areReplicated()) {
+        if (isFull) {
             addAttempts();
         }
         if (isFull) {
@@ -79,7 +78,7 @@ final class JobRecord {
         if (progress != null && job.state() == JobState.RUNNING && progress.attempt() == job.attempts()) {
             add("progress").bulk(progress.text().byteArray());
         }
-        if (progress != null && isFull && queue.streams.featureLevel() >= Level.VERSION_0_10) {
+        if (progress != null && isFull) {
             add("last-progress").bulk(progress.text().byteArray());
         }
     }

@@ -1,6 +1,5 @@
 package io.quorumlog.job;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.Lookups;
 import io.quorumlog.command.stream.Replacement;
@@ -40,12 +39,6 @@ final class JobRetryCommand extends JobActionCommand {
         reference = JobReference.parse(arguments.at(REFERENCE_AT));
         runsRule = arguments.accept(Keyword.NOW);
         states = JobState.parseAll(arguments, DEFAULT_STATES);
-    }
-
-    @Override
-    Step plan(final Request request, final JobQueue queue) {
-        final String tooLow = runsRule ? call.levelError("NOW", Level.VERSION_0_10) : null;
-        return tooLow == null ? super.plan(request, queue) : refuse(tooLow);
     }
 
     @Override

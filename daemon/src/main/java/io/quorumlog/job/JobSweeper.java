@@ -1,7 +1,6 @@
 package io.quorumlog.job;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.stream.Streams;
@@ -98,9 +97,7 @@ final class JobSweeper implements BackgroundTask {
     }
 
     boolean sweepSince(final long timeNs) {
-        if (streams.featureLevel() < Level.VERSION_0_9) {
-            return true;
-        }
+
         final boolean isSwept =
                 streams.isReady() && (streams.jobs().count() == 0 || (term == raft.term() && sweptNs > timeNs));
         isSweepWanted |= !isSwept;

@@ -3,7 +3,6 @@ package io.quorumlog.job;
 import static io.quorumlog.job.JobWriteCommand.copy;
 
 import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.Lookups;
@@ -83,8 +82,8 @@ final class JobsOption implements Handler {
                 current == null ? DEFAULT_MAX_AGE_MS : current.maxAgeMs());
         wanted = named;
         isRepeat = named.equals(current);
-        error = call.levelError("JOBS", Level.VERSION_0_9);
-        if (error == null && !isRepeat && call.changeDenial(this, request) == null) {
+        error = null;
+        if (!isRepeat && call.changeDenial(this, request) == null) {
             error = current != null
                     ? "ERR this queue has JOBS with other names; first send XCFGSET key JOBS OFF, which makes all its jobs plain"
                     : new JobsCheck(new JobQueue(named, streams)).error();

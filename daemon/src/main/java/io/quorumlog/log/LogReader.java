@@ -4,7 +4,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.DiskReads;
@@ -104,7 +103,7 @@ public final class LogReader {
         final int kept = isToTheEnd ? newest.copyTo(cursor, entries.generation(), maxBytes, target, offset) : 0;
         int copied = kept;
         int beforeBatch = copied;
-        final boolean hasParts = partBytes < Integer.MAX_VALUE && state.level().value() >= Level.VERSION_0_4;
+        final boolean hasParts = partBytes < Integer.MAX_VALUE;
         boolean isInBatch = false;
         while ((copied < maxBytes || isInBatch) && cursor.index() <= limit) {
             final long position = wrapNext(cursor, beforeBatch > 0 || (hasParts && copied >= LEAST_PART_BYTES));

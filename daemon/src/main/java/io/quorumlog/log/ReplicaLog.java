@@ -422,6 +422,11 @@ public final class ReplicaLog implements RaftLog {
         return (int) state.level().newest();
     }
 
+    @Override
+    public boolean needsRaise() {
+        return nextLevel() < Level.OLDEST;
+    }
+
     /** Index of the first uncommitted entry that raises the level, or {@link Long#MAX_VALUE} if there is none. */
     public long pendingLevelIndex() {
         return state.level().firstUncommittedIndex();

@@ -1,6 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.codec.peer.Handshake;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param bytes the oldest files go when the log takes more
  * @param ms entries expire when they are older
- * @param freeBytes the oldest files go when a disk has less free; {@link Handshake#NOT_REPORTED} by an older member
+ * @param freeBytes the oldest files go when a disk has less free
  */
 @NullMarked
 public record Retained(long bytes, long ms, long freeBytes) {
@@ -20,13 +19,10 @@ public record Retained(long bytes, long ms, long freeBytes) {
         return bytes != 0 || ms != 0 || freeBytes > 0;
     }
 
-    /** For each setting, the value that deletes less. A member that does not report a setting consents. */
+    /** For each setting, the value that deletes less.  */
     public Retained mostGenerous(final Retained other) {
-        final boolean isReportedByBoth = freeBytes >= 0 && other.freeBytes >= 0;
         return new Retained(
-                mostGenerous(bytes, other.bytes),
-                mostGenerous(ms, other.ms),
-                isReportedByBoth ? Math.min(freeBytes, other.freeBytes) : Math.max(freeBytes, other.freeBytes));
+                mostGenerous(bytes, other.bytes), mostGenerous(ms, other.ms), Math.min(freeBytes, other.freeBytes));
     }
 
     private static long mostGenerous(final long one, final long other) {

@@ -212,7 +212,6 @@ final class NodeAssembly {
                 ReplicaConfig.LONGEST_CAMPAIGN_NS,
                 config.maxEntryBytes(),
                 config.maxLevel(),
-                ReplicaConfig.LEVEL_PROBATION_NS,
                 config.retained(),
                 random.nextLong(),
                 random.nextLong(),

@@ -1,6 +1,5 @@
 package io.quorumlog.node;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.Retained;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.replica.KnownPeers;
@@ -26,8 +25,6 @@ final class PeersFile {
     private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);
     private static final int MAX_BYTES = 4096;
     private static final String CHECKSUM = "crc32c ";
-    /** Names the level, because a cluster that was new to an earlier version is not new to this one. */
-    private static final String NEW_CLUSTER = "new-cluster " + Level.NEWEST;
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -56,26 +53,24 @@ final class PeersFile {
         if (!text.equals(withChecksum(body))) {
             throw new IllegalArgumentException("its checksum is wrong");
         }
-        final Map<Integer, Integer> levels = new TreeMap<>();
         final Map<Integer, Retained> retention = new TreeMap<>();
-        boolean isNewCluster = false;
         for (final String line : body.lines().toList()) {
             final String[] words = line.split(" ");
-            isNewCluster |= line.equals(NEW_CLUSTER);
-            if (words.length == 3 && words[0].equals("level")) {
-                levels.put(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-            } else if (words.length == 5 && words[0].equals("retention")) {
+            // Earlier releases have also stored lines of other kinds.
+            if (words.length == 5 && words[0].equals("retention")) {
+                // They have stored -1 for a member without retain-free-bytes.
+                final long freeBytes = Math.max(0, Long.parseLong(words[4]));
                 retention.put(
                         Integer.parseInt(words[1]),
-                        new Retained(Long.parseLong(words[2]), Long.parseLong(words[3]), Long.parseLong(words[4])));
+                        new Retained(Long.parseLong(words[2]), Long.parseLong(words[3]), freeBytes));
             }
         }
-        return new KnownPeers(isNewCluster, levels, retention);
+        return new KnownPeers(retention);
     }
 
     private static String format(final KnownPeers known) {
-        final StringBuilder body = new StringBuilder(known.isNewCluster() ? NEW_CLUSTER + "\n" : "");
-        new TreeMap<>(known.levels()).forEach((id, level) -> body.append("level " + id + " " + level + "\n"));
+        final StringBuilder body = new StringBuilder();
+
         new TreeMap<>(known.retention())
                 .forEach((id, limits) -> body.append("retention " + id + " " + limits.bytes() + " " + limits.ms() + " "
                         + limits.freeBytes() + "\n"));

@@ -2,9 +2,11 @@ package io.quorumlog.raft;
 
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The leader role. Appends entries, replicates them while it flushes them, commits what is durable on a majority, and
@@ -12,6 +14,9 @@ import org.agrona.DirectBuffer;
  * that arrive together are replicated together.
  */
 final class Leader extends Role {
+    /** The payload of a {@code LEVEL} entry: the level in two little-endian bytes, and no compaction mode. */
+    private static final DirectBuffer RAISE = new UnsafeBuffer(new byte[] {Level.OLDEST, 0});
+
     private final Raft raft;
     private final RaftLog log;
     private final MemberSlots members;
@@ -65,7 +70,10 @@ final class Leader extends Role {
 
     // Appending and committing.
 
-    /** Appends this term's first entry. Without one, entries of older terms would never be committed (thesis 6.4). */
+    /**
+     * Appends this term's first entry. Without one, entries of older terms would never be committed (thesis 6.4). In a log
+     * of an older release, that entry raises the feature level, because nothing that this version writes may precede the raise.
+     */
     @Override
     void begin() {
         if (raft.endBlankState(leaderId()) && log.lastIndex() == 0) {
@@ -76,6 +84,8 @@ final class Leader extends Role {
         if (log.lastIndex() == 0) {
             final DirectBuffer identity = raft.config().clusterIdentity();
             append(RecordKind.CLUSTER, identity, 0, identity.capacity());
+        } else if (log.needsRaise()) {
+            append(RecordKind.LEVEL, RAISE, 0, RAISE.capacity());
         } else {
             append(RecordKind.NO_OP, raft.config().clusterIdentity(), 0, 0);
         }

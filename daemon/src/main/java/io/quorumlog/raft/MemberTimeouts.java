@@ -2,25 +2,23 @@ package io.quorumlog.raft;
 
 /**
  * The members' election timeouts, and the intervals that follow from them. The timeouts differ during a rolling change
- * of the setting. Each member reports its own in the handshake, except members of release 0.1.
+ * of the setting. Each member reports its own in the handshake.
  */
 final class MemberTimeouts {
     private static final long UNKNOWN = 0;
 
     private final RaftConfig config;
     private final MemberSlots members;
-    private final Connections connections;
     private final long[] timeoutsNs;
 
-    MemberTimeouts(final RaftConfig config, final MemberSlots members, final Connections connections) {
+    MemberTimeouts(final RaftConfig config, final MemberSlots members) {
         this.members = members;
         this.config = config;
-        this.connections = connections;
         timeoutsNs = new long[MemberSlots.CAPACITY];
         timeoutsNs[config.selfSlot()] = config.electionTimeoutNs();
     }
 
-    /** Records a member's timeout, which is 0 if the member does not report it. */
+    /** Records a member's timeout. */
     void set(final int slot, final long timeoutNs) {
         timeoutsNs[slot] = timeoutNs;
     }
@@ -32,11 +30,7 @@ final class MemberTimeouts {
 
     /** Returns the heartbeat interval of a quiescent leader. */
     long quiescentHeartbeatNs() {
-        for (int slot = 0; slot < members.size(); slot++) {
-            if (connections.isUp(slot) && timeoutsNs[slot] == UNKNOWN) {
-                return heartbeatNs();
-            }
-        }
+
         return Math.max(heartbeatNs(), shortestNs() / RaftLimits.REST_HEARTBEAT_SHARE);
     }
 

@@ -104,7 +104,7 @@ public final class Raft {
         self = config.selfSlot();
         writes = new WriteTracker(log.lastIndex());
         connections = new Connections(members, self);
-        memberTimeouts = new MemberTimeouts(config, members, connections);
+        memberTimeouts = new MemberTimeouts(config, members);
         electionTimer = new ElectionTimer(config, members, timeouts, connections, effects);
         blankState = new BlankState(config, members, log, connections, blank, nowNs);
         votePolicy = new VotePolicy(this, effects);

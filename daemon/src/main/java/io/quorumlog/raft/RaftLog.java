@@ -86,6 +86,11 @@ public interface RaftLog {
     void appendEntry(
             byte kind, boolean hasMore, long term, long timestampMs, DirectBuffer payload, int offset, int length);
 
+    /** Whether the log, with its uncommitted entries, is below the lowest feature level at which a node serves. */
+    default boolean needsRaise() {
+        return false;
+    }
+
     /** Makes room for the records of an atomic batch, so that they go into one file. Call it before the first one. */
     default void reserveBatch(final int recordBytes) {}
 

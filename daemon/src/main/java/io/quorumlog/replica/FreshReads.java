@@ -1,7 +1,6 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.ReadIndexMessage;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Raft;
@@ -30,7 +29,6 @@ final class FreshReads {
     private final ReplicaConfig config;
     private final Raft raft;
     private final CoreTrace trace;
-    private final Levels levels;
     private final PeerTransport transport;
     private final ReadIndexMessage message = new ReadIndexMessage();
 
@@ -54,16 +52,10 @@ final class FreshReads {
     private long sentTerm;
     private long sentNs;
 
-    FreshReads(
-            final ReplicaConfig config,
-            final Raft raft,
-            final CoreTrace trace,
-            final Levels levels,
-            final PeerTransport transport) {
+    FreshReads(final ReplicaConfig config, final Raft raft, final CoreTrace trace, final PeerTransport transport) {
         this.config = config;
         this.raft = raft;
         this.trace = trace;
-        this.levels = levels;
         this.transport = transport;
         // A random start, so that a reply to an earlier process is never taken for one to this process.
         sent = config.newClusterIdLow() >>> 2;
@@ -71,11 +63,6 @@ final class FreshReads {
         answered = sent;
         awaited = sent;
         satisfied = sent;
-    }
-
-    /** False if the leader runs a version that does not answer such requests. */
-    boolean isSupported() {
-        return raft.leaderId() == Raft.NONE || levels.supports(raft.leaderId()) >= Level.WRITERS;
     }
 
     /** Returns the number that {@link #satisfied()} reaches when this member has all entries committed before this call. */
@@ -127,7 +114,7 @@ final class FreshReads {
     private boolean isRequestDue(final long nowNs) {
         final boolean isLost =
                 sentTo != raft.leaderId() || sentTerm != raft.term() || nowNs - sentNs >= config.electionTimeoutNs();
-        return (sent == answered || isLost) && raft.leaderId() != Raft.NONE && isSupported();
+        return (sent == answered || isLost) && raft.leaderId() != Raft.NONE;
     }
 
     private void onRequest(final int from, final long id) {

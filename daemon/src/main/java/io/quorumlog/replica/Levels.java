@@ -7,39 +7,26 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.membership.PerMember;
-import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
-import io.quorumlog.raft.RoleKind;
-import io.quorumlog.space.SpaceManager;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * The cluster's {@link Level}: what each member speaks, and when a leader raises the level. It rises by itself to what
- * all members have spoken for a day, so that an operator who finds a fault soon after an upgrade can still downgrade.
- * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level. An
- * existing cluster passes {@link Level#HIGHEST_AUTOMATIC} only by command.
- */
+/** The cluster's {@link Level}: what each member allows, the level of a new cluster, and the entries that raise it. */
 final class Levels {
     /** What another member said when it was last connected; zeros if it never was. */
     private static final class Peer {
         int speaks;
         int supports;
         boolean isConnected;
-        /** Since when it has spoken that level. */
-        long sinceNs;
     }
 
     private final ReplicaConfig config;
     private final PeerDirectory directory;
     private final ReplicaLog log;
-    private final PeerSettings peers;
+    private final Compaction initialCompaction;
     private final PerMember<Peer> others = new PerMember<>(id -> new Peer());
-    private final long startedNs;
-
-    private long nextLookNs;
 
     private final UnsafeBuffer identity;
     private final UnsafeBuffer identityBytes = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
@@ -50,16 +37,13 @@ final class Levels {
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
-            final PeerSettings peers,
-            final UnsafeBuffer identity,
-            final long nowNs) {
+            final Compaction initialCompaction,
+            final UnsafeBuffer identity) {
         this.config = config;
         this.directory = directory;
         this.log = log;
-        this.peers = peers;
+        this.initialCompaction = initialCompaction;
         this.identity = identity;
-        startedNs = nowNs;
-        nextLookNs = nowNs;
         encodeIdentity();
     }
 
@@ -78,40 +62,31 @@ final class Levels {
         return member == config.memberId() ? Level.NEWEST : others.of(member).supports;
     }
 
-    /** A member that does not agree to the level that retention needs, this one first; 0 if none is known. */
-    int blockingMember() {
-        if (ownLevel() < Level.RETENTION) {
-            return config.memberId();
+    /** Why a member that allows only this level can't take part; null if it can. */
+    String refusal(final int speaks, final int supports) {
+        if (speaks >= neededLevel()) {
+            return null;
         }
-        for (int i = 0; i < others.size(); i++) {
-            if (others.at(i).speaks != 0 && others.at(i).speaks < Level.RETENTION) {
-                return others.id(i);
-            }
-        }
-        return 0;
+        final String need = log.level() < Level.OLDEST
+                ? "this version needs level " + Level.OLDEST
+                : "this cluster is at level " + log.level()
+                        + (log.levelIndex() > 0 ? " since entry " + log.levelIndex() : "");
+        return "it allows only level " + speaks + ", but " + need + ": "
+                + LevelMessages.remedy(supports, neededLevel());
     }
 
-    /** What an operator must do so that retention can work. */
-    String howToRaise() {
-        final int member = blockingMember();
-        if (member != 0) {
-            return "Member " + member + " allows only level " + speaks(member) + ": "
-                    + LevelMessages.remedy(supports(member), Level.RETENTION);
-        }
-        return (peers.isNewCluster()
-                        ? "The level rises as soon as all members are connected"
-                        : "The level rises a day after all members allow it")
-                + ". If all connected members allow it, the command LEVEL " + Level.RETENTION
-                + " raises it immediately, which rules out a downgrade";
+    /**
+     * The level that every other member must allow. It is at least {@link Level#OLDEST} even before the raise, because older
+     * members could otherwise elect this one, which could then commit nothing.
+     */
+    int neededLevel() {
+        return Math.max(Level.OLDEST, log.level());
     }
 
-    void onGreeting(final int member, final MemberSettings settings, final long nowNs) {
+    void onGreeting(final int member, final MemberSettings settings) {
         final Peer peer = others.of(member);
         peer.supports = settings.supports();
-        if (settings.speaks() != peer.speaks) {
-            peer.speaks = settings.speaks();
-            peer.sinceNs = nowNs;
-        }
+        peer.speaks = settings.speaks();
     }
 
     void onMembership() {
@@ -123,28 +98,13 @@ final class Levels {
         encodeIdentity();
     }
 
-    /** A new cluster begins on the level that all members speak, if all are there to say so. */
+    /** A new cluster starts at the highest level that all connected members allow. */
     private void encodeIdentity() {
-        final int level = areAllConnected() ? spokenByAll() : Level.FIRST;
         final int length = new ClusterIdentity(
-                        config.newClusterIdHigh(), config.newClusterIdLow(), config.membership(), level)
+                        config.newClusterIdHigh(), config.newClusterIdLow(), config.membership(), spokenByAll())
                 .encode(identityBytes, 0);
-        identityBytes.putByte(length, peers.initialCompaction().code());
-        identity.wrap(identityBytes, 0, length + (setsInitialCompaction(level) ? 1 : 0));
-    }
-
-    private boolean setsInitialCompaction(final int level) {
-        return level >= Level.VERSION_0_4 && peers.initialCompaction() != Compaction.OFF;
-    }
-
-    private boolean areAllConnected() {
-        final Membership members = directory.members();
-        for (int i = 0; i < members.size(); i++) {
-            if (members.id(i) != config.memberId() && !others.of(members.id(i)).isConnected) {
-                return false;
-            }
-        }
-        return true;
+        identityBytes.putByte(length, initialCompaction.code());
+        identity.wrap(identityBytes, 0, length + (initialCompaction == Compaction.OFF ? 0 : 1));
     }
 
     /** The highest level that all connected members speak. */
@@ -158,56 +118,13 @@ final class Levels {
         return level;
     }
 
-    private int automaticLevel() {
-        return peers.isNewCluster() ? spokenByAll() : Math.min(spokenByAll(), Level.HIGHEST_AUTOMATIC);
-    }
-
-    /**
-     * How long it takes until the level rises by itself, if all stays as it is.
-     *
-     * @return -1 if it does not rise
-     */
-    long risesInNs(final long nowNs) {
-        if (!areAllConnected() || automaticLevel() <= log.nextLevel()) {
-            return -1;
-        }
-        if (peers.isNewCluster()) {
-            return 0;
-        }
-        long latestNs = startedNs;
-        for (int i = 0; i < others.size(); i++) {
-            latestNs = others.at(i).isConnected ? Math.max(latestNs, others.at(i).sinceNs) : latestNs;
-        }
-        return Math.max(0, latestNs + config.levelProbationNs() - nowNs);
-    }
-
-    /** Raises the level if that is due and this member leads. Costs next to nothing otherwise. */
-    void onIteration(final Raft raft, final SpaceManager space, final long nowNs) {
-        if (nowNs >= nextLookNs) {
-            nextLookNs = nowNs + config.heartbeatNs();
-            if (raft.role() == RoleKind.LEADER && risesInNs(nowNs) == 0) {
-                raise(raft, automaticLevel());
-            } else if (raft.role() == RoleKind.LEADER && isRetentionLevelAllowed() && space.isUrgent()) {
-                raise(raft, Level.RETENTION);
-            }
-        }
-    }
-
-    /** Whether the level is too low for retention, and no member is known to object to raising it. */
-    private boolean isRetentionLevelAllowed() {
-        return log.nextLevel() < Level.RETENTION && Math.min(ownLevel(), peers.lowestLevel()) >= Level.RETENTION;
-    }
-
     /**
      * Appends the entry that raises the level.
      *
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
     long raise(final Raft raft, final int level) {
-        // A cluster that was bootstrapped while a member was missing has had no streams yet.
-        if (setsInitialCompaction(level) && peers.isNewCluster() && log.nextLevel() < Level.STREAMS) {
-            return setCompaction(raft, level, peers.initialCompaction());
-        }
+
         payload.putShort(0, (short) level, LITTLE_ENDIAN);
         return raft.proposeControl(RecordKind.LEVEL, payload, 0, Short.BYTES);
     }

@@ -1,10 +1,7 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
-import io.quorumlog.state.Compaction;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -17,35 +14,24 @@ final class PeerSettings {
     private final ReplicaConfig config;
     private final PeerDirectory directory;
     private final ReplicaEnvironment environment;
-    private final Map<Integer, Integer> levels = new TreeMap<>();
     private final Map<Integer, Retained> retention = new TreeMap<>();
-    private boolean isNewCluster;
     private KnownPeers saved;
     private Retained mostGenerous;
     private int unknownMember;
-    private int lowestLevel;
     private int version;
 
-    PeerSettings(
-            final ReplicaConfig config,
-            final ReplicaLog log,
-            final PeerDirectory directory,
-            final ReplicaEnvironment environment) {
+    PeerSettings(final ReplicaConfig config, final PeerDirectory directory, final ReplicaEnvironment environment) {
         this.directory = directory;
         this.config = config;
         this.environment = environment;
         saved = environment.host().knownPeers();
-        levels.putAll(saved.levels());
         retention.putAll(saved.retention());
-        isNewCluster = config.maxLevel() == Level.NEWEST
-                && log.level() < Level.NEWEST
-                && ((log.lastIndex() == 0 && !directory.isJoining()) || saved.isNewCluster());
+
         onMembership();
     }
 
     /** Forgets former members, whose settings no longer count. */
     void onMembership() {
-        levels.keySet().removeIf(id -> !isPeer(id));
         retention.keySet().removeIf(id -> !isPeer(id));
         onChange();
     }
@@ -56,9 +42,7 @@ final class PeerSettings {
     }
 
     void onGreeting(final int member, final MemberSettings settings) {
-        levels.put(member, settings.speaks());
-        // A member with an older version may have bootstrapped the cluster long ago, and still reports it as new.
-        isNewCluster &= settings.isNewCluster() && settings.supports() >= Level.NEWEST;
+
         settings.retention().forEach((id, theirs) -> {
             if (id == member) {
                 retention.put(id, theirs);
@@ -78,14 +62,13 @@ final class PeerSettings {
                 .filter(peer -> directory.members().isVoter(peer.getKey()))
                 .map(Map.Entry::getValue)
                 .reduce(config.retention(), Retained::mostGenerous);
-        lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
         unknownMember = directory
                 .members()
                 .voterIds()
                 .filter(id -> id != config.memberId() && !retention.containsKey(id))
                 .findFirst()
                 .orElse(0);
-        final KnownPeers known = new KnownPeers(isNewCluster, levels, retention);
+        final KnownPeers known = new KnownPeers(retention);
         if (!known.equals(saved)) {
             saved = known;
             environment.host().save(known);
@@ -101,14 +84,6 @@ final class PeerSettings {
         return directory;
     }
 
-    Compaction initialCompaction() {
-        return environment.settings().initialCompaction();
-    }
-
-    boolean isNewCluster() {
-        return isNewCluster;
-    }
-
     /** The most generous value of each setting, among this member and all voters whose settings are known. */
     Retained mostGenerous() {
         return mostGenerous;
@@ -117,11 +92,6 @@ final class PeerSettings {
     /** A voter whose retention settings were never learned; 0 if there is none. */
     int unknownMember() {
         return unknownMember;
-    }
-
-    /** The lowest level to which another member agreed when it was last connected. */
-    int lowestLevel() {
-        return lowestLevel;
     }
 
     /** The settings of this member and of all that are known, by ID. */

@@ -34,7 +34,6 @@ import io.quorumlog.session.DrainStage;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.space.SpaceManager;
-import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
@@ -141,8 +140,8 @@ public final class Replica implements ReplicaPort {
         events = new MemberEvents(config.memberId(), log, environment);
         directory = config.newDirectory();
         membershipTracker = new MembershipTracker(config.memberId(), log, directory, transport);
-        peers = new PeerSettings(config, log, directory, environment);
-        levels = new Levels(config, log, directory, peers, identity, nowNs);
+        peers = new PeerSettings(config, directory, environment);
+        levels = new Levels(config, log, directory, environment.settings().initialCompaction(), identity);
 
         catchUp = new CatchUp(log, config.electionTimeoutNs());
         final RaftConfig raftConfig = new RaftConfig(
@@ -179,7 +178,7 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         space = new SpaceManager(
-                new ReplicaSpaceHost(config, environment, peers, levels, events, this::sessions),
+                new ReplicaSpaceHost(config, environment, peers, events, this::sessions),
                 raft,
                 log,
                 table,
@@ -197,11 +196,11 @@ public final class Replica implements ReplicaPort {
                 config.heartbeatNs(),
                 config.electionTimeoutNs(),
                 nowNs);
-        users = new UsersComparison(config.memberId(), directory, levels, transport, environment);
+        users = new UsersComparison(config.memberId(), directory, transport, environment);
         status = new ReplicaStatus(
                 config, log, raft, directory, environment.host(), levels, space, membershipChanges, users, nowNs);
 
-        freshReads = new FreshReads(config, raft, trace, levels, transport);
+        freshReads = new FreshReads(config, raft, trace, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         consensus = new ReplicaConsensus(
                 config,
@@ -264,7 +263,7 @@ public final class Replica implements ReplicaPort {
         final ReplicaTasks all = new ReplicaTasks(raft, log, table, proposer, streams, space, lags, scheduler, jobs);
         tasks = environment.settings().isReadOnly()
                 ? all.readOnly()
-                : all.of(outages, deliveryTimes, levels, membershipChanges, environment.listener()::onGroupWarning);
+                : all.of(outages, deliveryTimes, membershipChanges, environment.listener()::onGroupWarning);
         followMembership();
     }
 
@@ -418,7 +417,7 @@ public final class Replica implements ReplicaPort {
     @Override
     public void onPeerGreeting(final int member, final MemberSettings settings) {
         trace.onGreeting(member, settings.blank(), settings.haveMembersChanged());
-        levels.onGreeting(member, settings, nowNs);
+        levels.onGreeting(member, settings);
         peers.onGreeting(member, settings);
         membershipChanges.onAddresses(member, settings.addresses());
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());
@@ -627,7 +626,6 @@ public final class Replica implements ReplicaPort {
                 config.electionTimeoutNs(),
                 speaks(),
                 Level.NEWEST,
-                peers.isNewCluster(),
                 peers.all(),
                 directory.members().isChanged(),
                 directory.ownAddresses());
@@ -639,17 +637,13 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
-    public int level() {
-        return log.level();
+    public int neededLevel() {
+        return levels.neededLevel();
     }
 
     @Override
     public String levelRefusal(final int speaks, final int supports) {
-        return speaks >= log.level()
-                ? null
-                : "it allows only level " + speaks + ", but this cluster is at level " + log.level()
-                        + (log.levelIndex() > 0 ? " since entry " + log.levelIndex() : "")
-                        + ": " + LevelMessages.remedy(supports, log.level());
+        return levels.refusal(speaks, supports);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AuditKind;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.connection.Admin;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
@@ -73,7 +72,6 @@ record ReplicaAdmin(
     public boolean erase(final long index) {
         onSpaceReleased();
         proposer.endBatch();
-        streams.failures().dropLocal(); // A reason may quote a deleted message.
         return space.erase(index);
     }
 
@@ -95,9 +93,7 @@ record ReplicaAdmin(
     @Override
     public ChangeResult changeMembers(final ChangeRequest request) {
         proposer.endBatch();
-        return consensus.level() < Level.MEMBERSHIP
-                ? new ChangeResult.Delayed("feature level " + Level.MEMBERSHIP + " is not committed yet")
-                : changes.request(request, consensus.nowNs());
+        return changes.request(request, consensus.nowNs());
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The replica's settings, which never change.
@@ -16,8 +15,6 @@ import java.util.concurrent.TimeUnit;
  * @param longestCampaignNs how long a candidate counts votes at most; {@link #LONGEST_CAMPAIGN_NS}, but in simulations
  * @param maxEntryBytes largest payload
  * @param maxLevel the highest {@link io.quorumlog.codec.record.Level} to which this member agrees
- * @param levelProbationNs how long all members must have spoken a level before it comes into force by itself;
- *     {@link #LEVEL_PROBATION_NS}, but in simulations
  * @param retention what of the log is kept
  * @param newClusterIdHigh high half of the id that this member would give a new cluster; drawn at random by the caller
  * @param version of the program, for STATUS
@@ -32,7 +29,6 @@ public record ReplicaConfig(
         long longestCampaignNs,
         int maxEntryBytes,
         int maxLevel,
-        long levelProbationNs,
         Retained retention,
         long newClusterIdHigh,
         long newClusterIdLow,
@@ -40,9 +36,6 @@ public record ReplicaConfig(
         String durability) {
     /** Part of the protocol: it must never become longer. */
     public static final long LONGEST_CAMPAIGN_NS = 5_000_000_000L;
-
-    /** Who finds a fault within this time after an upgrade can still go back. */
-    public static final long LEVEL_PROBATION_NS = TimeUnit.DAYS.toNanos(1);
 
     /** Creates a directory that knows only the configured members. */
     PeerDirectory newDirectory() {

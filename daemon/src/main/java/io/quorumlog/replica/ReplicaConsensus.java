@@ -220,7 +220,7 @@ final class ReplicaConsensus implements Consensus {
 
     @Override
     public long requestFreshRead() {
-        return freshReads.isSupported() ? freshReads.request() : NOT_LEADER;
+        return freshReads.request();
     }
 
     @Override

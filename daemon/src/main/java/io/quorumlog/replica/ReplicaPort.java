@@ -122,8 +122,8 @@ public interface ReplicaPort {
     /** The highest {@link io.quorumlog.codec.record.Level} to which this member agrees. */
     int speaks();
 
-    /** The cluster's level, as far as this member knows it to be committed. */
-    int level();
+    /** The level that this member needs of its peers: the committed one, but at least the oldest at which it serves. */
+    int neededLevel();
 
     /** Why a member that speaks no higher level can't take part, in words; null if it can. */
     String levelRefusal(int speaks, int supports);

@@ -17,7 +17,6 @@ record ReplicaSpaceHost(
         ReplicaConfig config,
         ReplicaEnvironment environment,
         PeerSettings peers,
-        Levels levels,
         MemberEvents events,
         Supplier<Sessions> sessions)
         implements SpaceHost {
@@ -74,16 +73,6 @@ record ReplicaSpaceHost(
     @Override
     public int settingsVersion() {
         return peers.version();
-    }
-
-    @Override
-    public int speaks(final int member) {
-        return levels.speaks(member);
-    }
-
-    @Override
-    public String howToRaiseLevel() {
-        return levels.howToRaise();
     }
 
     @Override

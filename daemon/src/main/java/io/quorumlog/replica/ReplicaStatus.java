@@ -1,6 +1,5 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.connection.Consensus;
@@ -89,7 +88,7 @@ final class ReplicaStatus {
                 config.durability(),
                 TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs()),
                 clusterId(),
-                level(nowNs),
+                new NodeStatus.ClusterLevel(log.level(), log.levelIndex(), log.nextLevel(), levels.ownLevel()),
                 log.firstIndex(),
                 log.lastIndex(),
                 raft.durableIndex(),
@@ -139,17 +138,6 @@ final class ReplicaStatus {
         return raft.commitIndex() > 0 ? ClusterIdentity.idText(clusterIdHigh(), log.clusterIdLow()) : "";
     }
 
-    /** Only a leader raises the level, and by its own count of time. */
-    private NodeStatus.ClusterLevel level(final long nowNs) {
-        final long risesInNs = raft.role() == RoleKind.LEADER ? levels.risesInNs(nowNs) : -1;
-        return new NodeStatus.ClusterLevel(
-                log.level(),
-                log.levelIndex(),
-                log.nextLevel(),
-                levels.ownLevel(),
-                risesInNs < 0 ? NodeStatus.UNKNOWN : TimeUnit.NANOSECONDS.toMillis(risesInNs));
-    }
-
     private NodeStatus.Retained retained(final long nowNs) {
         final Retained own = config.retention();
 
@@ -162,25 +150,13 @@ final class ReplicaStatus {
                 mayHaveTrimmedEntries() || disk.isDeleting(),
                 log.trimming().isDeletionDue() || disk.isDeleting() ? NodeStatus.UNKNOWN : log.baseIndex() + 1,
                 disk.freeBytes(),
-                keptFor(nowNs));
+                space.keptFor(nowNs));
     }
 
     private static NodeStatus.Table table(final Streams streams) {
         return streams.isLoaded()
                 ? new NodeStatus.Table(streams.visibleCount(), streams.tableBytes(), streams.ownTableBytes())
                 : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.ownTableBytes());
-    }
-
-    private String keptFor(final long nowNs) {
-        if (config.retention().isLimited() && log.level() < Level.RETENTION) {
-            final int member = levels.blockingMember();
-            if (member == 0) {
-                return "level, until LEVEL " + Level.RETENTION;
-            }
-            return "level, until member " + member
-                    + (levels.supports(member) >= Level.RETENTION ? " raises its max-level" : " is upgraded");
-        }
-        return space.keptFor(nowNs);
     }
 
     /** @param connected a bit for each member */

@@ -23,6 +23,11 @@ final class TracedLog implements RaftLog {
     }
 
     @Override
+    public boolean needsRaise() {
+        return log.needsRaise();
+    }
+
+    @Override
     public long lastIndex() {
         return log.lastIndex();
     }

@@ -2,7 +2,6 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.UsersState;
 import io.quorumlog.codec.peer.UsersDigest;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.membership.PerMember;
@@ -28,7 +27,6 @@ final class UsersComparison {
 
     private final int self;
     private final PeerDirectory directory;
-    private final Levels levels;
     private final PeerTransport transport;
     private final ReplicaEnvironment environment;
     private final PerMember<Peer> peers = new PerMember<>(id -> new Peer());
@@ -38,12 +36,10 @@ final class UsersComparison {
     UsersComparison(
             final int self,
             final PeerDirectory directory,
-            final Levels levels,
             final PeerTransport transport,
             final ReplicaEnvironment environment) {
         this.self = self;
         this.directory = directory;
-        this.levels = levels;
         this.transport = transport;
         this.environment = environment;
     }
@@ -66,7 +62,7 @@ final class UsersComparison {
         final long own = environment.host().usersState().digest();
         for (int slot = 0; slot < directory.members().size(); slot++) {
             final int id = directory.members().id(slot);
-            if (id != self && environment.host().isConnected(id) && levels.supports(id) >= Level.VERSION_0_6) {
+            if (id != self && environment.host().isConnected(id)) {
                 compare(id, peers.of(id), own, nowNs);
             }
         }

@@ -65,10 +65,6 @@ public interface Call {
     /** Whether the replies in progress exceed their memory limit. */
     boolean isReplyMemoryExceeded();
 
-    /** The error if the cluster's feature level is below {@code level}; otherwise null. */
-    @Nullable
-    String levelError(String feature, int level);
-
     /** The error unless the client is connected to the leader; otherwise null. */
     @Nullable
     String leaderOnlyError();

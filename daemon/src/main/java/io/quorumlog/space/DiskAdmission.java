@@ -1,7 +1,6 @@
 package io.quorumlog.space;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.state.Compaction;
@@ -189,7 +188,7 @@ final class DiskAdmission {
         final long end = advisedEnd();
         hasPlain = cleaning.firstPlain() < end;
         final boolean isOff = log.compaction() == Compaction.OFF;
-        if (needsForcedCleaning() || (isOff && (hasPlain || log.level() < Level.VERSION_0_4))) {
+        if (needsForcedCleaning() || (isOff && hasPlain)) {
             return "TRIM " + end;
         }
         return isOff ? "COMPACTION auto" : hasPlain ? "TRIM " + (log.lastClientIndexAtMost(end - 1) + 1) : "";

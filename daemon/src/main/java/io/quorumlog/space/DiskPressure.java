@@ -121,7 +121,6 @@ final class DiskPressure {
 
     /** Tells the leader about this member's disk. */
     void report(final AppendReply reply) {
-        // A leader of version 0.3 acts on the first three flags whoever sends them.
         final boolean votes = votes(self, reply);
         // A deletion hides a lack of space, so the last result is kept until the deletion is over.
         isTooSmall = !votes

@@ -1,6 +1,5 @@
 package io.quorumlog.space;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -16,7 +15,6 @@ import java.util.Objects;
 final class GatheringPolicy {
     private enum Obstacle {
         NONE,
-        LEVEL,
         PLAIN_ENTRIES,
         UNKNOWN_DISK,
         LOW_DISK,
@@ -53,9 +51,7 @@ final class GatheringPolicy {
     }
 
     private Obstacle obstacle() {
-        if (log.level() < Level.VERSION_0_5) {
-            return Obstacle.LEVEL;
-        }
+
         // With retain-free-bytes, each pack would cause the plain entries before it to be deleted sooner.
         if (host.mostGenerous().freeBytes() > 0 && hasPlainEntries()) {
             return Obstacle.PLAIN_ENTRIES;
@@ -91,7 +87,7 @@ final class GatheringPolicy {
     private String reason(final Obstacle obstacle) {
         return switch (obstacle) {
             case NONE -> "";
-            case LEVEL -> "the feature level is below " + Level.VERSION_0_5;
+
             case PLAIN_ENTRIES -> "retain-free-bytes would delete plain entries sooner";
             case UNKNOWN_DISK -> "member " + capacity.unknownVoter() + " has not reported its disk space";
             case LOW_DISK ->

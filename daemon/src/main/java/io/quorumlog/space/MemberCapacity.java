@@ -2,7 +2,6 @@ package io.quorumlog.space;
 
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.AppendReply;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
@@ -66,7 +65,7 @@ final class MemberCapacity {
 
     void report(final AppendReply reply) {
         reply.lowOnMemory(own.isLowOnMemory);
-        if (log.checkpointStart() > 0 && log.level() >= Level.STREAMS && own.diskBytes > 0) {
+        if (log.checkpointStart() > 0 && own.diskBytes > 0) {
             reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
         }
     }
@@ -83,13 +82,6 @@ final class MemberCapacity {
             report.largestFileBytes = reply.fileBytes();
             report.tableBytes = reply.tableBytes();
             report.logBytes = reply.logBytes();
-        } else if (reply.isDiskNearlyFull() && log.trimming().isKeptForStreams()) {
-            // Version 0.3 reports only that its disk is nearly full, and refuses new messages from then on.
-            report.term = reply.term();
-            report.matchIndex = reply.matchIndex();
-            report.diskBytes = own.diskBytes;
-            report.tableBytes = own.tableBytes;
-            report.reportedFreeBytes = neededBytes(report, DiskUse.MESSAGES) - 1;
         }
     }
 
@@ -398,9 +390,7 @@ final class MemberCapacity {
     /** See {@code Consensus.largeBatchObstacle}. */
     @Nullable
     String largeBatchObstacle() {
-        if (log.level() < Level.VERSION_0_4) {
-            return "larger ones need LEVEL " + Level.VERSION_0_4;
-        }
+
         int small = own.isLowOnMemory ? own.member : 0;
         for (int i = 0; i < reports.size(); i++) {
             small = reports.at(i).isLowOnMemory ? reports.id(i) : small;

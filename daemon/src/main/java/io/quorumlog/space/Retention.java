@@ -140,12 +140,6 @@ final class Retention {
         return expiry.trusts(nowNs, wallMs);
     }
 
-    /** Whether a disk is about to fill, and a size limit would delete entries. */
-    boolean isSpaceUrgent() {
-        return disks.isAnyNearlyFull()
-                && ((limits.bytes() > 0 && log.bytes() > limits.bytes()) || disks.memberBelowFreeBytes() != 0);
-    }
-
     /** When {@link #onIteration} is due at the latest, however long the heartbeat interval is. */
     long deadlineNs() {
         return expiry.isSearching() ? nextCheckNs : nextCheckNs + IDLE_NS;

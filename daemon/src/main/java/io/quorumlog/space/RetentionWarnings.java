@@ -1,7 +1,5 @@
 package io.quorumlog.space;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.Retained;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +8,12 @@ import java.util.function.ToLongFunction;
 
 /** Tells the operator whenever a retention setting does not do what it says. Allocates only when something changes. */
 final class RetentionWarnings {
-    /** A state must last this long to cause a warning, because after a start, members connect and levels rise within moments. */
+    /** A state must last this long to cause a warning, because after a start, members connect within moments. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long REPEAT_NS = TimeUnit.HOURS.toNanos(1);
 
     private final SpaceHost host;
-    private final ReplicaLog log;
 
     private final Retention retention;
     private final TrimmedFiles trimmedFiles;
@@ -26,13 +23,8 @@ final class RetentionWarnings {
     private List<String> logged = List.of();
 
     RetentionWarnings(
-            final SpaceHost host,
-            final ReplicaLog log,
-            final Retention retention,
-            final TrimmedFiles trimmedFiles,
-            final long nowNs) {
+            final SpaceHost host, final Retention retention, final TrimmedFiles trimmedFiles, final long nowNs) {
         this.host = host;
-        this.log = log;
 
         this.retention = retention;
         this.trimmedFiles = trimmedFiles;
@@ -41,7 +33,6 @@ final class RetentionWarnings {
 
     void onIteration(final long nowNs) {
         long newState = host.settingsVersion();
-        newState = 2 * newState + (isBlockedByLevel() ? 1 : 0);
         newState = 2 * newState + (retention.awaitedMember() != 0 ? 1 : 0);
         newState = 2 * newState + (isUnreachable() ? 1 : 0);
         newState = 2 * newState + (retention.isHeldByClock(nowNs) ? 1 : 0);
@@ -62,22 +53,13 @@ final class RetentionWarnings {
         }
     }
 
-    private boolean isBlockedByLevel() {
-        return host.ownRetention().isLimited() && log.lastIndex() > 0 && log.level() < Level.RETENTION;
-    }
-
     private boolean isUnreachable() {
         return retention.disks().isUnreachable(host.ownRetention().freeBytes());
     }
 
     private void warn(final long nowNs) {
         final List<String> warnings = differences();
-        if (isBlockedByLevel()) {
-            warnings.add("the cluster is at feature level " + log.level() + ": retention deletes nothing before level "
-                    + Level.RETENTION + ". " + host.howToRaiseLevel());
-        }
-        // Version 0.1 has no such settings. The warning about the level covers a member that runs it.
-        final boolean isUnknown = host.unknownMember() != 0 && host.speaks(host.unknownMember()) != Level.FIRST;
+        final boolean isUnknown = host.unknownMember() != 0;
         if (isUnknown && retention.awaitedMember() != 0) {
             warnings.add("retention waits for the settings of member " + host.unknownMember()
                     + ", which this member has never received: start that member. It is ignored one hour after this"
@@ -125,7 +107,7 @@ final class RetentionWarnings {
         final long own = setting.applyAsLong(host.ownRetention());
         host.allRetention().forEach((id, settings) -> {
             final long theirs = setting.applyAsLong(settings);
-            if (theirs >= 0 && theirs != own) {
+            if (theirs != own) {
                 warnings.add("member " + id + " has " + name + "=" + theirs + ", but this member has " + own + ": "
                         + (theirs == 0 || own == 0
                                 ? name + " deletes nothing while any member has it off"

@@ -40,12 +40,6 @@ public interface SpaceHost {
 
     // Feature levels.
 
-    /** The highest feature level to which a member agrees. */
-    int speaks(int member);
-
-    /** What an operator must do so that retention can work. */
-    String howToRaiseLevel();
-
     // Readers.
 
     /** The lowest index that a client is being sent, or was promised; {@link Long#MAX_VALUE} if there is none. */

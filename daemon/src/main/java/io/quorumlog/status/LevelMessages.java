@@ -1,8 +1,6 @@
 package io.quorumlog.status;
 
 import io.quorumlog.codec.record.Level;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Says why the cluster's {@link Level} is what it is, and what raises it. */
@@ -28,63 +26,25 @@ public final class LevelMessages {
                 .reduce(status.level().speaks(), Math::min);
     }
 
-    /** The error for a command that needs a higher level than the cluster's. */
-    public static String tooLow(final NodeStatus status, final String command, final int needed) {
-        return "ERR the cluster is at feature level " + status.level().now() + ", but " + command + " needs level "
-                + needed + ": " + obstacle(status, needed);
-    }
-
-    /** The same as a sentence, for the end of another error. */
-    public static String needed(final NodeStatus status, final String command, final int needed) {
-        return command + " needs feature level " + needed + ": " + obstacle(status, needed);
-    }
-
-    private static String obstacle(final NodeStatus status, final int needed) {
-        final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, needed));
-        if (older != null) {
-            return "member " + older.id() + " supports only level " + older.speaks() + ": "
-                    + remedy(older.supports(), needed);
-        }
-        if (status.level().next() >= needed) {
-            return "the level is being raised; try again shortly";
-        }
-        final String command = "LEVEL " + needed + " raises the level ";
-        final NodeStatus.Member away = first(status, member -> !member.connected());
-        if (away != null) {
-            return "member " + away.id() + " is not connected; " + command + "without that member";
-        }
-        final long risesInMs = status.level().risesInMs();
-        return (risesInMs == NodeStatus.UNKNOWN ? "" : "it rises automatically in " + duration(risesInMs) + "; ")
-                + command + "immediately";
+    /** Why a follower whose leader runs the previous release does not serve, and what to do. */
+    public static String tooLow(final NodeStatus status) {
+        return "the cluster is at feature level " + status.level().now() + ", but this node needs level " + Level.OLDEST
+                + ": run the command 'level " + Level.OLDEST + "'";
     }
 
     /** Why the level can't be raised to another one; null if it can. */
     public static @Nullable String refusal(final NodeStatus status, final long wanted) {
         if (wanted > Level.NEWEST) {
-            return "ERR this version supports feature levels 1 to " + Level.NEWEST + ", not " + wanted;
+            return "ERR this version supports feature levels up to " + Level.NEWEST + ", not " + wanted;
         }
         if (wanted < status.level().now()) {
             return "ERR the cluster is at feature level " + status.level().now() + ", which cannot be lowered";
         }
-        final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, wanted));
-        return older == null
-                ? null
-                : "ERR member " + older.id() + " supports only level " + older.speaks() + ": "
-                        + remedy(older.supports(), wanted);
-    }
-
-    private static boolean isConnectedWithout(final NodeStatus.Member member, final long level) {
-        return member.connected() && member.speaks() < level;
-    }
-
-    private static NodeStatus.@Nullable Member first(
-            final NodeStatus status, final Predicate<NodeStatus.Member> wanted) {
-        return status.members().stream().filter(wanted).findFirst().orElse(null);
-    }
-
-    /** Rounded up, so that it never is 0. */
-    private static String duration(final long ms) {
-        final long minutes = ms / TimeUnit.MINUTES.toMillis(1) + 1;
-        return minutes <= 60 ? minutes + " min" : (minutes + 59) / 60 + " h";
+        return status.members().stream()
+                .filter(member -> member.connected() && member.speaks() < wanted)
+                .findFirst()
+                .map(older -> "ERR member " + older.id() + " supports only level " + older.speaks() + ": "
+                        + remedy(older.supports(), wanted))
+                .orElse(null);
     }
 }

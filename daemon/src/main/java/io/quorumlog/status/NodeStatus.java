@@ -76,9 +76,8 @@ public record NodeStatus(
      * @param index of the entry that raised it; 0 where that is not known
      * @param next once all entries are committed
      * @param speaks the highest to which this node agrees
-     * @param risesInMs on a leader, until it rises by itself if all stays as it is; {@link #UNKNOWN} if it does not rise
      */
-    public record ClusterLevel(int now, long index, int next, int speaks, long risesInMs) {}
+    public record ClusterLevel(int now, long index, int next, int speaks) {}
 
     /**
      * What this node keeps of the log.

@@ -1,7 +1,6 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.codec.peer.PeerLimits;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
@@ -85,9 +84,9 @@ public final class StreamWriter {
         return maxMessageBytes;
     }
 
-    /** The same for a copy that the leader makes. The cleaner of version 0.5 can't move one above {@link #maxMessageBytes}. */
+    /** The same for a copy that the leader makes.  */
     public int maxCopyBytes() {
-        return maxMessageBytes + (log.level() >= Level.VERSION_0_6 ? GROWTH_BYTES : 0);
+        return maxMessageBytes + GROWTH_BYTES;
     }
 
     /** Whether a change may include parts that its command does not depend on. A transaction that is too large runs again without them. */

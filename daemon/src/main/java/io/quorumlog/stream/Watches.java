@@ -1,6 +1,5 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.codec.record.TableEntry;
@@ -145,9 +144,7 @@ public final class Watches implements ReplicatedTable.Observer {
     /** The leader deletes the selected stream, or changes it in a way that its counters do not show. */
     public void onChange() {
         final long hash = StreamRow.hash(stream.buffer, 0);
-        if (log.level() >= Level.VERSION_0_4) {
-            proposer.mark(stream.buffer, StreamRow.NAME_OFFSET);
-        }
+        proposer.mark(stream.buffer, StreamRow.NAME_OFFSET);
         if (proposer.staged().isOpen()) {
             proposer.staged().unlessDiscarded(() -> onMark(hash, log.lastIndex()));
         } else {

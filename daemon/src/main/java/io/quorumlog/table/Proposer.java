@@ -3,7 +3,6 @@ package io.quorumlog.table;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.CheckpointEntry;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.SegmentWriter;
@@ -216,7 +215,7 @@ public final class Proposer {
      * batch's effects only at its end, so the batch must not have one for this row yet.
      */
     public boolean mayImply(final DirectBuffer key, final int keyLength) {
-        return log.level() >= Level.VERSION_0_5 && !staged.isOpen() && !touched.mayContain(key, keyLength);
+        return !staged.isOpen() && !touched.mayContain(key, keyLength);
     }
 
     /** Like {@link #put}, for the change that the last entry implies. It logs nothing. */

@@ -44,7 +44,6 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
 
     private boolean isOpen;
     private boolean mayOnlyRepeat;
-    private boolean isSupported;
     private @Nullable String failure;
     private RequestLimits limits = RequestLimits.SMALL;
     private @Nullable TransactionRun run;
@@ -89,11 +88,9 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         return (Transaction) context.transaction();
     }
 
-    /** Opens the transaction, even if MULTI is not supported, because all commands until EXEC must then be refused too. */
-    void begin(final boolean supported, final boolean mayAppend, final long nowNs) {
+    void begin(final boolean mayAppend, final long nowNs) {
         memory = budget.memory(mayAppend);
         isOpen = true;
-        isSupported = supported;
         spills = 0;
         omitsOptionalChanges = false;
         awaitsJobRoom = false;
@@ -319,10 +316,6 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     @Override
     public boolean isOpen() {
         return isOpen;
-    }
-
-    boolean isSupported() {
-        return isSupported;
     }
 
     /** Why EXEC must fail; null if it may run. */

@@ -3,11 +3,9 @@ package io.quorumlog.transaction;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.CommandContext;
-import io.quorumlog.connection.Consensus;
 import io.quorumlog.connection.reply.ReplyStage;
 import io.quorumlog.request.Await;
 import io.quorumlog.request.Handler;
@@ -16,23 +14,17 @@ import io.quorumlog.request.Replies;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
 import io.quorumlog.request.Value;
-import io.quorumlog.status.LevelMessages;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * MULTI, EXEC and DISCARD. Below its feature level, MULTI is refused, and so is every command until EXEC or DISCARD.
- * Otherwise a library's pipelined commands would take effect, although its transaction fails.
- */
+/** MULTI, EXEC and DISCARD. */
 final class TransactionCommands {
 
     private TransactionCommands() {}
 
     /** The error for a command that may not follow MULTI; null if it is to be queued. */
-    static @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
-        if (!Transaction.of(context).isSupported()) {
-            return "ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI";
-        }
+    static @Nullable String refusal(final @Nullable Command command) {
+
         return command == null || command.is(CommandFlag.QUEUED_IN_MULTI)
                 ? null
                 : "ERR '" + command.lowerCaseName()
@@ -40,17 +32,10 @@ final class TransactionCommands {
     }
 
     static Outcome multi(final Transaction transaction, final CommandContext context) {
-        final Consensus consensus = context.consensus();
-        // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
-        final boolean isSupported =
-                consensus.nextLevel() >= Level.WRITERS || context.log().lastIndex() == 0;
-        final Outcome outcome = isSupported
-                ? send(Value.OK, context)
-                : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
-                        + " DISCARD. " + LevelMessages.needed(context.admin().status(), "MULTI", Level.WRITERS));
+        final Outcome outcome = send(Value.OK, context);
         if (outcome == Outcome.TAKEN) {
             final boolean mayAppend = context.auth().permission().implies(Permission.APPEND);
-            transaction.begin(isSupported, mayAppend, consensus.nowNs());
+            transaction.begin(mayAppend, context.consensus().nowNs());
         }
         return outcome;
     }
@@ -87,9 +72,7 @@ final class TransactionCommands {
         if (unfinished != null) {
             return unfinished.resume();
         }
-        if (!transaction.isSupported()) {
-            return context.fail("EXECABORT transactions are not supported: nothing was executed");
-        }
+
         if (transaction.failure() != null) {
             return context.fail("EXECABORT " + transaction.failure());
         }
@@ -103,7 +86,7 @@ final class TransactionCommands {
         final boolean isStaged = transaction.hasCommands() || smallLimit != null;
         Outcome refusal = transaction.appends() == 0 ? null : admitAppends(context);
         if (refusal == null && (isStaged || !transaction.watched().isEmpty())) {
-            refusal = Admission.leader(Command.EXEC, Level.STREAMS, context);
+            refusal = Admission.leader(Command.EXEC, context);
         }
         if (refusal != null) {
             return refusal;
@@ -140,7 +123,7 @@ final class TransactionCommands {
         if (denial != null) {
             return context.fail(denial);
         }
-        final Outcome refusal = Admission.leader(Command.MULTI, Level.WRITERS, context);
+        final Outcome refusal = Admission.leader(Command.MULTI, context);
         if (refusal == Outcome.TAKEN && !context.consensus().isLeader()) {
             context.onRefused(
                     Transaction.of(context).writer(), Transaction.of(context).firstSeq());

@@ -96,8 +96,8 @@ public final class Transactions {
     }
 
     /** The error for a command that may not follow MULTI; null if it is to be queued. */
-    public @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
-        return TransactionCommands.refusal(command, context);
+    public @Nullable String refusal(final @Nullable Command command) {
+        return TransactionCommands.refusal(command);
     }
 
     public Outcome queue(final Command command, final Request request, final CommandContext context) {
@@ -120,7 +120,6 @@ public final class Transactions {
     public boolean needsLeader(final CommandContext context) {
         final Transaction transaction = of(context);
         return transaction.isOpen()
-                && transaction.isSupported()
                 && transaction.failure() == null
                 && (transaction.hasCommands() || transaction.hasWatches());
     }
@@ -133,7 +132,6 @@ public final class Transactions {
     public void beginForwarded(final byte @Nullable [] watches, final CommandContext context) {
         final Transaction transaction = of(context);
         transaction.begin(
-                true,
                 context.auth().permission().implies(Permission.APPEND),
                 context.consensus().nowNs());
         if (watches == null) {

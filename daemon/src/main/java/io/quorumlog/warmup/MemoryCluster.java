@@ -161,7 +161,6 @@ final class MemoryCluster implements AutoCloseable {
                     ReplicaConfig.LONGEST_CAMPAIGN_NS,
                     MAX_ENTRY_BYTES,
                     Level.NEWEST,
-                    ReplicaConfig.LEVEL_PROBATION_NS,
                     Retained.ALL,
                     id,
                     id,

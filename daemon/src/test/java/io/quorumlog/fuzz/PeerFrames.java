@@ -11,6 +11,7 @@ import io.quorumlog.codec.peer.TimeoutNow;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import java.util.ArrayList;
@@ -32,7 +33,11 @@ final class PeerFrames {
                 .clusterId(17, 18)
                 .blank(true)
                 .incarnation(99)
-                .members(new int[] {1, 2, 3})));
+                .members(new int[] {1, 2, 3})
+                .levels(Level.NEWEST, Level.OLDEST)
+                .settings(4096, 300, false)
+                .retention(5, 6)
+                .extension(Level.NEWEST, 7)));
         frames.add(frame(
                 new VoteRequest().wrapAndEncode(buffer, 0, 2, 4).lastIndex(10).lastTerm(3)));
         frames.add(frame(

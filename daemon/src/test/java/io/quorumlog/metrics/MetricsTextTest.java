@@ -231,7 +231,7 @@ class MetricsTextTest {
                 "fsync",
                 300,
                 "",
-                new NodeStatus.ClusterLevel(2, 1, 2, 2, NodeStatus.UNKNOWN),
+                new NodeStatus.ClusterLevel(2, 1, 2, 2),
                 51,
                 110,
                 109,

@@ -51,7 +51,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     volatile boolean isQuiescent;
     volatile Error errorOnDurable;
     volatile String entriesUnderWay;
-    volatile int level = Level.FIRST;
+    volatile int level = Level.OLDEST;
     volatile Map<Integer, Retained> retention = Map.of(1, Retained.ALL, 2, Retained.ALL, 3, Retained.ALL);
     volatile MemberSettings greeting;
     long turns;
@@ -115,13 +115,13 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     }
 
     @Override
-    public int level() {
+    public int neededLevel() {
         return level;
     }
 
     @Override
     public MemberSettings settings() {
-        return new MemberSettings(blank, 0, Level.NEWEST, Level.NEWEST, false, retention, false);
+        return new MemberSettings(blank, 0, Level.NEWEST, Level.NEWEST, retention, false, null);
     }
 
     @Override

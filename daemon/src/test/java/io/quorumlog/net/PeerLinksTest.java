@@ -15,10 +15,10 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
@@ -35,7 +35,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -93,7 +92,11 @@ class PeerLinksTest {
                 .wrapAndEncode(buffer, 0, from, 1)
                 .clusterId(high, low)
                 .incarnation(incarnation)
-                .members(members);
+                .members(members)
+                .levels(Level.OLDEST, Level.OLDEST)
+                .settings(TestNode.MAX_ENTRY_BYTES, 200, false)
+                .retention(0, 0)
+                .extension(Level.OLDEST, 0);
         return bytes(buffer, handshake);
     }
 
@@ -667,14 +670,13 @@ class PeerLinksTest {
         node.awaitEvents("up 1");
     }
 
-    /** The first release says no level in its handshake. */
     @Test
     void memberWhoseLevelIsTooLowIsRefusedFromThenOn() throws IOException {
         final TestNode node = acceptor();
         final Socket old = connectAs(node, 1);
         node.awaitEvents("up 1");
 
-        node.replica.level = 2;
+        node.replica.level = Level.NEWEST;
         node.loop.wakeUp();
         node.awaitEvents("up 1", "down 1");
         assertTrue(endsSoon(old));
@@ -682,32 +684,8 @@ class PeerLinksTest {
         final LogCapture capture = closed(LogCapture.begin());
         assertTrue(endsSoon(connectAs(node, 1)));
         await().atMost(TestNode.PATIENCE)
-                .until(() -> String.join("\n", capture.lines()).contains("it speaks level 1"));
+                .until(() -> String.join("\n", capture.lines()).contains("it speaks level " + Level.OLDEST));
         assertEquals(List.of("up 1", "down 1"), node.events());
-    }
-
-    @Test
-    void retentionSettingsOfVersion02ReachTheReplica() throws IOException {
-        final TestNode node = acceptor();
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Handshake.MAX_LENGTH]);
-        final Handshake theirs = new Handshake()
-                .wrapAndEncode(buffer, 0, 1, 1)
-                .incarnation(1)
-                .members(new int[] {1, 2})
-                .levels(2, 1)
-                .settings(TestNode.MAX_ENTRY_BYTES, 200, false)
-                .retention(5_000_000_000L, 0);
-
-        final Socket socket = closed(node.peerSocket());
-        socket.getOutputStream().write(bytes(buffer, theirs));
-        assertEquals(MessageKind.HANDSHAKE, nextKind(socket));
-        socket.getOutputStream().write(keepAlive(1));
-
-        node.awaitEvents("up 1");
-        assertEquals(
-                Map.of(1, new Retained(5_000_000_000L, 0, Handshake.NOT_REPORTED)), node.replica.greeting.retention());
-        assertEquals(2, node.replica.greeting.supports());
-        assertFalse(node.replica.greeting.isNewCluster());
     }
 
     @Test

@@ -123,7 +123,6 @@ class ForeignClusterTest {
                         600_000_000,
                         1024,
                         Level.FIRST,
-                        ReplicaConfig.LEVEL_PROBATION_NS,
                         Retained.ALL,
                         1,
                         1,

@@ -119,7 +119,6 @@ final class ReplicaFuzzTest {
                         12 * HEARTBEAT_NS,
                         MAX_ENTRY_BYTES,
                         Level.NEWEST,
-                        ReplicaConfig.LEVEL_PROBATION_NS,
                         Retained.ALL,
                         7,
                         7,
@@ -132,8 +131,7 @@ final class ReplicaFuzzTest {
                 null,
                 nowNs);
         for (int id = 2; id <= 3; id++) {
-            replica.onPeerGreeting(
-                    id, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, Map.of(), false));
+            replica.onPeerGreeting(id, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, Map.of(), false, null));
             replica.onPeerConnection(id, true);
         }
     }

@@ -40,7 +40,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Real replicas in memory. A test decides which of them reach each other, and whose clock runs. */
 public final class ScriptedCluster {
     public static final int FILE_BYTES = 16 * 1024;
-    public static final int LEVEL_PROBATION_MS = 3000;
     public static final int ELECTION_TIMEOUT_MS = 300;
 
     private static final long MS = 1_000_000;
@@ -70,6 +69,16 @@ public final class ScriptedCluster {
     /** Bootstraps a cluster. {@code handshake} changes what the members first say about themselves. */
     public ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
         this(size, handshake, FILE_BYTES, id -> LIMITS);
+    }
+
+    /** Bootstraps a cluster at a lower level, as an older release would. Its leader stays at that level until the next election. */
+    public static ScriptedCluster atLevel(final int size, final int level) {
+        return new ScriptedCluster(size, own -> allowing(level, own));
+    }
+
+    /** What a member says whose version supports only this level. */
+    public static MemberSettings allowing(final int level, final MemberSettings own) {
+        return new MemberSettings(own.blank(), own.electionTimeoutNs(), level, level, own.retention(), false, null);
     }
 
     /** With the limits of each member by its ID. */
@@ -341,7 +350,6 @@ public final class ScriptedCluster {
                     12 * HEARTBEAT_NS,
                     maxEntryBytes,
                     Level.NEWEST,
-                    LEVEL_PROBATION_MS * MS,
                     retention,
                     id,
                     id,

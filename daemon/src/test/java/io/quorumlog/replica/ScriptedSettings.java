@@ -7,6 +7,7 @@ import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.space.SpaceHost;
+import io.quorumlog.state.Compaction;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,14 +24,13 @@ public final class ScriptedSettings {
             final ReplicaConfig alone,
             final ReplicaLog log,
             final ReplicaEnvironment environment,
-            final UnsafeBuffer identity,
-            final long nowNs) {
+            final UnsafeBuffer identity) {
         directory = config.newDirectory();
-        peers = new PeerSettings(config, log, directory, environment);
-        final Levels levels = new Levels(alone, log, alone.newDirectory(), peers, identity, nowNs);
+        peers = new PeerSettings(config, directory, environment);
+        final Levels levels = new Levels(alone, log, alone.newDirectory(), Compaction.OFF, identity);
         final MemberEvents events = new MemberEvents(config.memberId(), log, environment);
         final PeerLimits limits = new PeerLimits(config.maxEntryBytes());
-        host = new ReplicaSpaceHost(config, environment, peers, levels, events, () -> {
+        host = new ReplicaSpaceHost(config, environment, peers, events, () -> {
             throw new AssertionError("this member has no clients");
         });
         effects = new ReplicaEffects(
@@ -44,7 +44,7 @@ public final class ScriptedSettings {
     }
 
     public void greet(final int member, final Map<Integer, Retained> settings) {
-        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, settings, false));
+        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, settings, false, null));
     }
 
     public void onMembership() {

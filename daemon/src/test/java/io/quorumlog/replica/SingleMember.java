@@ -112,7 +112,6 @@ public final class SingleMember {
                 12 * HEARTBEAT_NS,
                 maxEntryBytes,
                 maxLevel,
-                ReplicaConfig.LEVEL_PROBATION_NS,
                 retained,
                 7,
                 7,

@@ -58,7 +58,6 @@ class TrimmedReplicaTest {
                         12 * HEARTBEAT_NS,
                         1024,
                         maxLevel,
-                        ReplicaConfig.LEVEL_PROBATION_NS,
                         retained,
                         7,
                         7,

@@ -69,7 +69,6 @@ public class FakeLog implements Consensus, LogView, Admin {
     boolean knowsWhatIsCommitted = true;
     int level = Level.NEWEST;
     int nextLevel = Level.NEWEST;
-    long levelRisesInMs = NodeStatus.UNKNOWN;
     final int[] speaks = {Level.NEWEST, Level.NEWEST, Level.NEWEST, Level.NEWEST};
     long firstIndex = 1;
     long baseIndex;
@@ -475,7 +474,7 @@ public class FakeLog implements Consensus, LogView, Admin {
                 "fsync",
                 300,
                 clusterId,
-                new NodeStatus.ClusterLevel(level, 3, nextLevel, speaks[0], levelRisesInMs),
+                new NodeStatus.ClusterLevel(level, 3, nextLevel, speaks[0]),
                 firstIndex(),
                 last,
                 last,

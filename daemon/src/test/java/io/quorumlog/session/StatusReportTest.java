@@ -2,7 +2,6 @@ package io.quorumlog.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.status.NodeStatus;
 import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,8 @@ class StatusReportTest {
             durability:fsync
             cluster_id:00112233445566778899aabbccddeeff
             level:1
-            speaks:12
-            level_rises_in_ms:82800000
+            speaks:13
+            level_rises_in_ms:
             membership_index:0
             voters:3
             election_timeout_ms:300
@@ -103,7 +102,6 @@ class StatusReportTest {
 
     StatusReportTest() {
         log.level = 1;
-        log.levelRisesInMs = 82_800_000;
         log.speaks[1] = 0;
         log.speaks[2] = 1;
     }
@@ -154,7 +152,6 @@ class StatusReportTest {
     @Test
     void followerThatKnowsNoLeaderLeavesFieldsEmpty() {
         log.follows(8, 0).clusterId = "";
-        log.levelRisesInMs = NodeStatus.UNKNOWN;
 
         client.line("STATUS node", "STATUS members");
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.replica.SingleMember;
@@ -45,7 +44,7 @@ class CompactionModeTest {
         cluster.run(500);
         cluster.awaitAllFollow();
         for (final Member each : cluster.members) {
-            assertEquals(Level.NEWEST, each.replica.level());
+            assertEquals(Level.NEWEST, each.log.level());
             assertTrue(each.ask("STATUS").contains(" compaction:" + mode + " "), "member " + each.id);
         }
     }
@@ -128,14 +127,10 @@ class CompactionModeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2,false", "2,true", "5,false", "5,true"})
+    @CsvSource({"2,false", "2,true", "5,false", "5,true", "11,false", "12,true"})
     void upgradeLeavesCompactionOff(final int older, final boolean isLeaderWiped) {
-        cluster = new ScriptedCluster(
-                3,
-                own -> new MemberSettings(
-                        own.blank(), own.electionTimeoutNs(), older, older, true, own.retention(), false));
+        cluster = ScriptedCluster.atLevel(3, older);
         final Member leader = restartAll(Compaction.AUTO);
-        assertTrue(leader.ask("COMPACTION on").startsWith("-"));
         if (isLeaderWiped) {
             final Member wiped = wipe(cluster.except(leader).get(0), Compaction.AUTO);
             cluster.heal();
@@ -143,7 +138,7 @@ class CompactionModeTest {
             assertEquals("+OK", leader.ask("TRANSFER " + wiped.id));
         }
 
-        assertEquals(older, leader.replica.level());
+        assertEquals(Level.OLDEST, leader.log.level());
         cluster.awaitAllFollow().ask("LEVEL " + Level.NEWEST);
         assertMode(Compaction.OFF);
     }

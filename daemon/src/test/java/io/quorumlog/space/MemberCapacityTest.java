@@ -80,7 +80,7 @@ final class MemberCapacityTest {
                 .filter(each -> !each.isConnected())
                 .forEach(each -> environment.disconnected().add(each.id()));
         final SpaceHost host = new ScriptedSettings(
-                        leader.config, leader.config, leader.log, environment.parts(), new UnsafeBuffer(0, 0), 0)
+                        leader.config, leader.config, leader.log, environment.parts(), new UnsafeBuffer(0, 0))
                 .host;
         final MemberCapacity capacity = new MemberCapacity(host, leader.log, TableLimits.DEFAULT);
         final Streams streams = leader.replica.sessions().node().ports().streams();

@@ -37,8 +37,7 @@ final class MemberRoomTest {
     private final NoEnvironment environment =
             new NoEnvironment(true, disk, new ArrayList<>(), TableLimits.DEFAULT, new ArrayList<>(), Compaction.OFF);
     private final MemberCapacity capacity = new MemberCapacity(
-            new ScriptedSettings(
-                            leader.config, leader.config, leader.log, environment.parts(), new UnsafeBuffer(0, 0), 0)
+            new ScriptedSettings(leader.config, leader.config, leader.log, environment.parts(), new UnsafeBuffer(0, 0))
                     .host,
             leader.log,
             TableLimits.DEFAULT);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.AppendReply;
-import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.MemoryRecordStream;
@@ -70,7 +69,6 @@ class RetentionTest {
                 12 * HEARTBEAT_NS,
                 1024,
                 Level.NEWEST,
-                ReplicaConfig.LEVEL_PROBATION_NS,
                 new Retained(retainBytes, retainMs, FakeDisk.WANTED_FREE_BYTES),
                 7,
                 7,
@@ -82,7 +80,7 @@ class RetentionTest {
     private void lead(final long retainBytes, final long retainMs, final int files) {
         leadWithoutKnowingTheOthers(retainBytes, retainMs, files);
         greet(2, new Retained(retainBytes, retainMs, FakeDisk.WANTED_FREE_BYTES));
-        greet(3, new Retained(retainBytes, retainMs, Handshake.NOT_REPORTED));
+        greet(3, new Retained(retainBytes, retainMs, FakeDisk.WANTED_FREE_BYTES));
     }
 
     private void greet(final int member, final Retained settings) {
@@ -97,7 +95,7 @@ class RetentionTest {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices).parts();
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
-        peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity, nowNs);
+        peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity);
         directory = peers.directory;
         retention = new Retention(peers.host, log, new TrimHistory(log, notices::add), nowNs);
         raft = new Raft(

@@ -6,6 +6,10 @@ public enum CommandFlag {
     LEADER_ONLY,
     /** Any member serves it, once that has all entries that were committed before the request. */
     FRESH_READ,
+    /** It needs the streams' rows, so it waits until the table is loaded. It also waits for an election. */
+    USES_STREAMS,
+    /** It needs the rows of the exactly-once writers, so it waits until the table is loaded. */
+    USES_WRITERS,
     /** It appends a control entry, which a new leader can do only after it has committed in its term. */
     CONTROL,
     /** Its change ends an atomic batch. Appends share theirs with the other requests of the iteration. */

@@ -8,8 +8,8 @@ import static io.quorumlog.codec.command.CommandFlag.LONG_REPLY;
 import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
 import static io.quorumlog.codec.command.CommandFlag.QUEUED_IN_MULTI;
 import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
+import static io.quorumlog.codec.command.CommandFlag.USES_STREAMS;
 
-import io.quorumlog.codec.record.Level;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,6 @@ final class CommandSpec {
     Permission permission = Permission.READ;
     StreamRight right = StreamRight.MANAGE;
     final Map<String, CommandSpec> subcommands = new HashMap<>();
-    int level = Level.FIRST;
     int payloadArgument;
     String firstArgument = "argument 1";
     String syntax = "";
@@ -57,16 +56,14 @@ final class CommandSpec {
 
     static CommandSpec readsStreams(final int min, final int max, final StreamNames names) {
         return new CommandSpec(min, max, DiskUse.NONE, names)
-                .level(Level.STREAMS)
                 .right(StreamRight.READ)
-                .flags(FRESH_READ, LONG_REPLY, SEARCHES, AS_IN_REDIS, QUEUED_IN_MULTI);
+                .flags(FRESH_READ, USES_STREAMS, LONG_REPLY, SEARCHES, AS_IN_REDIS, QUEUED_IN_MULTI);
     }
 
     static CommandSpec changesStreams(final int min, final int max, final StreamNames names, final DiskUse use) {
         return new CommandSpec(min, max, use, names)
-                .level(Level.STREAMS)
                 .needs(Permission.APPEND)
-                .flags(LEADER_ONLY, PIPELINED, ENDS_BATCH, AS_IN_REDIS, QUEUED_IN_MULTI);
+                .flags(LEADER_ONLY, USES_STREAMS, PIPELINED, ENDS_BATCH, AS_IN_REDIS, QUEUED_IN_MULTI);
     }
 
     /** Takes back flags that the factory has set. */
@@ -110,12 +107,6 @@ final class CommandSpec {
     CommandSpec help(final String argumentSyntax, final String description) {
         syntax = argumentSyntax;
         help = description;
-        return this;
-    }
-
-    /** The feature level that it needs. */
-    CommandSpec level(final int needed) {
-        level = needed;
         return this;
     }
 

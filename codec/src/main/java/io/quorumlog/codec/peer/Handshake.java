@@ -27,7 +27,7 @@ import org.agrona.MutableDirectBuffer;
  * zero while the sender knows none. {@code incarnation} is drawn anew at each start of the sender's process. The member
  * ids are ascending.
  *
- * <p>What follows them is left out by the first version:
+ * <p>These fields follow:
  *
  * <pre>
  *   0        2       4               12            16                 20            28         36
@@ -36,11 +36,11 @@ import org.agrona.MutableDirectBuffer;
  *  +--------+-------+---------------+-------------+------------------+-------------+----------+
  * </pre>
  *
- * {@code speaks} is the highest {@link Level} to which the sender agrees, {@code level} that of its log as far as it
- * knows it to be committed. {@code membersIndex} is the index of the newest membership that the sender knows, or 1 if
+ * {@code speaks} is the highest {@link Level} to which the sender agrees, {@code level} the one that it needs
+ * of its peers. {@code membersIndex} is the index of the newest membership that the sender knows, or 1 if
  * the members have never changed.
  *
- * <p>Version 0.2 ends there. Later versions add:
+ * <p>Then come:
  *
  * <pre>
  *   0          2                 10      12
@@ -52,8 +52,8 @@ import org.agrona.MutableDirectBuffer;
  * {@code supports} is the newest level of the sender's version, whatever its settings are. The list holds the retention
  * settings that the sender has learned from other members.
  *
- * <p>Version 0.3 ends there. Later versions add a length (2 B), and the sender's own peer address and client address in
- * ASCII, separated by a space.
+ * <p>If they fit, the frame ends with a length (2 B), and the sender's own peer address and client address in ASCII,
+ * separated by a space.
  */
 public final class Handshake extends PeerMessage {
     /** "QUORUMLG", as its little-endian bytes. */
@@ -72,8 +72,6 @@ public final class Handshake extends PeerMessage {
     public static final int MEMBER_COUNT_OFFSET = INCARNATION_OFFSET + SIZE_OF_LONG;
     /** Bytes before the member ids. */
     public static final int LENGTH = MEMBER_COUNT_OFFSET + SIZE_OF_SHORT;
-    /** {@link #retainFreeBytes()} of a member whose version does not report it. */
-    public static final long NOT_REPORTED = -1;
 
     private static final int MAX_PEERS = 16;
     private static final int PEER_LENGTH = SIZE_OF_SHORT + 3 * SIZE_OF_LONG;
@@ -89,7 +87,7 @@ public final class Handshake extends PeerMessage {
     private static final int BLANK = 1;
     private static final int REFUSES_DOUBLE = 2;
     private static final int PAGE_CACHE = 4;
-    private static final int NEW_CLUSTER = 8;
+    // Release 0.10 still sets the flag 8.
     private static final int JOINING = 16;
     private static final int RECEIVER_REMOVED = 32;
 
@@ -180,19 +178,19 @@ public final class Handshake extends PeerMessage {
         return shortAt(LENGTH + i * SIZE_OF_SHORT);
     }
 
+    /** Whether the frame ends after the member IDs or soon after them, as in versions 0.1 and 0.2. No later field is valid then. */
+    public boolean isShort() {
+        return frameLength() < peerOffset(0);
+    }
+
     /** The highest level that the sender speaks. */
     public int speaks() {
-        return level(0);
+        return shortAt(levelsOffset());
     }
 
-    /** The committed level of the sender's log. */
+    /** The level that the sender needs of its peers. */
     public int level() {
-        return level(SIZE_OF_SHORT);
-    }
-
-    private int level(final int field) {
-        final int levels = levelsOffset();
-        return frameLength() < levels + LEVELS_LENGTH ? Level.FIRST : Math.max(Level.FIRST, shortAt(levels + field));
+        return shortAt(levelsOffset() + SIZE_OF_SHORT);
     }
 
     /** Sets the sender's levels; {@link #settings} is to follow. */
@@ -207,8 +205,7 @@ public final class Handshake extends PeerMessage {
 
     /** The index of the newest membership that the sender knows; 1 if the members have never changed. */
     public long membersIndex() {
-        final int levels = levelsOffset();
-        return frameLength() < levels + LEVELS_LENGTH ? 1 : Math.max(1, longAt(levels + 2 * SIZE_OF_SHORT));
+        return Math.max(1, longAt(levelsOffset() + 2 * SIZE_OF_SHORT));
     }
 
     /** Whether the sender has the setting {@code join}, so that its member IDs need not be the cluster's. */
@@ -229,42 +226,39 @@ public final class Handshake extends PeerMessage {
         return this;
     }
 
-    /** The sender's largest payload; 0 if it does not say. */
+    /** The sender's largest payload. */
     public int maxEntryBytes() {
         return setting(0);
     }
 
-    /** The sender's election timeout; 0 if it does not say. */
+    /** The sender's election timeout. */
     public int electionTimeoutMs() {
         return setting(1);
     }
 
-    /**
-     * Whether the sender acknowledges entries that are only in its page cache. Means something only where it says its
-     * {@link #electionTimeoutMs()}.
-     */
+    /** Whether the sender acknowledges entries that are only in its page cache. */
     public boolean isPageCache() {
         return flag(FLAGS_OFFSET, PAGE_CACHE);
     }
 
     private int setting(final int number) {
         final int field = levelsOffset() + LEVELS_LENGTH + number * SIZE_OF_INT;
-        return frameLength() < field + SIZE_OF_INT ? 0 : Math.max(0, buffer().getInt(offset() + field, LITTLE_ENDIAN));
+        return Math.max(0, buffer().getInt(offset() + field, LITTLE_ENDIAN));
     }
 
-    /** How many bytes of the log the sender keeps; 0 for all, or if it does not say. */
+    /** How many bytes of the log the sender keeps; 0 for all. */
     public long retainBytes() {
         return retained(0);
     }
 
-    /** For how long the sender keeps entries; 0 for ever, or if it does not say. */
+    /** For how long the sender keeps entries; 0 for ever. */
     public long retainMs() {
         return retained(SIZE_OF_LONG);
     }
 
     private long retained(final int field) {
         final int retained = levelsOffset() + LEVELS_LENGTH + 2 * SIZE_OF_INT;
-        return frameLength() < retained + 2 * SIZE_OF_LONG ? 0 : Math.max(0, longAt(retained + field));
+        return Math.max(0, longAt(retained + field));
     }
 
     /** Sets what the sender keeps of the log; after {@link #settings}. */
@@ -276,32 +270,18 @@ public final class Handshake extends PeerMessage {
         return this;
     }
 
-    /** Whether the sender's version reports {@link #retainBytes()} and {@link #retainMs()}. */
-    public boolean reportsRetention() {
-        return frameLength() >= extensionOffset();
-    }
-
-    /** Whether the sender started with an empty log, and has met no member that has run an older version. */
-    public boolean isNewCluster() {
-        return flag(FLAGS_OFFSET, NEW_CLUSTER);
-    }
-
     /** The newest level that the sender's version supports. Its settings may allow less: see {@link #speaks()}. */
     public int supports() {
-        if (hasExtension()) {
-            return Math.max(speaks(), shortAt(extensionOffset()));
-        }
-        return Math.max(speaks(), reportsRetention() ? Level.RETENTION : Level.FIRST);
+        return Math.max(speaks(), shortAt(extensionOffset()));
     }
 
-    /** The sender's {@code retain-free-bytes}, or {@link #NOT_REPORTED}. */
+    /** The sender's {@code retain-free-bytes}. */
     public long retainFreeBytes() {
-        return hasExtension() ? Math.max(0, longAt(extensionOffset() + SIZE_OF_SHORT)) : NOT_REPORTED;
+        return Math.max(0, longAt(extensionOffset() + SIZE_OF_SHORT));
     }
 
-    /** Sets the fields that version 0.2 lacks; after {@link #retention}. Only peers and addresses may follow. */
-    public Handshake extension(final int supports, final boolean newCluster, final long retainFreeBytes) {
-        flag(FLAGS_OFFSET, NEW_CLUSTER, newCluster);
+    /** Sets the last fields of a fixed length; after {@link #retention}. Only peers and addresses may follow. */
+    public Handshake extension(final int supports, final long retainFreeBytes) {
         shortAt(extensionOffset(), supports);
         longAt(extensionOffset() + SIZE_OF_SHORT, retainFreeBytes);
         shortAt(peerOffset(0) - SIZE_OF_SHORT, 0);
@@ -327,9 +307,7 @@ public final class Handshake extends PeerMessage {
 
     /** Number of other members whose retention settings the sender passes on; never more than the frame holds. */
     public int peerCount() {
-        return hasExtension()
-                ? Math.min(shortAt(peerOffset(0) - SIZE_OF_SHORT), (frameLength() - peerOffset(0)) / PEER_LENGTH)
-                : 0;
+        return Math.min(shortAt(peerOffset(0) - SIZE_OF_SHORT), (frameLength() - peerOffset(0)) / PEER_LENGTH);
     }
 
     public int peerId(final int i) {
@@ -345,7 +323,7 @@ public final class Handshake extends PeerMessage {
     }
 
     public long peerRetainFreeBytes(final int i) {
-        return Math.max(NOT_REPORTED, longAt(peerOffset(i) + SIZE_OF_SHORT + 2 * SIZE_OF_LONG));
+        return Math.max(0, longAt(peerOffset(i) + SIZE_OF_SHORT + 2 * SIZE_OF_LONG));
     }
 
     /** Sets the sender's own addresses, after the last {@link #addPeer}. They are left out if they do not fit. */
@@ -370,10 +348,6 @@ public final class Handshake extends PeerMessage {
                 List.of(buffer().getStringWithoutLengthAscii(offset() + start, shortAt(start - SIZE_OF_SHORT))
                         .split(" "));
         return words.size() == 2 && words.stream().allMatch(Addresses::isValid) ? words : List.of();
-    }
-
-    private boolean hasExtension() {
-        return frameLength() >= peerOffset(0);
     }
 
     private int peerOffset(final int i) {

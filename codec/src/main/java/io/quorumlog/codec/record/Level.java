@@ -37,11 +37,6 @@ public final class Level {
     public static final int OLDEST = VERSION_0_10;
     /** The highest level that this version supports. */
     public static final int NEWEST = VERSION_0_11;
-    /**
-     * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
-     * at an unknown format, and the members cannot tell whether those have been upgraded.
-     */
-    public static final int HIGHEST_AUTOMATIC = STREAMS;
 
     private Level() {}
 }

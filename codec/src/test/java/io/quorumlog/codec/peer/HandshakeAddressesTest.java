@@ -21,7 +21,7 @@ class HandshakeAddressesTest {
                 .levels(Level.NEWEST, Level.NEWEST)
                 .settings(1024, 300, false)
                 .retention(0, 0)
-                .extension(Level.NEWEST, false, 0);
+                .extension(Level.NEWEST, 0);
         IntStream.rangeClosed(2, members).forEach(id -> handshake.addPeer(id, 1, 2, 3));
         return handshake;
     }

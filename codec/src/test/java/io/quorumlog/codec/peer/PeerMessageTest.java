@@ -268,10 +268,7 @@ final class PeerMessageTest {
         final Handshake read = read(58);
         assertTrue(read.refusesDouble());
         assertFalse(read.isBlank());
-        assertEquals(0, read.maxEntryBytes());
-        assertEquals(1, read.speaks());
-        assertEquals(1, read.level());
-        assertEquals(0, read.retainBytes());
+        assertTrue(read.isShort());
     }
 
     @Test
@@ -282,24 +279,24 @@ final class PeerMessageTest {
                 .levels(1, 1)
                 .settings(1, 300, false)
                 .retention(5, 6)
-                .extension(2, true, 7)
-                .addPeer(1, 8, 9, Handshake.NOT_REPORTED);
+                .extension(2, 7)
+                .addPeer(1, 8, 9, 10);
 
         final Handshake read = read(132);
         assertEquals(2, read.supports());
-        assertTrue(read.isNewCluster());
+        assertFalse(read.isShort());
         assertEquals(7, read.retainFreeBytes());
         assertEquals(1, read.peerCount());
         assertEquals(1, read.peerId(0));
         assertEquals(8, read.peerRetainBytes(0));
         assertEquals(9, read.peerRetainMs(0));
-        assertEquals(Handshake.NOT_REPORTED, read.peerRetainFreeBytes(0));
+        assertEquals(10, read.peerRetainFreeBytes(0));
         buffer.putShort(AT + 104, (short) -1);
         assertEquals(1, read.peerCount(), "the count is bounded by the frame");
     }
 
     @Test
-    void handshakeMayEndWithSettings() {
+    void handshakeHasLevelsAndSettings() {
         new Handshake()
                 .wrapAndEncode(buffer, AT, 2, 8)
                 .members(new int[] {1, 2})

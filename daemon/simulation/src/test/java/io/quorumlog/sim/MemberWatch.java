@@ -70,7 +70,7 @@ final class MemberWatch {
     private void onRaise(final int level) {
         // COMPACTION writes a LEVEL entry that repeats the level.
         if (!simulation.plan().raises
-                && level <= Level.HIGHEST_AUTOMATIC
+                && level <= Level.STREAMS
                 && level > simulation.node(member).log().level()) {
             simulation.node(member).checkThatAllSpeak(level);
         }

@@ -185,7 +185,6 @@ final class SimNode implements ReplicaHost {
                 2 * plan.longestTimeoutNs(),
                 plan.maxEntryBytes,
                 program,
-                plan.levelProbationNs,
                 retained,
                 random.nextLong() | 1,
                 random.nextLong(),
@@ -761,9 +760,9 @@ final class SimNode implements ReplicaHost {
                         all.electionTimeoutNs(),
                         all.speaks(),
                         all.supports(),
-                        all.isNewCluster(),
                         Map.of(id, retained),
-                        all.haveMembersChanged())
+                        all.haveMembersChanged(),
+                        null)
                 : all;
     }
 
@@ -793,7 +792,7 @@ final class SimNode implements ReplicaHost {
         for (final int other : simulation.members()) {
             final boolean objects = believedConnected[other]
                     ? theirLevels[other] < level
-                    : !isUrgent || knownPeers.levels().getOrDefault(other, level) < level;
+                    : !isUrgent;
             if (other != id && objects) {
                 throw new BrokenInvariant(
                         "OldMembersAreSpared",
@@ -811,10 +810,10 @@ final class SimNode implements ReplicaHost {
 
     /** The cluster's level has risen, perhaps: who does not speak it can't take part any more. */
     private void refuseOldMembers() {
-        if (replica.level() == toldLevel) {
+        if (replica.neededLevel() == toldLevel) {
             return;
         }
-        toldLevel = replica.level();
+        toldLevel = replica.neededLevel();
         for (int other = 1; other < believedConnected.length; other++) {
             if (believedConnected[other] && refuses(theirLevels[other])) {
                 simulation.network().breakConnection(id, other);

@@ -51,10 +51,7 @@ public final class AckCommand implements Handler {
 
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
-        final String tooLow = owner.levelError(call);
-        if (tooLow != null) {
-            return result.error(tooLow);
-        }
+
         final Parts parts = call.parts();
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return parts.end(0, true, result);

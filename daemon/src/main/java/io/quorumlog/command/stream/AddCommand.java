@@ -257,7 +257,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return Replacement.KEYS_SUSPENDED;
         }
         final CommandError withoutKeys = keyOption == null ? null : Replacement.withoutKeys(keyOption.name(), call);
-        return withoutKeys == null && scheduled != null ? scheduled.refusal(call) : withoutKeys;
+        return withoutKeys == null && scheduled != null ? scheduled.refusal() : withoutKeys;
     }
 
     private boolean hasKey(final Streams streams) {

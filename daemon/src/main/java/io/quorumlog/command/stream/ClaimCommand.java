@@ -160,7 +160,6 @@ public final class ClaimCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
-        error = error == null ? owner.levelError(call) : error;
         final String refusal = Lookups.selectWithGroup(request, 1, streams) ? error : Lookups.noStreamOrGroup(request);
         if (refusal != null) {
             return result.error(refusal);

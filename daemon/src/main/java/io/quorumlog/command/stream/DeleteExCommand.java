@@ -117,10 +117,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
-        final String tooLow = expected == null ? owner.levelError(call) : StateCheck.levelError(call);
-        if (tooLow != null) {
-            return result.error(tooLow);
-        }
+
         // Redis reports an invalid ID only if the stream and the group exist.
         if (ids.size() < count && select()) {
             return result.error(Errors.INVALID_ID);

@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -48,10 +47,7 @@ public final class FailureInfo {
 
     /** The stream is selected. It may wait for the disk. */
     void read(final Request request, final Call call) {
-        error = call.levelError("XINFO FAILURES with an ID", Level.VERSION_0_10);
-        if (error != null) {
-            return;
-        }
+
         final ArgumentCursor arguments = call.arguments(request, ID);
         message = request.echo(ID).contains(":")
                 ? jobs.messageOf(arguments)

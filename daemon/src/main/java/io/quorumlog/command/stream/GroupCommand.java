@@ -2,7 +2,6 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -211,10 +210,7 @@ public final class GroupCommand implements Handler {
         if (call.streams().groups().row().isPaused() == pauses) {
             return result.integer(0);
         }
-        final String tooLow = call.levelError("XGROUP PAUSE", Level.VERSION_0_6);
-        if (tooLow != null) {
-            return result.error(tooLow);
-        }
+
         call.wakeReaders(request.argumentBytes(KEY));
         return result.integer(1)
                 .changed(Lookups.audited(call.streams().operations().setPaused(pauses), request, call));

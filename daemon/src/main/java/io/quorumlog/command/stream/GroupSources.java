@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
@@ -110,10 +109,7 @@ final class GroupSources {
     CommandError check() {
         answering = 0;
         planBytes = ReplyPlan.PART_BYTES;
-        final String tooLow = levelError();
-        if (tooLow != null) {
-            return CommandError.of(tooLow);
-        }
+
         for (final Source source : all) {
             final CommandError error = check(source);
             if (error != null) {
@@ -136,14 +132,6 @@ final class GroupSources {
                 read.mostOfStream(Lookups.MAX_MESSAGES) * answering, Math.max(Lookups.MAX_MESSAGES, answering));
         planBytes += mayRedeliver ? 2L * IdList.BYTES_PER_ID * Math.min(listed, read.maxCount) : 0;
         return read.call.memoryError(planBytes);
-    }
-
-    private @Nullable String levelError() {
-        if (!read.hasIsolationOption()) {
-            return null;
-        }
-        final String option = read.redelivery == DueOrder.ISOLATED ? "ISOLATED" : "SKIPISOLATED";
-        return read.call.levelError(option, Level.VERSION_0_8);
     }
 
     private @Nullable CommandError check(final Source source) {

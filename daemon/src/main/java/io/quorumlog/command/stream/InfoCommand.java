@@ -2,7 +2,6 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -213,9 +212,7 @@ public final class InfoCommand implements Handler {
     }
 
     private Result pending(final Call call, final ReplyPlan plan, final Result result) {
-        final String tooLow =
-                details == JobDetails.FULL ? call.levelError("XINFO JOBS with FULL", Level.VERSION_0_10) : null;
-        final String refusal = tooLow == null && details != null ? call.leaderOnlyError() : tooLow;
+        final String refusal = details == null ? null : call.leaderOnlyError();
         if (refusal != null) {
             return result.error(refusal);
         }

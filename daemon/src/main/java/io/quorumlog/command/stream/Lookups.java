@@ -2,7 +2,6 @@ package io.quorumlog.command.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
@@ -96,18 +95,14 @@ public final class Lookups {
         if (more <= new DeliveryGate(streams).roomBeside(streams.groups().row().pending())) {
             return tableError(streams, TableRoom.Use.PENDING_MESSAGE);
         }
-        if (streams.allowsLargeGroups()) {
-            streams.room().warn(TableRoom.Use.PENDING_MESSAGE);
-        }
+        streams.room().warn(TableRoom.Use.PENDING_MESSAGE);
         return tooManyPending(streams);
     }
 
     private static CommandError tooManyPending(final Streams streams) {
-        final String limit = streams.allowsLargeGroups()
-                ? "table-bytes=" + streams.tableLimitText() + " is nearly full"
-                : "the limit is " + Groups.GUARANTEED_PENDING + " before LEVEL " + Level.VERSION_0_4;
-        return CommandError.limit(
-                Errors.REDIS_OOM + "the group has " + streams.groups().row().pending() + " pending messages, and "
-                        + limit + "; acknowledge some with XACK");
+
+        return CommandError.limit(Errors.REDIS_OOM + "the group has "
+                + streams.groups().row().pending() + " pending messages, and table-bytes=" + streams.tableLimitText()
+                + " is nearly full; acknowledge some with XACK");
     }
 }

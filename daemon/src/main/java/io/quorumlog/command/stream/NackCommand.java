@@ -1,7 +1,6 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -100,12 +99,9 @@ public final class NackCommand implements Handler {
         arguments.require(
                 expected == null || (!owner.isGiven() && delayMs == NO_DELAY),
                 "ERR IFSTATE can't be used with IFOWNER or DELAY");
-        arguments.require(reason != null || !hasDetails(), "ERR STACK and ATTEMPTS need REASON");
+        arguments.require(
+                reason != null || (stack == null && attempts == NOT_GIVEN), "ERR STACK and ATTEMPTS need REASON");
         error = arguments.deferError();
-    }
-
-    private boolean hasDetails() {
-        return stack != null || attempts != NOT_GIVEN;
     }
 
     @Override
@@ -138,20 +134,16 @@ public final class NackCommand implements Handler {
             rest.id();
             error = rest.error();
         }
-        error = error == null ? owner.levelError(call) : error;
-        error = error == null && expected != null ? StateCheck.levelError(call) : error;
-        error = error == null ? refusal(call, streams.groups().row().policy()) : error;
+
+        error = error == null ? refusal(streams.groups().row().policy()) : error;
         if (error == null) {
             choose(rest.at(Math.max(first, position)), call);
         }
         return true;
     }
 
-    private @Nullable String refusal(final Call call, final Policy policy) {
-        final String tooLow = levelError(call);
-        if (tooLow != null) {
-            return tooLow;
-        }
+    private @Nullable String refusal(final Policy policy) {
+
         if (delayMs != NO_DELAY && policy.redeliverMs() == 0) {
             return "ERR DELAY needs a group whose policy has REDELIVER, or nothing would deliver the message again; see XGROUP HELP";
         }
@@ -162,15 +154,6 @@ public final class NackCommand implements Handler {
                 ? "ERR FATAL would hold up later messages for good, because the group's policy has no DEADLETTER; add one, or"
                         + " acknowledge the message"
                 : null;
-    }
-
-    private @Nullable String levelError(final Call call) {
-        if (hasDetails()) {
-            return call.levelError("XNACK with STACK or ATTEMPTS", Level.VERSION_0_10);
-        }
-        return delayMs == NO_DELAY
-                ? call.levelError("XNACK", Level.VERSION_0_4)
-                : call.levelError("XNACK with DELAY", Level.VERSION_0_6);
     }
 
     private void choose(final ArgumentCursor rest, final Call call) {
@@ -241,8 +224,7 @@ public final class NackCommand implements Handler {
 
     /** The reason may quote the message. If that was deleted and then erased, the reason must not bring it back to the disks. */
     private static boolean mayKeepReason(final StreamId id, final Streams streams) {
-        return !streams.failures().areReplicated()
-                || streams.row().entriesAdded() == streams.row().length()
+        return streams.row().entriesAdded() == streams.row().length()
                 || streams.tree().contains(id);
     }
 

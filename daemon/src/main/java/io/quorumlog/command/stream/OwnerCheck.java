@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -63,11 +62,6 @@ public final class OwnerCheck {
         return Arrays.equals(name.byteArray(), 0, nameLength, consumer, 0, consumer.length);
     }
 
-    @Nullable
-    String levelError(final Call call) {
-        return isGiven ? call.levelError("IFOWNER", Level.VERSION_0_7) : null;
-    }
-
     /** The owner in the selected group, for {@link GroupWriter#isPendingFor}. */
     public long consumer(final Groups groups) {
         if (!isGiven) {
@@ -80,7 +74,7 @@ public final class OwnerCheck {
 
     /** The reply to EXEC if the consumer lacks one of the IDs between two positions; otherwise null. */
     public @Nullable String conflict(final Request request, final int from, final int to, final Call call) {
-        if (!isGiven || levelError(call) != null) {
+        if (!isGiven) {
             return null;
         }
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {

@@ -1,7 +1,6 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.StreamRight;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -120,10 +119,7 @@ final class PolicyOptions {
         if (request.argumentCount() == FIRST) {
             return describe(streams.groups(), result);
         }
-        final String tooLow = levelError(call);
-        if (tooLow != null) {
-            return result.error(tooLow);
-        }
+
         final Groups groups = streams.groups();
         final Policy old = groups.row().policy();
         if (isCurrent(groups)) {
@@ -157,15 +153,6 @@ final class PolicyOptions {
         call.wakeReaders(key);
         return result.ok()
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
-    }
-
-    private @Nullable String levelError(final Call call) {
-        if (policy.allowsOvertaking()) {
-            return call.levelError("UNORDERED", Level.VERSION_0_8);
-        }
-        return policy.isLimited()
-                ? call.levelError(policy.isOrdered() ? "ORDERBY" : "MAXPENDING", Level.VERSION_0_5)
-                : call.levelError("XGROUP POLICY", Level.VERSION_0_4);
     }
 
     static Result describe(final Groups groups, final Result result) {

@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -44,10 +43,7 @@ final class RateOptions {
         if (isCurrent(call.streams().groups())) {
             return result.ok();
         }
-        final String tooLow = call.levelError("XGROUP RATE", Level.VERSION_0_7);
-        if (tooLow != null) {
-            return result.error(CommandError.aborting(tooLow));
-        }
+
         final CommandError full = call.streams().groups().row().hasRate()
                 ? null
                 : Lookups.tableError(call.streams(), TableRoom.Use.GROUP_SETTING);

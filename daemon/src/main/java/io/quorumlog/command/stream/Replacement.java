@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.stream.JobId;
@@ -12,7 +11,6 @@ import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.queue.ScheduleCursor;
-import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +79,7 @@ public final class Replacement {
         if (schedule.areKeysSuspended()) {
             return KEYS_SUSPENDED;
         }
-        return CommandError.aborting(Objects.requireNonNullElse(
-                call.levelError(feature, Level.VERSION_0_7),
-                "ERR " + feature + " needs a stream with SCHEDULE and REPLACEBY; set them with XCFGSET"));
+        return CommandError.aborting(
+                "ERR " + feature + " needs a stream with SCHEDULE and REPLACEBY; set them with XCFGSET");
     }
 }

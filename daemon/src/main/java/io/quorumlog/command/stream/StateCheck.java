@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
@@ -47,10 +46,6 @@ record StateCheck(String state, long deliveries) {
         return false;
     }
 
-    static @Nullable String levelError(final Call call) {
-        return call.levelError("IFSTATE", Level.VERSION_0_8);
-    }
-
     /** For a message of the selected group. It does not check that the stream has the message. */
     boolean holds(final StreamId id, final Groups groups) {
         groups.updateOutages();
@@ -65,9 +60,7 @@ record StateCheck(String state, long deliveries) {
     /** The reply to EXEC if one of the IDs between two positions has changed; otherwise null. */
     @Nullable
     String conflict(final Request request, final int from, final int to, final Call call) {
-        if (levelError(call) != null) {
-            return null;
-        }
+
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return "CONFLICT the stream or the group of IFSTATE does not exist";
         }

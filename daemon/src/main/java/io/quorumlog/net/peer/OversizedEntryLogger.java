@@ -39,16 +39,17 @@ final class OversizedEntryLogger {
         }
     }
 
-    /** @param theirMaxEntryBytes 0 if the peer did not report it */
     void onRefused(final long nowNs, final int frameBytes, final int theirMaxEntryBytes) {
         if (lines.permits(nowNs)) {
             LOG.error(
                     "this member can't accept an entry of {} bytes from member {} and is falling behind: it has"
-                            + " max-entry-bytes={}{}. Set the same value on all members and restart this member{}",
+                            + " max-entry-bytes={}, but member {} has {}. Set the same value on all members and restart"
+                            + " this member{}",
                     payloadBytes(frameBytes),
                     peer,
                     maxEntryBytes,
-                    theirMaxEntryBytes == 0 ? "" : ", but member " + peer + " has " + theirMaxEntryBytes,
+                    peer,
+                    theirMaxEntryBytes,
                     lines.omitted());
         }
     }

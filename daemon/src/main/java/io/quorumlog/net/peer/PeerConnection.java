@@ -66,7 +66,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private int theirId;
     private long theirIncarnation;
-    /** The peer's setting; 0 if it has not reported it. */
     private int theirMaxEntryBytes;
 
     private int theirElectionTimeoutMs;
@@ -158,7 +157,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         return Math.min(NetSettings.KEEP_ALIVE_NS, timeoutNs / KEEP_ALIVES_PER_TIMEOUT);
     }
 
-    /** Returns the peer's setting, or 0 if it did not report it. */
     int theirElectionTimeoutMs() {
         return theirElectionTimeoutMs;
     }

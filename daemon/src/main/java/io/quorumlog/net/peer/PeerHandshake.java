@@ -24,7 +24,7 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes this member's handshake, and validates the handshake of the remote end. */
 final class PeerHandshake {
-    /** The normal end of a probe that an older version answers. */
+    /** The normal end of a probe that is answered. */
     static final String NO_CHANGE =
             "the members have not changed, so the member with the lower ID opens the connection";
 
@@ -58,11 +58,11 @@ final class PeerHandshake {
                 .refusesDouble(refusesDuplicate)
                 .incarnation(incarnation)
                 .members(directory.allIds())
-                .levels(replica.speaks(), replica.level())
+                .levels(replica.speaks(), replica.neededLevel())
                 .membership(directory.index(), directory.isJoining(), directory.isRemoved(to))
                 .settings(settings.maxEntryBytes(), settings.electionTimeoutMs(), !settings.fsync())
                 .retention(retention.bytes(), retention.ms())
-                .extension(own.supports(), own.isNewCluster(), retention.freeBytes());
+                .extension(own.supports(), retention.freeBytes());
         own.retention().forEach((id, peer) -> {
             if (id != nodeId) {
                 handshake.addPeer(id, peer.bytes(), peer.ms(), peer.freeBytes());
@@ -82,17 +82,13 @@ final class PeerHandshake {
                     theirs.peerId(i),
                     new Retained(theirs.peerRetainBytes(i), theirs.peerRetainMs(i), theirs.peerRetainFreeBytes(i)));
         }
-        if (theirs.reportsRetention()) {
-            retention.put(
-                    theirs.from(), new Retained(theirs.retainBytes(), theirs.retainMs(), theirs.retainFreeBytes()));
-        }
+        retention.put(theirs.from(), new Retained(theirs.retainBytes(), theirs.retainMs(), theirs.retainFreeBytes()));
         final List<String> addresses = theirs.addresses();
         return new MemberSettings(
                 theirs.isBlank(),
                 TimeUnit.MILLISECONDS.toNanos(theirs.electionTimeoutMs()),
                 theirs.speaks(),
                 theirs.supports(),
-                theirs.isNewCluster(),
                 retention,
                 theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX,
                 addresses.isEmpty() ? null : new NodeAddresses(addresses.get(0), addresses.get(1)));
@@ -107,6 +103,9 @@ final class PeerHandshake {
         if (theirs.protocolVersion() != Handshake.PROTOCOL_VERSION) {
             return "the peer uses protocol version " + theirs.protocolVersion() + ", but this member uses "
                     + Handshake.PROTOCOL_VERSION;
+        }
+        if (theirs.isShort()) {
+            return "it runs version 0.1 or 0.2, but this version needs level " + Level.OLDEST + ": upgrade that member";
         }
         final PeerDirectory directory = replica.directory();
         final boolean isDynamic = isDynamic(theirs);
@@ -240,7 +239,7 @@ final class PeerHandshake {
     /** Whether an incoming connection only checks for a membership change, and there is none. */
     boolean isProbe(final Handshake theirs) {
         return theirs.from() > nodeId
-                && theirs.supports() >= Level.MEMBERSHIP
+                && !theirs.isShort()
                 && !isDynamic(theirs)
                 && Arrays.equals(membersOf(theirs), replica.directory().allIds());
     }

@@ -148,7 +148,7 @@ public final class PeerLink {
         connectNs = tookNs;
     }
 
-    /** Called when TLS failed. The peer may run an older release or have TLS turned off. */
+    /** Called when TLS failed. The peer may have TLS turned off. */
     void onTlsFailed() {
         isPlainDue = links.tls().peers() == TlsMode.BOTH;
     }

@@ -232,8 +232,8 @@ public final class PeerLinks implements PeerTransport {
                 link.onClusterKnown();
             }
         }
-        if (replica.level() != toldLevel) {
-            toldLevel = replica.level();
+        if (replica.neededLevel() != toldLevel) {
+            toldLevel = replica.neededLevel();
             for (final PeerLink link : links) {
                 link.onLevel();
             }

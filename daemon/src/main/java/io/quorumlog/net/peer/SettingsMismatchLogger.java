@@ -23,11 +23,8 @@ final class SettingsMismatchLogger {
         fsync = own.fsync();
     }
 
-    /** @param theirElectionTimeoutMs 0 if the peer reports no settings */
     void onUp(final int theirElectionTimeoutMs, final boolean isPageCache) {
-        if (theirElectionTimeoutMs == 0) {
-            return;
-        }
+
         if (theirElectionTimeoutMs != electionTimeoutMs && theirElectionTimeoutMs != saidElectionTimeoutMs) {
             LOG.warn(
                     "member {} has election-timeout-ms={}, but this member has {}: the longer timeout determines the"

@@ -88,7 +88,7 @@ public enum Setting {
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),
-            "the highest feature level that this member agrees to; 1 keeps a downgrade to version 0.1 possible, and 2 to 0.2"),
+            "the highest feature level that this member agrees to; 12 keeps a return to version 0.10 possible"),
     HTTP(
             "[HOST:]PORT",
             null,

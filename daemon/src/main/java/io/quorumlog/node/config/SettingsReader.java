@@ -89,13 +89,24 @@ public final class SettingsReader {
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
                         limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),
                 warnings(),
-                number(Setting.MAX_LEVEL, Level.FIRST, Level.NEWEST),
+                maxLevel(),
                 http(self),
                 tls(),
                 clients(),
                 choice(Setting.WARM_UP, "on", "off") == 0,
                 choice(Setting.IDLE, "backoff", "spin") == 1,
                 values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
+    }
+
+    private int maxLevel() {
+        final long level = WholeNumber.parse(required(Setting.MAX_LEVEL));
+        if (level >= Level.FIRST && level < Level.OLDEST) {
+            throw invalid(
+                    Setting.MAX_LEVEL,
+                    "this version raises a cluster to level " + Level.OLDEST + ", which can't be undone; set at least "
+                            + Level.OLDEST + " or remove the setting, or keep the older version");
+        }
+        return inRange(Setting.MAX_LEVEL, level, Level.OLDEST, Level.NEWEST);
     }
 
     private boolean isReadOnly(final ClusterSpec cluster) {

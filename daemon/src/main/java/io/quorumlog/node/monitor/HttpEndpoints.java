@@ -1,9 +1,11 @@
 package io.quorumlog.node.monitor;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.MetricsText;
 import io.quorumlog.net.HttpPort.Reply;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.LevelMessages;
 import io.quorumlog.status.NodeStatus;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +66,12 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
         if (!hasLeader) {
             return Reply.text(UNAVAILABLE, "no leader");
         }
-        return stats.replica().isCaughtUp() ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "catching up");
+        if (!stats.replica().isCaughtUp()) {
+            return Reply.text(UNAVAILABLE, "catching up");
+        }
+        return status.level().now() < Level.OLDEST
+                ? Reply.text(UNAVAILABLE, LevelMessages.tooLow(status))
+                : Reply.text(OK, "ready");
     }
 
     /** The check for load balancers. A partitioned leader steps down by itself. */

@@ -62,8 +62,8 @@ public final class SurvivorBatch {
 
     /** Both continue a batch. */
     static void appendLevelAndTrim(final ReplicaLog log, final long nowMs) {
-        if (log.nextLevel() < Level.MEMBERSHIP) {
-            appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
+        if (log.needsRaise()) {
+            appendNumber(log, RecordKind.LEVEL, Level.OLDEST, Short.BYTES, nowMs);
         }
         if (log.nextFirstIndex() <= log.baseIndex()) {
             // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.

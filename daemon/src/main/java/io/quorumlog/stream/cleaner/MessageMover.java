@@ -1,6 +1,5 @@
 package io.quorumlog.stream.cleaner;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
@@ -159,7 +158,7 @@ final class MessageMover {
         final LogRecord entry = reader.message(list.index(slot), true);
         final MessageCursor message = reader.cursor();
         message.find(entry, list.ms(slot), list.sequence(slot));
-        if (log.level() >= Level.VERSION_0_5 && message.length() <= PackWriter.MAX_FIELDS_BYTES) {
+        if (message.length() <= PackWriter.MAX_FIELDS_BYTES) {
             final int bytes = pack.bytesFor(message);
             if (!batch.take(bytes)) {
                 return false;

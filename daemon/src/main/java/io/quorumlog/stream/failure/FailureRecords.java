@@ -63,7 +63,7 @@ public final class FailureRecords {
         this.log = log;
         this.proposer = proposer;
         staged = proposer.staged();
-        store = new FailureStore(log, table, proposer, tableBytes);
+        store = new FailureStore(table, proposer, tableBytes);
         texts = new FailureTexts(store);
         workers = new ConsumerRow(table, groups.row());
     }
@@ -71,11 +71,6 @@ public final class FailureRecords {
     /** Sets what tells whether the members' disks have room for records. */
     public void checkDiskWith(final BooleanSupplier hasRoom) {
         hasDisk = hasRoom;
-    }
-
-    /** Whether the feature level allows records in the table. Otherwise only the leader has them, and only those of XNACK. */
-    public boolean areReplicated() {
-        return store.isReplicated();
     }
 
     // Reading.
@@ -138,7 +133,7 @@ public final class FailureRecords {
 
     /** Whether records may be logged now. */
     boolean mayWrite() {
-        return !areReplicated() || (hasDisk.getAsBoolean() && staged.admitsOptionalChange());
+        return hasDisk.getAsBoolean() && staged.admitsOptionalChange();
     }
 
     /** Numbers and stores a record, and deletes the job's oldest if it has too many. Returns false if there is no room. */
@@ -178,13 +173,13 @@ public final class FailureRecords {
 
     /** What the batch of a {@link #move} must reserve. */
     public int moveBytes(final JobKey from) {
-        return areReplicated() ? of(from).size() * (2 * DELETE_BYTES + FailureRow.MAX_VALUE_LENGTH) : 0;
+        return of(from).size() * (2 * DELETE_BYTES + FailureRow.MAX_VALUE_LENGTH);
     }
 
     /** Gives a job's records to its new message in the same group. */
     public void move(final JobKey from, final JobKey to) {
         // After XSETID, the new ID may have the records of an earlier message.
-        if (!areReplicated() || !hasAny(from) || hasAny(to) || !staged.admitsOptionalChange()) {
+        if (!hasAny(from) || hasAny(to) || !staged.admitsOptionalChange()) {
             return;
         }
         store.useReserved(moveBytes(from));
@@ -196,7 +191,7 @@ public final class FailureRecords {
 
     /** Deletes all records of the table, in a batch of its own. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!areReplicated() || isEmpty()) {
+        if (isEmpty()) {
             return true;
         }
         if (!proposer.reserveDeletion(TableEntry.EFFECT_HEADER_LENGTH + 1)) {
@@ -205,11 +200,6 @@ public final class FailureRecords {
         proposer.clear(new UnsafeBuffer(new byte[] {FailureKey.TYPE}), 1);
         proposer.endBatch();
         return true;
-    }
-
-    /** Forgets the records that only this member has. */
-    public void dropLocal() {
-        store.dropLocalRows();
     }
 
     void onSkipped(final int records) {

@@ -195,7 +195,7 @@ public final class FailureSweeper implements BackgroundTask {
         /** Returns false if the slice must end before this record. */
         private boolean delete() {
             final Failure failure = FailureRow.decode(row);
-            if (!hasBatch && (!store.isReplicated() || proposer.reserve(0, 0, GroupWriter.MAX_EFFECT_BYTES))) {
+            if (!hasBatch && proposer.reserve(0, 0, GroupWriter.MAX_EFFECT_BYTES)) {
                 store.useReserved(GroupWriter.MAX_EFFECT_BYTES);
                 hasBatch = true;
             }

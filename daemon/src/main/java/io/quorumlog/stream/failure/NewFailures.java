@@ -43,9 +43,7 @@ public final class NewFailures {
 
     /** What to reserve for this many attempts. They also get what the change leaves of its own reservation. */
     public int bytes(final int attempts) {
-        if (!records.areReplicated()) {
-            return 0;
-        }
+
         final int textBytes = report == null ? 0 : FailureTexts.bytes(report.reason) + FailureTexts.bytes(report.stack);
         return (int) Math.min(GroupWriter.MAX_EXTRA_BYTES, textBytes + (long) attempts * FailureRecords.ADD_BYTES);
     }
@@ -53,9 +51,7 @@ public final class NewFailures {
     /** Notes the attempt of a message that exists, if a consumer has it. Without a report, it must also have timed out. */
     public void note(final StreamId id) {
         final GroupWriter writer = groups.writer();
-        if ((report == null && !records.areReplicated())
-                || !writer.isPending(id)
-                || writer.consumerOfPending() == PendingCursor.RELEASED) {
+        if (!writer.isPending(id) || writer.consumerOfPending() == PendingCursor.RELEASED) {
             return;
         }
         final long endedMs =
@@ -89,15 +85,6 @@ public final class NewFailures {
             return;
         }
         final int room = reservedBytes + groups.writer().unusedBytes();
-        if (records.areReplicated()) {
-            store(room);
-        } else {
-            // Local rows have no undo.
-            records.staged.unlessDiscarded(() -> store(room));
-        }
-    }
-
-    private void store(final int room) {
         final FailureText reason = report == null ? null : report.reason;
         final FailureText stack = report == null ? null : report.stack;
         final boolean mayWrite = records.mayWrite();

@@ -3,7 +3,6 @@ package io.quorumlog.stream.group;
 import static io.quorumlog.stream.index.StreamId.max;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
@@ -64,9 +63,7 @@ public final class SkippedRange {
      * @param client null if the group has received the messages before its new position elsewhere, as after an import
      */
     public void onMoved(final StreamId from, final @Nullable String client) {
-        if (log.level() < Level.VERSION_0_6) {
-            return;
-        }
+
         final Range old = Objects.requireNonNullElse(get(), Range.NONE);
         final StreamId to = group.lastId;
         // If the group has not moved since its last skip, it has received nothing after that began.

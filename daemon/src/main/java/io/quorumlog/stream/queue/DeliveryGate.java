@@ -161,9 +161,9 @@ public final class DeliveryGate {
                 && !(group.policy().isOrdered() && hasPendingUpTo(new StreamId().set(StreamId.MAX, StreamId.MAX)));
     }
 
-    /** How many messages may join so many pending ones. A large group stops early, and version 0.3 can't serve one at all. */
+    /** How many messages may join so many pending ones. A large group stops early. */
     public long roomBeside(final long pending) {
-        return streams.allowsLargeGroups() && streams.tableBytes() < streams.maxTableBytes() / 32 * 27
+        return streams.tableBytes() < streams.maxTableBytes() / 32 * 27
                 ? Long.MAX_VALUE
                 : Math.max(0, Groups.GUARANTEED_PENDING - pending);
     }

@@ -1,6 +1,5 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.text.RuleText.Mode;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.ScheduleRows.LastRun;
@@ -35,9 +34,7 @@ final class RunOverlap {
 
     /** The rule's rows with a new last run. A rule without a mode keeps that in case it gets one, but does not fill the table for it. */
     ScheduleRows.Entry afterRun(final ScheduleRows.Entry rule, final MessageCopy run) {
-        final boolean hasRoom = rule.lastRun() != null
-                || (streams.featureLevel() >= Level.VERSION_0_8
-                        && streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE));
+        final boolean hasRoom = rule.lastRun() != null || streams.room().has(TableRoom.Use.SCHEDULED_MESSAGE);
         return hasRoom ? rule.withLastRun(run.asLastRun()) : rule;
     }
 

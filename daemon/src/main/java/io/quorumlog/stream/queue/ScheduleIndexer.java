@@ -119,9 +119,8 @@ final class ScheduleIndexer {
     }
 
     ScheduledTime readTime(final long index, final StreamId id, final boolean hasKey, final Schedule settings) {
-        final ScheduledTime time = ScheduledTime.stored(slice.fields(index, id), settings.field())
-                .requiringKey(hasKey)
-                .atLevel(streams.featureLevel());
+        final ScheduledTime time =
+                ScheduledTime.stored(slice.fields(index, id), settings.field()).requiringKey(hasKey);
         if (time.fault() != null) {
             warnings.onUnreadable(id, settings.field(), time.fault());
         } else if (time.isDistant(streams.nowMs())) {

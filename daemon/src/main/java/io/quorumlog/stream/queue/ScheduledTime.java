@@ -1,6 +1,5 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.stream.PolicyRows;
@@ -122,18 +121,6 @@ public record ScheduledTime(
             return this;
         }
         return faultyRule(rule.text().quoted() + ", which needs REPLACEBY on the stream, and a key of its own");
-    }
-
-    /** An import can bring a rule that the cluster's level lacks. Every leader then holds it, as one of version 0.7 does. */
-    ScheduledTime atLevel(final int level) {
-        if (rule == null || level >= Level.VERSION_0_8) {
-            return this;
-        }
-        final RuleText text = rule.text();
-        return text.partOfLevel10()
-                .map(part -> faultyRule(
-                        text.quoted() + ", which starts once the cluster has feature level 10, because of " + part))
-                .orElse(this);
     }
 
     RuleText.Mode mode() {

@@ -3,10 +3,8 @@ package io.quorumlog.stream.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -162,11 +160,8 @@ class RecurrenceTest {
             cron 0 15 10 L * ? UTC             | cron 15 10 L * * UTC
             every 60s SKIP-IF-UNFINISHED       | every 1m
             """)
-    void formOfLevel10HasTheTimesOfAnOlderOne(final String rule, final String older) {
-        assertEquals(times(older).identity(), times(rule).identity());
-        assertNull(sent(rule).atLevel(Level.VERSION_0_8).fault());
-        assertNotNull(sent(rule).atLevel(Level.VERSION_0_7).fault());
-        assertNull(sent(older).atLevel(Level.VERSION_0_7).fault());
+    void otherFormOfARuleHasTheSameTimes(final String rule, final String basic) {
+        assertEquals(times(basic).identity(), times(rule).identity());
     }
 
     @ParameterizedTest
