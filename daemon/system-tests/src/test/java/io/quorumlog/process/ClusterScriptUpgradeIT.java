@@ -16,12 +16,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** A clone is updated while a cluster runs that a released {@code scripts/cluster} started. */
+/** A clone is updated while a cluster runs that the previous release's {@code scripts/cluster} started. */
 @Tag("slow")
 @Timeout(300)
 final class ClusterScriptUpgradeIT {
@@ -38,24 +37,13 @@ final class ClusterScriptUpgradeIT {
         cluster(0, Map.of(), "stop");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "64285a0, false",
-        "b55e79c, true",
-        "82b110a, true",
-        "c505a60, true",
-        "46b5767, true",
-        "aa89b9e, true",
-        "6f96e1b, true",
-        "63dd37b, true",
-        "8ac66fa, true"
-    })
-    void theCurrentScriptManagesTheCluster(final String commit, final boolean savesSettings) throws Exception {
-        installRelease(commit);
+    @Test
+    void theCurrentScriptManagesTheCluster() throws Exception {
+        installRelease();
         final Map<String, String> given = Map.of(
                 "CLIENT_PORT", Integer.toString(FreePorts.nextRun(2)),
                 "PEER_PORT", Integer.toString(FreePorts.nextRun(2)),
-                "JAVA_OPTS", savesSettings ? JAVA_OPTS : Version.QUICK_COMPILER);
+                "JAVA_OPTS", JAVA_OPTS);
         cluster(0, given, "start", "2");
 
         // The daemon's jar stays, because the script does not rebuild it while nodes run.
@@ -72,7 +60,7 @@ final class ClusterScriptUpgradeIT {
         assertEquals("", cluster(0, Map.of(), "restart", "1"));
         final String environment =
                 Files.readString(Path.of("/proc/" + pid(1) + "/environ"), StandardCharsets.ISO_8859_1);
-        assertEquals(savesSettings, environment.contains("JAVA_OPTS=" + JAVA_OPTS + "\0"));
+        assertTrue(environment.contains("JAVA_OPTS=" + JAVA_OPTS + "\0"));
 
         cluster(0, Map.of(), "kill", "2");
         final String refused = cluster(2, Map.of("QUORUMLOG_IDLE", "never"), "start");
@@ -84,9 +72,9 @@ final class ClusterScriptUpgradeIT {
     }
 
     /** The released jars find their libraries in {@code lib}, next to the clone. */
-    private void installRelease(final String commit) throws IOException {
+    private void installRelease() throws IOException {
         final Path script = Path.of(
-                Version.released(commit).script("cluster", List.of()).command().get(0));
+                Version.previous().script("cluster", List.of()).command().get(0));
         final Path release = script.getParent().getParent();
         clone = directory.resolve("clone");
         copy(release, clone);

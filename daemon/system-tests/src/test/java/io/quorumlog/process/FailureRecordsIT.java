@@ -60,7 +60,7 @@ class FailureRecordsIT {
     }
 
     private Object call(final int member, final String request) {
-        return ReleaseFixture.call(cluster, member, request);
+        return Requests.call(cluster, member, request);
     }
 
     private boolean holds(final int member, final String text) throws IOException {

@@ -2,8 +2,8 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -11,11 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Real nodes with the default settings gather interleaved streams, of which version 0.4 has written the first half. Their disks are mounted, because a low one would pause that. */
+/** Real nodes with the default settings gather interleaved streams, whose first messages release 0.4 has stored. Their disks are mounted, because a low one would pause that. */
 @Tag("faults")
 final class GatheringIT {
     private static final int STREAMS = 500;
     private static final int MESSAGES = 100;
+    private static final int STORED_MESSAGES = 4;
     private static final int DISK_MIB = 2048;
 
     @RegisterExtension
@@ -26,20 +27,17 @@ final class GatheringIT {
 
     @Test
     void packsSurviveKillsABackupAndTheOfflineTools() throws IOException {
-        IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB));
-        IntStream.rangeClosed(1, 3).forEach(id -> cluster.giveVersion(id, Version.released("c505a60")));
-        cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_4);
-        fill(cluster.awaitLeader(), 1, MESSAGES / 2);
-        cluster.killAll();
-        IntStream.rangeClosed(1, 3).forEach(id -> cluster.giveVersion(id, Version.TODAY));
+        StoredRelease.V0_4.data("scattered").unpackInto(cluster);
+        for (int id = 1; id <= 3; id++) {
+            final Path stored = cluster.dataDir(id);
+            cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB);
+            Commands.check("cp", "-r", stored.toString(), cluster.dataDir(id).toString());
+        }
         cluster.setting("gathering", "on");
         cluster.startAll();
         cluster.awaitAllFollow();
-        ToolRun.client(cluster, "", "level", Integer.toString(Level.NEWEST)).expect(0, "");
-        cluster.awaitLevel(Level.NEWEST);
         final int first = cluster.awaitLeader();
-        fill(first, MESSAGES / 2 + 1, MESSAGES);
+        fill(first, STORED_MESSAGES + 1, MESSAGES);
 
         ProcessCluster.untilTrue("the first pack", () -> cluster.figure(first, "gathered_messages_total") > 0);
         cluster.kill(first);

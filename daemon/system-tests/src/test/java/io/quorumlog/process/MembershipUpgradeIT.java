@@ -1,10 +1,10 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,31 +17,19 @@ final class MembershipUpgradeIT {
     final ChangingCluster cluster = new ChangingCluster(5);
 
     @Test
-    void memberThatWasAwayFindsThatTheLevelRoseAndAllOthersWereReplaced() {
-        final List<Integer> founders = List.of(1, 2, 3);
-        founders.forEach(id -> cluster.giveVersion(id, Version.released("b55e79c")));
-        cluster.bootstrap(1, 2, 3);
-        cluster.awaitLevel(Level.RETENTION);
-        cluster.append("before");
-        final List<RespClient.Entry> before = cluster.awaitEqualLogs();
-
-        cluster.killAll();
-        founders.forEach(id -> cluster.giveVersion(id, Version.TODAY));
+    void memberThatWasAwayFindsThatTheLevelRoseAndAllOthersWereReplaced() throws IOException {
+        StoredRelease.V0_2.data("killed").unpackInto(cluster);
+        for (int id = 1; id <= 3; id++) {
+            ToolRun.offline(cluster, id, "--trust-copy").expect(0, "trusted");
+            cluster.setting(id, "cluster", cluster.clusterSetting(1, 2, 3));
+        }
         cluster.start(1);
         // As on Kubernetes, where a member may get the future settings before anybody is added.
         cluster.join(2, 1, 2, 3, 4, 5);
         cluster.join(4, 1, 2, 3, 4, 5);
         cluster.join(5, 1, 2, 3, 4, 5);
-        ProcessCluster.untilTrue("a refusal that names the level", () -> {
-            try (RespClient client = cluster.client(cluster.awaitLeader())) {
-                final Object reply = client.call("ADD", 4, cluster.peerAddress(4), cluster.clientAddress(4));
-                return assertInstanceOf(RespClient.Failure.class, reply)
-                        .message()
-                        .contains("ADD needs level 4");
-            }
-        });
+        cluster.awaitLeader();
 
-        cluster.change("LEVEL", Level.MEMBERSHIP);
         cluster.change("REPLACE", 1, 4, cluster.peerAddress(4), cluster.clientAddress(4));
         cluster.change("REPLACE", 2, 5, cluster.peerAddress(5), cluster.clientAddress(5));
         cluster.awaitRemoved(1);
@@ -52,7 +40,12 @@ final class MembershipUpgradeIT {
         cluster.kill(4);
         final long after = cluster.append("after");
         final List<RespClient.Entry> log = cluster.awaitEqualLogs();
-        assertEquals(before, log.subList(0, before.size()));
+        assertEquals(Level.OLDEST, cluster.figure(3, "level"));
+        assertEquals(
+                100,
+                log.stream()
+                        .filter(entry -> entry.payload().startsWith("quiet "))
+                        .count());
         assertTrue(log.stream().anyMatch(entry -> entry.index() == after), log::toString);
     }
 }

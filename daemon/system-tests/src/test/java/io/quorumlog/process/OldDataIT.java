@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,19 +42,19 @@ final class OldDataIT {
         }
     }
 
-    static Stream<Path> archives() {
-        return Version.released().stream().flatMap(version -> version.data().stream());
+    static List<StoredData> directories() throws IOException {
+        return StoredData.withFile(".txt");
     }
 
     @ParameterizedTest
-    @MethodSource("archives")
-    void dataOfReleasedNodesOpensWhole(final Path archive) throws IOException {
-        final List<Answer> answers = answers(archive);
+    @MethodSource("directories")
+    void dataOfReleasedNodesOpensWhole(final StoredData data) throws Exception {
+        final List<Answer> answers = answers(data);
         final int size = answers.size() / 2;
         final ProcessCluster cluster = new ProcessCluster(size);
         cluster.open();
         try {
-            Version.unpack(archive, cluster.directory());
+            data.unpackInto(cluster);
             for (final Answer answer : answers) {
                 assertIterableEquals(
                         errorsLast(answer.lines),
@@ -77,44 +76,32 @@ final class OldDataIT {
                     .map(entry -> entry.index() + "@" + entry.term())
                     .toList();
             assertTrue(entries.containsAll(heldByMajority(answers, size)), entries::toString);
+            assertOnlyTheLevelHasChanged(cluster, data);
             if (answers.get(0).says(MEMBERS_CHANGED)) {
                 moveSoleMember(cluster);
             }
-            if (Files.exists(sibling(archive, ".commands"))) {
-                assertRepliesAsReleased(cluster, archive);
+            if (Files.exists(data.file(".commands"))) {
+                StoredContents.assertSameReplies(data, cluster);
+            }
+            if (StoredContents.hasWork(data)) {
+                // The second start replays the old entries and the raise together.
+                cluster.killAll();
+                cluster.startAll();
+                StoredContents.assertWorkContinues(data, cluster);
             }
             assertTrue(cluster.append("one more") > 0);
-            assertTrue(
-                    cluster.figure(cluster.awaitLeader(), "level") <= Math.max(Level.STREAMS, levelOfRelease(archive)),
-                    "a higher level needs a command");
         } finally {
             cluster.close();
         }
     }
 
-    private static int levelOfRelease(final Path archive) {
-        return switch (archive.getParent().getFileName().toString()) {
-            case "8ac66fa" -> Level.VERSION_0_9;
-            case "63dd37b" -> Level.VERSION_0_8;
-            case "6f96e1b" -> Level.VERSION_0_7;
-            case "aa89b9e" -> Level.VERSION_0_6;
-            case "46b5767" -> Level.VERSION_0_5;
-            case "c505a60" -> Level.VERSION_0_4;
-            default -> Level.STREAMS;
-        };
-    }
-
-    /** The released CLI gets the same replies about writers, streams and groups as it got from the released node. */
-    private static void assertRepliesAsReleased(final ProcessCluster cluster, final Path archive) throws IOException {
-        final Version released =
-                Version.released(archive.getParent().getFileName().toString());
-        final ProcessBuilder builder = released.script(
-                        "client", List.of("--servers", cluster.servers(), "--timeout", "60"))
-                .redirectInput(sibling(archive, ".commands").toFile());
-        try (ClientProcess client =
-                new ClientProcess("the CLI", builder, cluster.directory().resolve("replies"))) {
-            client.end();
-            assertIterableEquals(Files.readAllLines(sibling(archive, ".replies")), client.lines());
+    /** The level rises without a command, and no further. Compaction stays as the release has left it. */
+    private static void assertOnlyTheLevelHasChanged(final ProcessCluster cluster, final StoredData data) {
+        for (int id = 1; id <= cluster.size(); id++) {
+            assertEquals(Level.OLDEST, cluster.figure(id, "level"));
+            assertEquals(
+                    data.name().equals("policies") ? "on" : "off",
+                    cluster.status(id).get("compaction"));
         }
     }
 
@@ -125,10 +112,6 @@ final class OldDataIT {
                     client.call("ADD", 1, cluster.host(1) + ":" + cluster.peerPort(1), cluster.clientAddress(1));
             assertInstanceOf(Long.class, reply, reply::toString);
         }
-    }
-
-    private static Path sibling(final Path archive, final String suffix) {
-        return archive.resolveSibling(archive.getFileName().toString().replace(".zip", suffix));
     }
 
     /** Copies elect no leader if a member lost entries or the members have changed, so an operator must vouch for them. */
@@ -158,9 +141,9 @@ final class OldDataIT {
                 .toList();
     }
 
-    private static List<Answer> answers(final Path archive) throws IOException {
+    private static List<Answer> answers(final StoredData data) throws IOException {
         final List<Answer> answers = new ArrayList<>();
-        for (final String line : Files.readAllLines(sibling(archive, ".txt"))) {
+        for (final String line : Files.readAllLines(data.file(".txt"))) {
             if (line.startsWith(PROMPT)) {
                 final String question = line.substring(PROMPT.length());
                 answers.add(new Answer(Arrays.asList(question.split(" ")), new ArrayList<>()));

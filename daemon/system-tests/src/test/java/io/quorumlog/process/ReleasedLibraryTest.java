@@ -3,14 +3,12 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,31 +16,19 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/** What was written for a released Java library goes on compiling and linking with today's. {@link UpgradeIT} runs it. */
+/**
+ * What was compiled with the previous release's Java library keeps its meaning with today's. Unlike japicmp, this also
+ * compares the values of constants, the subclasses of sealed types, and the components of records.
+ */
 final class ReleasedLibraryTest {
     /** The packages of the library also hold what is not public. */
     private static final String PUBLIC_CLASSES = "io/quorumlog/(client/[^/]+|codec/resp/Reply(\\$[^/]+)?)\\.class";
 
-    static List<Version> released() {
-        return Version.released();
-    }
-
-    @ParameterizedTest
-    @MethodSource("released")
-    void usersProgramCompilesWithTheReleasedLibraryAndWithTodays(
-            final Version released, @TempDir final Path then, @TempDir final Path now) throws IOException {
-        released.compile(EveryCallOf64285a0.class, then);
-        Version.TODAY.compile(EveryCallOf64285a0.class, now);
-    }
-
-    /** What that program has forgotten to use. */
-    @ParameterizedTest
-    @MethodSource("released")
-    void allThatTheReleasedLibraryOfferedIsThere(final Version released) throws Exception {
+    @Test
+    void allThatTheReleasedLibraryOfferedIsThere() throws Exception {
+        final Version released = Version.previous();
         final TreeSet<String> missing = new TreeSet<>();
         final TreeSet<String> offered = new TreeSet<>();
         final URL[] library = {released.library().toUri().toURL()};

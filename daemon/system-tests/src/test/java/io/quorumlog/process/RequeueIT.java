@@ -82,9 +82,7 @@ final class RequeueIT {
         final Object reply = call("XREADGROUP GROUP g c STREAMS q >");
         return reply == null
                 ? 0
-                : ReleaseFixture.ids(ReleaseFixture.element(ReleaseFixture.element(reply, 0), 1))
-                                .size()
-                        + receive();
+                : Requests.ids(Requests.element(Requests.element(reply, 0), 1)).size() + receive();
     }
 
     /** Returns the number of dead letters that it reports as left. */

@@ -1,15 +1,11 @@
 package io.quorumlog.process;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,9 +24,6 @@ final class SizeComparisonIT {
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
     });
-
-    @RegisterExtension
-    final ProcessCluster released = new ProcessCluster(1);
 
     private RedisServer redis;
     private RedisMirror mirror;
@@ -53,49 +46,49 @@ final class SizeComparisonIT {
 
     @Test
     void claimsAreComplete() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_IDS, scenarios::claim);
     }
 
     @Test
     void historyIsComplete() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_IDS, scenarios::history);
     }
 
     @Test
     void acknowledgmentsAndDeletionsAreComplete() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_IDS, scenarios::acknowledgeAndDelete);
     }
 
     @Test
     void everyStreamIsServed() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_STREAMS, scenarios::manyStreams);
     }
 
     @Test
     void everyConsumerIsListed() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_CONSUMERS, scenarios::consumers);
     }
 
     @Test
     void transactionsHoldManyCommands() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_COMMANDS, scenarios::transactionOfCommands);
     }
 
     @Test
     void transactionsHoldManyBytes() {
-        connect(CLUSTER.get());
+        connect();
         scenarios.atSizesUpTo(SizeScenarios.MAX_TRANSACTION_BYTES, scenarios::transactionOfBytes);
     }
 
     @Test
     void pipelineOfLargeWritesAndReadsCompletes() {
-        connect(CLUSTER.get());
+        connect();
         final List<String> requests = new ArrayList<>(List.of("FLUSHALL"));
         for (int i = 1; i <= 500; i++) {
             requests.add("XADD s " + i + "-0 f " + "v".repeat(20_000));
@@ -107,32 +100,15 @@ final class SizeComparisonIT {
 
     @Test
     void pipelineOfManySmallReadsCompletes() {
-        connect(CLUSTER.get());
+        connect();
         // With these lengths, neither the requests nor the replies fit into the socket buffers.
         final String key = "k".repeat(60);
         mirror.compare("XADD " + key + " 1-0 f " + "v".repeat(100));
         mirror.comparePipeline(Collections.nCopies(100_000, "XREVRANGE " + key + " + - COUNT 1"));
     }
 
-    @Test
-    void findsThePartialResultsOfTheThirdRelease() {
-        released.giveVersion(1, Version.released("82b110a"));
-        released.startAll();
-        released.awaitLevel(Level.STREAMS);
-        connect(released);
-        assertFindsPartialReply("XCLAIM .*", scenarios::claim);
-        assertFindsPartialReply("XREADGROUP .* s 0", scenarios::history);
-        assertFindsPartialReply("XREADGROUP .* COUNT 1 .*", scenarios::deliverBacklogs);
-    }
-
-    private void assertFindsPartialReply(final String request, final IntConsumer scenario) {
-        final String message = assertThrows(AssertionError.class, () -> scenarios.atSizesUpTo(10_000, scenario))
-                .getMessage();
-        System.out.println("found in 82b110a: " + message);
-        assertTrue(message.matches(".*: " + request + ": reply\\S* has \\d+ elements, but in Redis \\d+"), message);
-    }
-
-    private void connect(final ProcessCluster cluster) {
+    private void connect() {
+        final ProcessCluster cluster = CLUSTER.get();
         final int leader = cluster.awaitAllFollow();
         mirror = new RedisMirror(
                 cluster.client(leader).timeoutMs(REPLY_TIMEOUT_MS),

@@ -106,7 +106,7 @@ final class SizeScenarios {
     }
 
     /** Fills streams, delivers all their messages with a COUNT that grows from 1, and returns their names. */
-    List<String> deliverBacklogs(final int size) {
+    private List<String> deliverBacklogs(final int size) {
         final List<String> keys = createStreams(size);
         final List<String> backlog = new ArrayList<>();
         for (int i = 0; i < size; i++) {

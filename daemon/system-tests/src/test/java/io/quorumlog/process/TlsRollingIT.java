@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A cluster of the released program becomes one that speaks nothing but TLS, a member at a time, while clients append. Then
+ * A cluster without TLS becomes one that speaks nothing but TLS, a member at a time, while clients append. Then
  * its certificates are renewed, and its leader is killed.
  */
 @Tag("faults")
@@ -64,10 +64,9 @@ final class TlsRollingIT {
         return "node-" + id;
     }
 
-    /** Restarts a member with today's program, and with its certificate or another's. */
+    /** Restarts a member with its certificate or another's. */
     private void restart(final int id, final int certificateOf) {
         assertEquals(0, cluster.terminate(id), cluster.node(id)::output);
-        cluster.giveVersion(id, Version.TODAY);
         cluster.start(id, environment(certificateOf));
     }
 
@@ -93,7 +92,6 @@ final class TlsRollingIT {
     @Test
     @Tag("core")
     void clusterMovesFromPlainToTlsUnderLoad() throws Exception {
-        ALL.forEach(id -> cluster.giveVersion(id, Version.released("64285a0")));
         cluster.startAll();
         final AppendLoad load = AppendLoad.paced(cluster, 4);
         final AppendLoad bulk;

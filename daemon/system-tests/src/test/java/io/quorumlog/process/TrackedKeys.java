@@ -1,7 +1,7 @@
 package io.quorumlog.process;
 
-import static io.quorumlog.process.ReleaseFixture.element;
-import static io.quorumlog.process.ReleaseFixture.list;
+import static io.quorumlog.process.Requests.element;
+import static io.quorumlog.process.Requests.list;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +11,12 @@ import java.util.List;
 record TrackedKeys(ProcessCluster nodes, int member, String queue) {
     /** Sends a command whose first argument is the queue. */
     Object call(final String command, final String arguments) {
-        return ReleaseFixture.call(nodes, member, command + " " + queue + " " + arguments);
+        return Requests.call(nodes, member, command + " " + queue + " " + arguments);
     }
 
     /** Returns the IDs of the messages that the group {@code ledger} delivers now. */
     List<Object> read() {
-        return ReleaseFixture.read(nodes, member, queue);
+        return Requests.read(nodes, member, queue);
     }
 
     /** Returns one value of a job's full record. */

@@ -4,8 +4,6 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
@@ -21,11 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * A version of quorumlog whose programs tests start: today's, or a released one as {@code scripts/old-version} has made it,
@@ -40,9 +33,6 @@ public final class Version {
 
     /** For JAVA_OPTS: a short-lived node does not repay the work of the optimizing compiler. */
     public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
-
-    /** A directory for each released version. */
-    private static final Path RELEASES = ROOT.resolve("daemon/system-tests/src/test/resources/old");
 
     /** Where the build puts the libraries of the released versions, and this class their programs. */
     private static final Path UNPACKED = ROOT.resolve("daemon/system-tests/target/old");
@@ -61,18 +51,6 @@ public final class Version {
         final URL location =
                 QuorumLogClient.class.getProtectionDomain().getCodeSource().getLocation();
         return Path.of(URI.create(location.toString()));
-    }
-
-    /** All released versions that tests know, sorted by commit ID. */
-    public static List<Version> released() {
-        try (Stream<Path> directories = Files.list(RELEASES)) {
-            return directories
-                    .sorted()
-                    .map(directory -> released(directory.getFileName().toString()))
-                    .toList();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -111,7 +89,7 @@ public final class Version {
                 throw new IllegalStateException(
                         home.resolve("lib") + " is missing; mvn process-test-resources makes it");
             }
-            final Path root = unpackOnce(RELEASES.resolve(commit).resolve("program.zip"), home);
+            final Path root = unpackOnce(StoredData.file(commit, "program.zip"), home);
             if (Boolean.getBoolean("quorumlog.test.archives")) {
                 archiveClassesOnce(root);
             }
@@ -156,7 +134,7 @@ public final class Version {
         final Path root = home.resolve("program-" + Long.toHexString(sum.getValue()));
         if (!Files.exists(root)) {
             final Path unfinished = Files.createTempDirectory(home, "unfinished");
-            unpack(archive, unfinished);
+            StoredData.unpack(archive, unfinished);
             try (Stream<Path> scripts = Files.list(unfinished.resolve("scripts"))) {
                 scripts.forEach(script -> script.toFile().setExecutable(true)); // an archive doesn't say
             }
@@ -172,52 +150,19 @@ public final class Version {
         return root;
     }
 
-    static void unpack(final Path archive, final Path directory) throws IOException {
-        try (InputStream file = Files.newInputStream(archive);
-                ZipInputStream entries = new ZipInputStream(file)) {
-            for (ZipEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
-                final Path path = directory.resolve(entry.getName());
-                if (entry.isDirectory()) {
-                    Files.createDirectories(path);
-                } else {
-                    Files.createDirectories(path.getParent());
-                    Files.copy(entries, path);
-                }
-            }
-        }
-    }
-
-    /** Data directories that its nodes have written: archives, each with a text of the same name beside it. */
-    public List<Path> data() {
-        try (Stream<Path> files = Files.list(RELEASES.resolve(name))) {
-            return files.filter(file -> file.toString().endsWith(".txt"))
-                    .map(text ->
-                            text.resolveSibling(text.getFileName().toString().replace(".txt", ".zip")))
-                    .sorted()
-                    .toList();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** One of the archives that {@code scripts/old-version} has made of its data. */
-    Path archive(final String title) {
-        return RELEASES.resolve(name).resolve(title + ".zip");
-    }
-
     /** Unpacks the release's {@code docs/examples/jobs} into a directory. */
     public void unpackJobs(final Path directory) throws IOException {
-        unpack(archive("jobs"), directory);
+        StoredData.unpack(StoredData.file(name, "jobs.zip"), directory);
     }
 
     /** Unpacks the release's job libraries for Python and JavaScript, and the programs of their tests, into a directory. */
     public void unpackJobLibraries(final Path directory) throws IOException {
-        unpack(archive("libraries"), directory);
+        StoredData.unpack(StoredData.file(name, "libraries.zip"), directory);
     }
 
     /** The classes of all Java libraries of the release. */
     public Path apiJar() {
-        return RELEASES.resolve(name).resolve("api.jar").toAbsolutePath();
+        return StoredData.file(name, "api.jar");
     }
 
     /** One of its scripts, such as {@code node} or {@code client}, to be started with the Java of the tests. */
@@ -266,43 +211,15 @@ public final class Version {
         return library;
     }
 
-    /** This version with the daemon's jar as its library, for programs that read the log files. */
-    Version daemonAsLibrary() {
-        return new Version(name, root, root.resolve("daemon/target/quorumlog-daemon.jar"));
-    }
-
     /** A program that uses its Java library, to be started in a JVM of its own. */
     public ProcessBuilder program(final Path classes, final Class<?> main, final String... arguments) {
         final List<String> command = new ArrayList<>();
         command.add(System.getProperty("quorumlog.test.java.home", System.getProperty("java.home")) + "/bin/java");
-        if (this != TODAY) {
-            command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // for the Agrona of 64285a0
-        }
         command.addAll(List.of("-Xmx256m", "-cp", library + ":" + classes, main.getName()));
         command.addAll(List.of(arguments));
         final ProcessBuilder builder = new ProcessBuilder(command);
         setJava(builder.environment());
         return builder;
-    }
-
-    /**
-     * Compiles a class of the tests' sources, which uses nothing but the Java library, against this version of it.
-     *
-     * @throws AssertionError with what the compiler says, if it doesn't compile
-     */
-    public void compile(final Class<?> program, final Path classes) throws IOException {
-        final Path source = ROOT.resolve("daemon/system-tests/src/test/java")
-                .resolve(program.getName().replace('.', '/') + ".java");
-        final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        final StringWriter messages = new StringWriter();
-        final List<String> options = List.of(
-                "--release", "17", "-proc:none", "-implicit:none", "-cp", library.toString(), "-d", classes.toString());
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            if (!compiler.getTask(messages, files, null, options, null, files.getJavaFileObjects(source))
-                    .call()) {
-                throw new AssertionError(source + " does not compile against " + this + ": " + messages);
-            }
-        }
     }
 
     @Override

@@ -1,0 +1,60 @@
+package io.quorumlog.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+
+/** Checks that a node has all that a release has stored, and continues its work. */
+final class StoredContents {
+    private StoredContents() {}
+
+    /** The CLI prints the same about writers, streams and groups as the release's CLI printed for its own node. */
+    static void assertSameReplies(StoredData data, ProcessCluster node) throws IOException {
+        ToolRun replies = ToolRun.client(node, Files.readString(data.file(".commands")));
+        assertEquals(0, replies.status(), replies::output);
+        assertIterableEquals(
+                Files.readAllLines(data.file(".replies")),
+                replies.output().lines().toList());
+    }
+
+    /** Whether the data has queues, schedules or state machines, whose next steps the replies do not show. */
+    static boolean hasWork(StoredData data) {
+        return Set.of("queues", "retries", "rules").contains(data.name());
+    }
+
+    /** Only a checkpoint holds the state of {@code orders}, while that of {@code returns} is replayed from the log. */
+    static void assertWorkContinues(StoredData data, ProcessCluster node) throws Exception {
+        StoredRelease release = data.release();
+        for (String stream : List.of("orders", "returns")) {
+            switch (data.name()) {
+                case "queues" -> StoredQueues.assertOrderAndScheduleContinue(node, stream);
+                case "retries" -> StoredQueues.assertDelaysAndPauseContinue(node, stream);
+                case "rules" -> assertRulesAndJobsContinue(release, node, stream);
+                default -> throw new IllegalArgumentException(data + " has no work");
+            }
+        }
+        if (data.name().equals("queues")) {
+            StoredQueues.assertPacksAreWhole(node);
+        }
+        if (release.isAtLeast(StoredRelease.V0_10)) {
+            StoredMachines.assertReplicaAndElectionContinue(node);
+        }
+    }
+
+    private static void assertRulesAndJobsContinue(StoredRelease release, ProcessCluster node, String stream) {
+        StoredRules.assertKeysRulesAndRateContinue(node, stream);
+        if (release.isAtLeast(StoredRelease.V0_8)) {
+            StoredRules.assertSkipsAndIsolationContinue(node, stream);
+        }
+        if (release.isAtLeast(StoredRelease.V0_9)) {
+            StoredJobs.assertJobsContinue(node, stream + ":jobs", release.isAtLeast(StoredRelease.V0_10));
+        }
+        if (release.isAtLeast(StoredRelease.V0_10)) {
+            StoredQueues.assertKeepLastContinues(node, stream + ":latest");
+        }
+    }
+}
