@@ -171,8 +171,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
 
     /**
      * Whether a node answers and is not blank. Its log alone does not tell: it lags, and lacks the lines that a killed
-     * process had not written yet. The metric alone does not do either: version 0.1 has none, and tests go on to read
-     * the log.
+     * process had not written yet. The metric alone does not do either, because tests go on to read the log.
      */
     public boolean counts(final int id) {
         final NodeProcess node = node(id);

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * A version of quorumlog whose programs tests start: today's, or a released one as {@code scripts/old-version} has made it,
+ * A version of quorumlog whose programs tests start: today's, or the previous release as {@code scripts/old-version} has made it,
  * with its own scripts and the libraries that it was released with. {@link ProcessCluster#giveVersion} makes a node run it.
  */
 public final class Version {
@@ -34,7 +34,7 @@ public final class Version {
     /** For JAVA_OPTS: a short-lived node does not repay the work of the optimizing compiler. */
     public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
-    /** Where the build puts the libraries of the released versions, and this class their programs. */
+    /** Where the build puts the libraries of the previous release, and this class its programs. */
     private static final Path UNPACKED = ROOT.resolve("daemon/system-tests/target/old");
 
     private final String name;
@@ -78,11 +78,7 @@ public final class Version {
 
     /** The previous release, 0.10. */
     public static Version previous() {
-        return released("04cd5e0");
-    }
-
-    /** @param commit its first seven digits */
-    public static Version released(final String commit) {
+        final String commit = StoredRelease.V0_10.commit;
         try {
             final Path home = UNPACKED.resolve(commit);
             if (!Files.isDirectory(home.resolve("lib"))) {
@@ -148,11 +144,6 @@ public final class Version {
             }
         }
         return root;
-    }
-
-    /** Unpacks the release's {@code docs/examples/jobs} into a directory. */
-    public void unpackJobs(final Path directory) throws IOException {
-        StoredData.unpack(StoredData.file(name, "jobs.zip"), directory);
     }
 
     /** Unpacks the release's job libraries for Python and JavaScript, and the programs of their tests, into a directory. */
