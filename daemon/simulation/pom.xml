@@ -58,15 +58,6 @@
   </dependencies>
 
   <build>
-    <testResources>
-      <!-- Simulated members that were not upgraded run the first release's own classes. -->
-      <testResource>
-        <directory>../system-tests/src/test/resources</directory>
-        <includes>
-          <include>old/64285a0/program.zip</include>
-        </includes>
-      </testResource>
-    </testResources>
     <plugins>
       <!-- The system tests check traces of real nodes against the specification. -->
       <plugin>

@@ -3,7 +3,6 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.SimBacklogClient.WHERE;
 import static io.quorumlog.sim.invariant.BacklogsKeepTheirOrder.STREAM;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.BacklogsKeepTheirOrder;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import java.util.List;
@@ -22,9 +21,7 @@ final class BacklogLiveness {
     }
 
     void check() {
-        if (!simulation.plan().disks.isFinite()
-                && simulation.leader().log().level() >= Level.VERSION_0_5
-                && rule.hasPolicy()) {
+        if (!simulation.plan().disks.isFinite() && rule.hasPolicy()) {
             client = simulation.streamClientAt(simulation.leader());
             // From here on, nothing times out, and no message waits for a retry.
             call(SimBacklogClient.policy("REDELIVER 86400000"));

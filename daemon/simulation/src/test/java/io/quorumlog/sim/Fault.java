@@ -64,7 +64,7 @@ enum Fault {
     LONG_ABSENCE,
     /** A member starts with another program than before, newer or older. */
     OTHER_PROGRAM,
-    /** Just when a leader raises the level, all others go down, and perhaps come back with the old program. */
+    /** Just when a leader raises the level, it or all others go down, and perhaps come back with the old program. */
     UPGRADE_BROKEN_OFF,
 
     // Disks.

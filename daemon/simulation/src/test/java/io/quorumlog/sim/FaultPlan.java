@@ -1,7 +1,6 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.Level;
-import java.util.List;
 import java.util.StringJoiner;
 
 /**
@@ -10,14 +9,6 @@ import java.util.StringJoiner;
  * always comes lets nothing else happen. 0 means that a fault is off. Means are times between two events of a kind.
  */
 final class FaultPlan {
-    private static final List<Integer> OLDER_LEVELS = List.of(
-            Level.STREAMS,
-            Level.VERSION_0_9,
-            Level.VERSION_0_8,
-            Level.VERSION_0_7,
-            Level.VERSION_0_4,
-            Level.VERSION_0_5);
-
     private static final long MICROSECOND = 1_000;
     private static final long MILLISECOND = 1_000_000;
     private static final long SECOND = 1_000 * MILLISECOND;
@@ -141,24 +132,21 @@ final class FaultPlan {
     final long flippedBitMeanNs;
 
     // Levels, and what is kept of the log.
-    /** What all members speak at first. */
-    final int firstLevel;
-    /** The level of members that are not upgraded: that of release 0.1, or one of {@link #OLDER_LEVELS}. */
-    final int olderLevel;
+    /** The level below {@link Level#OLDEST} of the logs from which the run starts; 0 if it starts from empty disks. */
+    final int oldLevel;
+    /** The {@code max-level} of all members at first. */
+    final int firstMaxLevel;
     /** Members are upgraded, and go back, when they start. */
     final boolean upgrades;
 
     /** Clients raise the level, whoever is away. */
     final boolean raises;
 
-    final long levelProbationNs;
     final long retainBytes;
     final long retainMs;
     final long retainFreeBytes;
     /** Members start with retention settings that differ from the plan's. */
     final boolean mixedRetention;
-    /** Handshakes carry the sender's own retention settings only, as those of version 0.2 do. */
-    final boolean ownSettingsOnly;
     /** Of the requests. */
     final int trimPercent;
 
@@ -266,14 +254,14 @@ final class FaultPlan {
         ways = new Ways(random, nodes, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
         final boolean mayBeOld = mix.has(Feature.UPGRADES);
         upgrades = mayBeOld && random.percent(80);
-        // A run with streams would do little at the first level.
-        olderLevel = random.percent(mix.usesStreams() ? 20 : 65)
+        // The first level has a file format of its own, and the later ones differ mainly for streams.
+        final int anyOldLevel = random.percent(mix.usesStreams() ? 20 : 65)
                 ? Level.FIRST
-                : OLDER_LEVELS.get(random.below(100) * OLDER_LEVELS.size() / 100);
-        firstLevel = mayBeOld && (!upgrades || random.percent(60)) ? olderLevel : Level.NEWEST;
+                : Level.FIRST + random.below(Level.OLDEST - Level.FIRST);
+        firstMaxLevel = mayBeOld && (!upgrades || random.percent(60)) ? Level.OLDEST : Level.NEWEST;
         raises = upgrades && random.percent(50);
-        levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
-        final boolean trims = !isFinite && (upgrades || firstLevel > Level.FIRST) && random.percent(80);
+        oldLevel = random.percent(50) && mayBeOld ? anyOldLevel : 0;
+        final boolean trims = !isFinite && random.percent(80);
         fileBytes = trims && random.percent(80)
                 ? 2 * maxEntryBytes + (int) random.betweenByMagnitude(KIB, 8 * KIB)
                 : usualFileBytes;
@@ -295,7 +283,6 @@ final class FaultPlan {
         crowds = random.percent(15);
         retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : disks.retainFreeBytes();
         mixedRetention = isFixed && trims && random.percent(30);
-        ownSettingsOnly = mixedRetention && random.percent(70);
         isCalm = !isScripted && random.percent(4);
     }
 
@@ -357,8 +344,7 @@ final class FaultPlan {
         addIf(text, "unreserved", slowFlushPerMillion > 0 ? unreservedPercent : 0);
         addIf(text, "torn", tornRecords ? 1 : 0);
         addIf(text, "failingFlushes", failingFlushPerMillion);
-        addIf(text, "level", firstLevel);
-        addIf(text, "olderLevel", upgrades && olderLevel > Level.FIRST ? olderLevel : 0);
+        text.add("maxLevel=" + firstMaxLevel + (oldLevel > 0 ? " oldLevel=" + oldLevel : ""));
         addIf(text, "upgrades", upgrades ? 1 : 0);
         addIf(text, "raises", raises ? 1 : 0);
         addIf(text, "file", fileBytes);

@@ -208,9 +208,10 @@ final class Faults {
     /** A leader has written that the level rises, and nobody has heard of it yet. */
     void onRaise(final int leader) {
         if (!simulation.isHealed() && random.percent(50) && simulation.happens(Fault.UPGRADE_BROKEN_OFF)) {
+            final boolean hitsLeader = random.percent(30);
             simulation.queue().after(1, () -> {
                 for (int member = 1; member <= plan.nodes; member++) {
-                    if (member != leader) {
+                    if ((member == leader) == hitsLeader) {
                         simulation.node(member).crash("its upgrade is broken off");
                     }
                 }

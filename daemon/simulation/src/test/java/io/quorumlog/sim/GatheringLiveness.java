@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.CommittedLog;
 import io.quorumlog.status.NodeStatus;
@@ -19,8 +18,7 @@ final class GatheringLiveness {
 
     static void check(final Simulation simulation) {
         final TableLimits limits = simulation.writerPlan().limits();
-        final boolean writes =
-                !simulation.plan().disks.isFinite() && simulation.leader().log().level() >= Level.VERSION_0_5;
+        final boolean writes = !simulation.plan().disks.isFinite();
         final CommittedLog committed = simulation.invariants().committed();
         final long before = committed.lastIndex();
         if (writes) {

@@ -25,6 +25,8 @@ final class MemberWatch {
     private boolean copied;
     private long membershipIndex;
     private long copyIndex;
+    /** Of the entry by which this member, as the leader, has raised an old log. */
+    private long raiseIndex;
 
     MemberWatch(final Simulation simulation, final int member) {
         this.simulation = simulation;
@@ -46,6 +48,10 @@ final class MemberWatch {
                 copyIndex = 0;
                 simulation.reached(Outcome.MOVE_SUPERSEDED);
             }
+            if (record.index() <= raiseIndex) {
+                raiseIndex = 0;
+                simulation.reached(Outcome.RAISE_SUPERSEDED);
+            }
             if (record.index() <= membershipIndex) {
                 simulation.reached(Outcome.CHANGE_SUPERSEDED);
             }
@@ -56,8 +62,8 @@ final class MemberWatch {
         }
         simulation.trace(member, writing(record.kind()), 0, record.index(), record.term(), null);
         simulation.invariants().onRecord(member, record);
-        if (record.kind() == RecordKind.LEVEL && role == RoleKind.LEADER) {
-            onRaise(record.buffer().getShort(LogRecord.HEADER_LENGTH));
+        if (record.kind() == RecordKind.LEVEL && role == RoleKind.LEADER && simulation.has(Feature.UPGRADES)) {
+            onLevelWritten(record.index());
         }
         if (record.kind() == RecordKind.TRIM && role == RoleKind.LEADER) {
             simulation.node(member).onTrimWritten(record.buffer().getLong(LogRecord.HEADER_LENGTH));
@@ -67,16 +73,13 @@ final class MemberWatch {
         }
     }
 
-    private void onRaise(final int level) {
-        // COMPACTION writes a LEVEL entry that repeats the level.
-        if (!simulation.plan().raises
-                && level <= Level.STREAMS
-                && level > simulation.node(member).log().level()) {
-            simulation.node(member).checkThatAllSpeak(level);
+    /** The log does not count the entry yet. */
+    private void onLevelWritten(final long index) {
+        if (simulation.node(member).log().nextLevel() < Level.OLDEST) {
+            raiseIndex = index;
+            simulation.reached(Outcome.OLD_LOG_RAISED);
         }
-        if (simulation.plan().upgrades) {
-            simulation.faults().onRaise(member);
-        }
+        simulation.faults().onRaise(member);
     }
 
     private static String writing(final byte kind) {

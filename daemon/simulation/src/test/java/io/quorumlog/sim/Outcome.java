@@ -35,8 +35,10 @@ enum Outcome {
     DAMAGE_CUT_OFF,
     /** A member that had cut off what was damaged counts again. */
     DAMAGE_MADE_GOOD,
-    /** The old program did not start, for a newer one had written what it found. */
-    OLD_PROGRAM_REFUSED,
+    /** A leader's first entry raised a log from below level 12. */
+    OLD_LOG_RAISED,
+    /** Such an entry was replaced by that of a later leader. */
+    RAISE_SUPERSEDED,
     /** A member with the old program was refused by one that knew of the cluster's new level. */
     OLD_MEMBER_REFUSED,
     /** A member did not start on a damaged log. */

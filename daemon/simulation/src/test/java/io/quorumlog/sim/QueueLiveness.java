@@ -7,7 +7,6 @@ import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.ORDERED;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.PREFIX;
 import static io.quorumlog.sim.invariant.QueuesKeepTheirPromises.QUEUE;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.QueuesKeepTheirPromises;
 import java.util.List;
@@ -35,7 +34,7 @@ final class QueueLiveness {
                         simulation.reached(outcome);
                     }
                 });
-        if (simulation.plan().disks.isFinite() || simulation.leader().log().level() < Level.VERSION_0_5) {
+        if (simulation.plan().disks.isFinite()) {
             return;
         }
         client = simulation.streamClientAt(simulation.leader());

@@ -24,7 +24,6 @@ class RegressionSeedsTest {
             1798597660701 | backups,queues | a forced message is no breach of the order
             1798598859069 | writers,fast-failovers,groups,policies,backups,gathering | the last append has its own time after the cleaner has come to rest
             1798609230270 | plain-entries,fast-failovers,groups,policies,forwarding,deferred-reads,membership-changes,gathering | retain-ms trims more often than slow links can commit
-            1798609230987 | groups,policies,forwarding,finite-disks,upgrades,backups,gathering | COMPACTION repeats the level of a new cluster after a restart with a lower max-level
             1798609231410 | plain-entries,writers,fast-failovers,streams,transactions,pipelines,forwarding,finite-disks,long-outages,gathering | one batch uses up a follower's reserve, so it has no room for a snapshot
             1798610861688 | writers,groups,policies,forwarding,deferred-reads,membership-changes,queues | a READ that needs many reads of a slow disk is not overdue
             1798611157579 | plain-entries,streams,deferred-reads | a repeated request for the read index discards the round that would confirm the first one

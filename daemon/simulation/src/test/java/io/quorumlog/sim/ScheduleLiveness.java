@@ -3,7 +3,6 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.SOURCES;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.TARGET;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.SchedulesKeepTheirTimes;
 
 /** Once faults end, due messages move, and the rows of a deleted schedule are removed. */
@@ -12,7 +11,7 @@ final class ScheduleLiveness {
 
     static void check(final Simulation simulation) {
         final SchedulesKeepTheirTimes rule = simulation.invariants().schedules();
-        if (!simulation.plan().disks.isFinite() && simulation.leader().log().level() >= Level.VERSION_0_5) {
+        if (!simulation.plan().disks.isFinite()) {
             drain(simulation, rule);
         }
         for (int i = 0; i < rule.moves(); i++) {

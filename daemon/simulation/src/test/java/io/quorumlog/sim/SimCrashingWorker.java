@@ -43,9 +43,7 @@ final class SimCrashingWorker {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.isIdle()) {
+        if (caller.isIdle()) {
             sendAny();
         }
     }

@@ -340,12 +340,6 @@ final class SimDisk extends ForwardingRecordStream {
         return room;
     }
 
-    /** Whether no file is gone since the first one was begun. */
-    boolean hasAllFiles() {
-        final int[] files = stream.fileNumbers();
-        return files.length == 0 || files[files.length - 1] == files.length;
-    }
-
     StoredFiles storedFiles() {
         return stream.storedFiles();
     }

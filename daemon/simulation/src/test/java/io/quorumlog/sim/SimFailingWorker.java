@@ -46,9 +46,7 @@ final class SimFailingWorker {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.isIdle()) {
+        if (caller.isIdle()) {
             sendAny();
         }
     }

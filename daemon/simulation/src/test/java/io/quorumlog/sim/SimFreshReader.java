@@ -30,8 +30,7 @@ final class SimFreshReader {
         }
         if (!caller.checkConnection()) {
             node = simulation.node(caller.anyMember());
-            // The first release does not know FRESH, but the code that stands in for it does.
-            if (node.runsFirstRelease() || !caller.connectTo(node.id())) {
+            if (!caller.connectTo(node.id())) {
                 return;
             }
         }

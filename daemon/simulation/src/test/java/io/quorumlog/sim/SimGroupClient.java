@@ -50,9 +50,7 @@ final class SimGroupClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny(rule.begin());
         }
     }
@@ -197,8 +195,6 @@ final class SimGroupClient {
     static boolean isExpected(final Reply.Failure failure) {
         return failure.code().endsWith("GROUP")
                 || failure.text().equals("ERR no such key")
-                || failure.text().matches("ERR (not executed: )?transactions are not supported.*")
-                || failure.text().startsWith("ERR The XGROUP subcommand requires the key")
-                || failure.text().startsWith("ERR the cluster is at feature level");
+                || failure.text().startsWith("ERR The XGROUP subcommand requires the key");
     }
 }

@@ -46,8 +46,7 @@ final class SimGuest {
             return;
         }
         simulation.queue().after(random.waitNs(simulation.plan().electionTimeoutNs), this::step);
-        if (simulation.node(LAX_MEMBER).runsFirstRelease()
-                || !(caller.checkConnection() || caller.connectTo(LAX_MEMBER))) {
+        if (!(caller.checkConnection() || caller.connectTo(LAX_MEMBER))) {
             return;
         }
         final String value = "guest." + messages++;

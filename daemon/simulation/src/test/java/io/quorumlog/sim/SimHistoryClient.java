@@ -4,7 +4,6 @@ import static io.quorumlog.sim.invariant.HistoriesKeepTheirNewest.GROUP;
 import static io.quorumlog.sim.invariant.HistoriesKeepTheirNewest.KEPT;
 import static io.quorumlog.sim.invariant.HistoriesKeepTheirNewest.STREAM;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.HistoriesKeepTheirNewest;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
@@ -42,9 +41,7 @@ final class SimHistoryClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             send(anyRequest());
         }
     }
@@ -79,7 +76,7 @@ final class SimHistoryClient {
 
     /** Without its group, the stream must shrink to its limit. */
     void finish() {
-        if (letters == 0 || simulation.leader().log().level() < Level.VERSION_0_10) {
+        if (letters == 0) {
             return;
         }
         final SimStreamClient client = simulation.streamClientAt(simulation.leader());

@@ -37,9 +37,7 @@ final class SimJobOperator {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.isIdle()) {
+        if (caller.isIdle()) {
             sendAny();
         }
     }

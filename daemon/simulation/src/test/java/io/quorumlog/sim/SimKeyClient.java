@@ -3,7 +3,6 @@ package io.quorumlog.sim;
 import static io.quorumlog.sim.invariant.KeysNameOneJob.SOURCE;
 import static io.quorumlog.sim.invariant.KeysNameOneJob.TARGET;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.KeysNameOneJob;
 import java.util.List;
@@ -41,9 +40,7 @@ final class SimKeyClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny(Integer.toString(random.below(KEYS)));
         }
     }
@@ -106,7 +103,7 @@ final class SimKeyClient {
 
     /** Once faults end, every job runs, and the rows of keys end with their stream. */
     void checkLiveness() {
-        if (simulation.plan().disks.isFinite() || simulation.leader().log().level() < Level.VERSION_0_7) {
+        if (simulation.plan().disks.isFinite()) {
             return;
         }
         awaitRuns();

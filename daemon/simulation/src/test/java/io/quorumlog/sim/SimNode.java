@@ -40,9 +40,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntSupplier;
-import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -84,8 +82,7 @@ final class SimNode implements ReplicaHost {
     private final SimClock clock;
     private final SimDisk disk;
     private ReplicaConfig config;
-    /** The level that its program speaks. */
-    private int program;
+    private int maxLevel;
 
     private int timeouts = 1;
     private boolean isAbsent;
@@ -157,7 +154,7 @@ final class SimNode implements ReplicaHost {
                 driftPerMillion != 0 && simulation.happens(Fault.DRIFT) ? driftPerMillion : 0,
                 random.between(0, 5_000));
         disk = new SimDisk(simulation, id, random.split());
-        program = plan.firstLevel;
+        maxLevel = plan.firstMaxLevel;
         retained = new Retained(plan.retainBytes, plan.retainMs, plan.retainFreeBytes);
         consent = new RetentionNeedsConsent(id);
         clusterSetting = new SimClusterSetting(simulation, id, random);
@@ -184,7 +181,7 @@ final class SimNode implements ReplicaHost {
                 timeouts * plan.electionTimeoutNs,
                 2 * plan.longestTimeoutNs(),
                 plan.maxEntryBytes,
-                program,
+                maxLevel,
                 retained,
                 random.nextLong() | 1,
                 random.nextLong(),
@@ -193,13 +190,12 @@ final class SimNode implements ReplicaHost {
     }
 
     private ReplicaSettings replicaSettings() {
-        final boolean mayBeOld = simulation.plan().upgrades || simulation.plan().firstLevel < Level.VERSION_0_4;
         return new ReplicaSettings(
                 simulation.writerPlan().limits(),
                 simulation.plan().disks.compaction(),
                 simulation.has(Feature.FORWARDING) ? ForwardMode.ON : ForwardMode.OFF,
                 false,
-                mayBeOld ? Integer.MAX_VALUE : simulation.writerPlan().batchPartBytes());
+                simulation.writerPlan().batchPartBytes());
     }
 
     // Life and death.
@@ -227,15 +223,9 @@ final class SimNode implements ReplicaHost {
             timeouts = random.percent(50) ? 1 : simulation.plan().mostTimeouts;
         }
         if (simulation.plan().upgrades && !simulation.isHealed() && simulation.happens(Fault.OTHER_PROGRAM)) {
-            program = random.percent(40) ? simulation.plan().olderLevel : Level.NEWEST;
+            maxLevel = random.percent(40) ? Level.OLDEST : Level.NEWEST;
         }
         clusterSetting.onStart();
-        if (program == Level.FIRST && clusterSetting.membership().isJoining()) {
-            program = Level.NEWEST; // The first release has no setting to join.
-        }
-        if (program == Level.FIRST && simulation.plan().upgrades && isOldProgramRefused()) {
-            return;
-        }
         if (simulation.plan().mixedRetention && !simulation.isHealed() && simulation.happens(Fault.CHANGED_RETENTION)) {
             final FaultPlan plan = simulation.plan();
             retained = new Retained(
@@ -269,10 +259,6 @@ final class SimNode implements ReplicaHost {
                     ? new SimReads(simulation, disk, random.split(), () -> clientInput(() -> {}))
                     : null;
             log = new ReplicaLog(slowReads == null ? disk : slowReads, recovered, identity);
-            if (program == Level.FIRST && log.nextLevel() > Level.FIRST) {
-                throw new BrokenInvariant(
-                        "OldMembersAreSpared", "member " + id + " starts the first release on what that can't read");
-            }
             if (log.baseIndex() > 0) {
                 simulation.reached(Outcome.BEGAN_LATE);
             }
@@ -281,7 +267,6 @@ final class SimNode implements ReplicaHost {
             }
             simulation.invariants().onRestart(id, log.commitWatermark());
             simulation.invariants().member(id).joining(config.membership().isJoining());
-            simulation.invariants().member(id).maxLevel(program);
             final SimRandom timeouts = random.split();
             replica = new Replica(
                     config,
@@ -384,30 +369,6 @@ final class SimNode implements ReplicaHost {
     /** The time by which it stamps entries. */
     void onStamp(final long stampMs) {
         latestStampMs = Math.max(latestStampMs, stampMs);
-    }
-
-    /** Whether the first release finds that a newer program has written the log. Then somebody starts that one. */
-    private boolean isOldProgramRefused() {
-        final String refusal = FirstRelease.instance()
-                .refusal(
-                        disk.storedFiles(),
-                        id,
-                        config.membership().ids().toArray(),
-                        isLogToBeVerified ? Integer.MAX_VALUE : FILES_READ);
-        if (refusal == null) {
-            return false;
-        }
-        // Of a log that is damaged, or whose first files are gone, it may find that out first.
-        final boolean isSound = disk.hasAllFiles() && !disk.isDamaged() && !disk.isLossUnderWay();
-        if (isSound && !refusal.contains("written by a newer version")) {
-            throw new BrokenInvariant(
-                    "OldMembersAreSpared", "the first release does not start member " + id + ": " + refusal);
-        }
-        trace("does not start: " + refusal, 0, null);
-        simulation.reached(Outcome.OLD_PROGRAM_REFUSED);
-        program = Level.NEWEST;
-        simulation.faults().onDown(id);
-        return true;
     }
 
     /**
@@ -753,17 +714,7 @@ final class SimNode implements ReplicaHost {
 
     /** What its handshake says. */
     MemberSettings settings() {
-        final MemberSettings all = replica.settings();
-        return simulation.plan().ownSettingsOnly
-                ? new MemberSettings(
-                        all.blank(),
-                        all.electionTimeoutNs(),
-                        all.speaks(),
-                        all.supports(),
-                        Map.of(id, retained),
-                        all.haveMembersChanged(),
-                        null)
-                : all;
+        return replica.settings();
     }
 
     /** Whether it would have nothing to do with a member that speaks no more than this. */
@@ -779,32 +730,14 @@ final class SimNode implements ReplicaHost {
         return replica.figures().status().space().gathering();
     }
 
-    /** Whether a member said that it speaks the first level only. */
-    boolean takesForOld(final int other) {
-        return theirLevels[other] == Level.FIRST;
-    }
-
-    /** The level rises by itself: nobody may be away who might come back with the old program. */
-    void checkThatAllSpeak(final int level) {
-        // To keep a disk from filling, it rises without a member that is away, unless that one is known to be old.
-        final boolean isUrgent = IntStream.rangeClosed(1, simulation.plan().nodes)
-                .anyMatch(member -> simulation.node(member).disk().room().wasFull());
-        for (final int other : simulation.members()) {
-            final boolean objects = believedConnected[other]
-                    ? theirLevels[other] < level
-                    : !isUrgent;
-            if (other != id && objects) {
-                throw new BrokenInvariant(
-                        "OldMembersAreSpared",
-                        "member " + id + " raises the level to " + level + ", and member " + other
-                                + (believedConnected[other] ? " speaks only " + theirLevels[other] : " is away"));
-            }
-        }
+    /** The highest level that another member allowed in its last handshake. */
+    int levelOf(final int other) {
+        return theirLevels[other];
     }
 
     /** Somebody starts the newer program. */
     void upgrade() {
-        program = Level.NEWEST;
+        maxLevel = Level.NEWEST;
         crash("is upgraded");
     }
 
@@ -1126,10 +1059,6 @@ final class SimNode implements ReplicaHost {
 
     long commitIndex() {
         return replica.commitIndex();
-    }
-
-    boolean runsFirstRelease() {
-        return program == Level.FIRST;
     }
 
     private static boolean holdsTableForDisk(final CommandContext client) {

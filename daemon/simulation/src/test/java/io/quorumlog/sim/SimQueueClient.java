@@ -49,9 +49,7 @@ final class SimQueueClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny(GROUPS.get(random.percent(65) ? 0 : 1));
         }
     }

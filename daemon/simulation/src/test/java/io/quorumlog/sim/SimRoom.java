@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReserveFloors;
@@ -206,8 +207,9 @@ final class SimRoom implements DiskSpace {
 
     /** Its first entry can't wait; there was room when it campaigned. */
     private boolean isOfNewLeader(final byte kind) {
-        return (kind == RecordKind.NO_OP || kind == RecordKind.CLUSTER)
-                && simulation.node(member).role() == RoleKind.LEADER;
+        final SimNode node = simulation.node(member);
+        final boolean isRaise = kind == RecordKind.LEVEL && node.log().nextLevel() < Level.OLDEST;
+        return (kind == RecordKind.NO_OP || kind == RecordKind.CLUSTER || isRaise) && node.role() == RoleKind.LEADER;
     }
 
     /** @throws StorageException if it is full */

@@ -52,9 +52,7 @@ final class SimRuleClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny(pick(GROUPS));
         }
     }

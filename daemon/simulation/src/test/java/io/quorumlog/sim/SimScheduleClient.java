@@ -39,9 +39,7 @@ final class SimScheduleClient {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE && rule.nowMs() > 0) {
+        if (caller.inFlight() < PIPELINE && rule.nowMs() > 0) {
             sendAny(random.percent(50) ? STEADY : CHANGING);
         }
     }

@@ -84,7 +84,7 @@ final class SimSequenceClient {
     }
 
     private void connect(final SimNode node) {
-        if (!node.isUp() || node.log().level() < Level.VERSION_0_4 || !caller.connectTo(node.id())) {
+        if (!node.isUp() || node.log().level() < Level.OLDEST || !caller.connectTo(node.id())) {
             return;
         }
         streams.forEach(stream -> abandoned.add(stream.name));

@@ -50,10 +50,7 @@ final class SimStreamClient {
                 && !(isReader ? caller.connectTo(caller.anyMember()) : caller.connectToLeader())) {
             return;
         }
-        // The first release does not know streams, but the code that stands in for it does.
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny();
         }
     }
@@ -270,7 +267,7 @@ final class SimStreamClient {
         if (failure.code().equals("OOM")) {
             refusal = failure.text();
         }
-        if (!failure.text().startsWith("ERR the cluster is at feature level") && !caller.redirect(failure)) {
+        if (!caller.redirect(failure)) {
             throw new AssertionError(request + " is told " + failure.text());
         }
     }

@@ -41,9 +41,7 @@ final class SimTrackedClient {
         if (!caller.checkConnection() && !connect()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny();
             if (random.percent(4)) { // The replies may be lost.
                 simulation
@@ -140,8 +138,6 @@ final class SimTrackedClient {
             return simulation.writerPlan().hasSmallTable() && !request.text().startsWith("XJOBDONE");
         }
         return SimGroupClient.isExpected(failure)
-                || failure.text()
-                        .matches(
-                                "CONFLICT.*|.*ERR this key belongs to.*|EXECABORT.*(previous errors|not supported|at feature level).*");
+                || failure.text().matches("CONFLICT.*|.*ERR this key belongs to.*|EXECABORT.*previous errors.*");
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.JobsKeepTheirIdentity;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,7 @@ final class SimTrackedJobs {
 
     /** Also deletes the queue, because the checks of other features expect no scheduled messages. */
     void finish() {
-        if (simulation.plan().disks.isFinite() || simulation.leader().log().level() < Level.STREAMS) {
+        if (simulation.plan().disks.isFinite()) {
             return;
         }
         history.finish();

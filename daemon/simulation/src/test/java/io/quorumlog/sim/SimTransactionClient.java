@@ -51,9 +51,7 @@ final class SimTransactionClient {
                 && !(isReader ? caller.connectTo(caller.anyMember()) : caller.connectToLeader())) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.isIdle()) {
+        if (caller.isIdle()) {
             switch (isReader ? -1 : random.below(5)) {
                 case -1 -> readNewest();
                 case 0 -> exec(null, "");
@@ -155,7 +153,7 @@ final class SimTransactionClient {
     }
 
     private void onFailure(final String request, final Reply.Failure failure) {
-        if (!failure.text().startsWith("ERR the cluster is at feature level") && !caller.redirect(failure)) {
+        if (!caller.redirect(failure)) {
             throw new AssertionError(request + " is told " + failure.text());
         }
     }

@@ -1,10 +1,13 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.ForwardMessage;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerTransport;
+import io.quorumlog.sim.invariant.OldMembersAreSpared;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -49,9 +52,8 @@ final class SimTransport implements PeerTransport {
         if (message instanceof ForwardMessage forward && forward.type() == ForwardMessage.CLOSE) {
             node.onChannelClosed();
         }
-        if (simulation.plan().upgrades && node.takesForOld(claimedFor)) {
-            FirstRelease.instance()
-                    .judge(frame, simulation.plan().maxEntryBytes, "member " + claimedFor + " of the first release");
+        if (message instanceof AppendEntries append && node.levelOf(claimedFor) < Level.NEWEST) {
+            OldMembersAreSpared.check(append, claimedFor, node.levelOf(claimedFor));
         }
         simulation.defect().onSend(node, claimedFor, frame);
         simulation.network().send(node.id(), claimedFor, frame);

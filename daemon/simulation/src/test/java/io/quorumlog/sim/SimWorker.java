@@ -51,9 +51,7 @@ final class SimWorker {
         if (!caller.checkConnection() && !caller.connectToLeader()) {
             return;
         }
-        if (simulation.node(caller.member()).runsFirstRelease()) {
-            caller.tryAnotherMember();
-        } else if (caller.inFlight() < PIPELINE) {
+        if (caller.inFlight() < PIPELINE) {
             sendAny();
         }
     }

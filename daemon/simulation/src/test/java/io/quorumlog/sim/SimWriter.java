@@ -152,7 +152,7 @@ final class SimWriter {
         } else if (failure.code().equals("OOM")) {
             simulation.reached(Outcome.NAME_REFUSED);
             chooseName();
-        } else if (!caller.redirect(failure) && !failure.message().contains("feature level")) {
+        } else if (!caller.redirect(failure)) {
             throw new AssertionError("client " + id + " is told " + failure.text());
         }
     }
@@ -268,9 +268,7 @@ final class SimWriter {
             }
             default -> {
                 mustRepeat = true;
-                if (failure.text().startsWith("EXECABORT transactions are not supported")) {
-                    caller.tryAnotherMember(); // This one has not learned the level yet.
-                } else if (!lingers(failure) && !caller.redirect(failure)) {
+                if (!lingers(failure) && !caller.redirect(failure)) {
                     throw new AssertionError(appends + " is told " + failure.text());
                 }
             }

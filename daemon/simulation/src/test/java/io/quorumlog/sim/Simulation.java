@@ -206,6 +206,9 @@ final class Simulation {
      */
     void run() {
         try {
+            if (plan.oldLevel > 0) {
+                new OldLogs(this, laterClients.split()).write();
+            }
             for (final SimNode node : nodes) {
                 queue.at(0, node::start);
             }
@@ -281,14 +284,13 @@ final class Simulation {
                 GatheringLiveness.check(this);
             }
             // These scripts write more than a finite disk holds.
-            if (has(Feature.STREAMS) && !plan.disks.isFinite() && leader().log().level() >= Level.STREAMS) {
+            if (has(Feature.STREAMS) && !plan.disks.isFinite()) {
                 checkStreams();
             }
             if (has(Feature.FORWARDING)
                     && mix.usesStreams()
                     && !plan.disks.isFinite()
-                    && members().size() > 2
-                    && leader().log().level() >= Level.VERSION_0_4) {
+                    && members().size() > 2) {
                 new ForwardingFaults(this).run(laterClients);
             }
             if (members().size() > 2) {
@@ -341,9 +343,8 @@ final class Simulation {
         }
     }
 
-    /** Compaction needs the newest level, so finite disks always finish their upgrade. */
     private void freeSpace() {
-        if (has(Feature.UPGRADES) && (plan.disks.isFinite() || laterClients.percent(30))) {
+        if (has(Feature.UPGRADES) && laterClients.percent(30)) {
             finishUpgrade();
         }
         for (final SimProducer producer : producers) {

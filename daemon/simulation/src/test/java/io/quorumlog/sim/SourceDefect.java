@@ -155,22 +155,38 @@ enum SourceDefect implements KnownMistake {
             "replica/ReplicaEffects.java",
             "if (levels.speaks(member) >= log.nextLevel()) {",
             "if (true) {"),
-    LEVEL_THAT_RISES_WHILE_A_MEMBER_IS_AWAY(
-            "39",
-            "the level rises when all connected members speak it, and one that is away comes back with the old program",
-            Mix.of(PLAIN_ENTRIES, UPGRADES),
-            Set.of("OldMembersAreSpared"),
-            "replica/Levels.java",
-            "if (!areAllConnected() || automaticLevel() <= log.nextLevel()) {",
-            "if (automaticLevel() <= log.nextLevel()) {"),
     LEVEL_THAT_RISES_WITHOUT_ITS_COMMAND(
             "39",
-            "an existing cluster reaches level 6 automatically, and applications that read its files stop",
+            "a new leader raises the cluster from level 12 to 13, which rules out a downgrade",
             Mix.of(PLAIN_ENTRIES, UPGRADES),
-            Set.of("LevelNeedsCommand"),
-            "replica/Levels.java",
-            "Math.min(spokenByAll(), Level.HIGHEST_AUTOMATIC)",
-            "spokenByAll()"),
+            Set.of("OnlyCommandsRaiseFurther"),
+            "raft/Leader.java",
+            "append(RecordKind.NO_OP, raft.config().clusterIdentity(), 0, 0);",
+            "append(RecordKind.LEVEL, new UnsafeBuffer(new byte[] {Level.NEWEST, 0}), 0, 2);"),
+    OLD_LOG_THAT_IS_NOT_RAISED(
+            "73",
+            "a leader continues a log below level 12 with a no-op",
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            Set.of("FirstEntryRaisesOldLog"),
+            "raft/Leader.java",
+            "log.needsRaise()",
+            "false"),
+    RAISE_TO_THE_NEWEST_LEVEL(
+            "73",
+            "a leader raises an old log to level 13, which rules out a downgrade",
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            Set.of("FirstEntryRaisesOldLog"),
+            "raft/Leader.java",
+            "{Level.OLDEST, 0}",
+            "{Level.NEWEST, 0}"),
+    RAISE_THAT_TURNS_COMPACTION_ON(
+            "73",
+            "the raise of an old log carries a compaction mode",
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            Set.of("FirstEntryRaisesOldLog"),
+            "raft/Leader.java",
+            "{Level.OLDEST, 0}",
+            "{Level.OLDEST, 0, io.quorumlog.state.Compaction.AUTO.code()}"),
     LEVEL_THAT_COUNTS_BEFORE_IT_IS_COMMITTED(
             "40",
             "a new level is in force as soon as its entry is appended",
@@ -281,8 +297,8 @@ enum SourceDefect implements KnownMistake {
             Mix.of(PLAIN_ENTRIES),
             Set.of("RetentionNeedsConsent"),
             "log/Retained.java",
-            "isReportedByBoth ? Math.min(",
-            "false ? Math.min("),
+            "Math.min(freeBytes, other.freeBytes)",
+            "Math.max(freeBytes, other.freeBytes)"),
     TRIM_FOR_A_LEARNER(
             "",
             "a learner that is low on disk space makes the leader trim",
@@ -568,7 +584,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "connection/Admission.java",
             "if (!context.request().isFresh()) {",
-            "if (command.level() < Level.STREAMS && !context.request().isFresh()) {"),
+            "if (!command.is(CommandFlag.USES_STREAMS) && !context.request().isFresh()) {"),
     STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES(
             "51",
             "a stream read does not wait for the commit of the state that it shows",
@@ -1681,8 +1697,8 @@ enum SourceDefect implements KnownMistake {
             Mix.of(TRACKED_JOBS),
             Set.of("ProgressIsKept"),
             "stream/queue/MessageCopy.java",
-            "streams.featureLevel() >= Level.VERSION_0_10",
-            "false"),
+            "job.movedWithProgressTo(copy)",
+            "job.movedTo(copy)"),
     PROGRESS_THAT_KEEPS_ITS_ATTEMPT(
             "71",
             "a requeued job shows progress from before its death as that of its running attempt",
@@ -1802,15 +1818,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("FailureRecordsAgree"),
             "stream/queue/Delivery.java",
             "noteIfTimedOut(due.id());",
-            ""),
-    RECORD_BELOW_ITS_LEVEL(
-            "72",
-            "failure records are logged while a member may still run the previous release",
-            Mix.of(FAILURE_RECORDS, UPGRADES),
-            Set.of("FailureRecordsAgree"),
-            "stream/failure/FailureStore.java",
-            "log.level() >= Level.VERSION_0_10",
-            "true");
+            "");
 
     /** What to do about a row that no longer fits the product's code. */
     static final String ADVICE = "Update the row in SourceDefect. Never change the product to make a seeded bug match.";

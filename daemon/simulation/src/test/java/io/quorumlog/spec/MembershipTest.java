@@ -302,16 +302,6 @@ class MembershipTest {
         trace.sendHeartbeat(4, 0, true);
     }
 
-    // Older versions.
-
-    @Test
-    void startOfTheFirstReleaseIsAccepted() {
-        trace.line(
-                "Restart",
-                founders("1,2,3") + ",'votedFor':0,'blank':false,'lostEntries':false,'commitIndex':1,'log':[1,1]");
-        trace.voteFor(2);
-    }
-
     private static void assertBroken(final Rule rule, final Executable step) {
         assertEquals(rule, assertThrows(Violation.class, step).rule());
     }

@@ -97,10 +97,9 @@ final class TraceLine {
         return terms(name, new TermRuns(firstIndex));
     }
 
-    /** The terms of the log with which a process came up. Version 0.1 never trims, and names no base. */
+    /** The terms of the log with which a process came up. */
     TermRuns log() {
-        return terms(
-                "log", has("baseIndex") ? new TermRuns(number("baseIndex") + 1, number("baseTerm")) : new TermRuns(1));
+        return terms("log", new TermRuns(number("baseIndex") + 1, number("baseTerm")));
     }
 
     private TermRuns terms(final String name, final TermRuns terms) {

@@ -59,6 +59,15 @@ public final class CommittedLog {
         return index == 0 ? Level.FIRST : entries.get((int) index - 1).level;
     }
 
+    /** The level of a member's whole log, with its uncommitted entries. */
+    int nextLevel(final ObservedMember member) {
+        int level = level(member.baseIndex());
+        for (long index = member.baseIndex() + 1; index <= member.lastIndex(); index++) {
+            level = Math.max(level, Agreement.level(member.entry(index)));
+        }
+        return level;
+    }
+
     /** Index of the last client entry up to an index; 0 if there is none. */
     long lastClientIndexAtMost(final long index) {
         return holdsClientEntry(index) ? index : index == 0 ? 0 : previousClientIndex(index);

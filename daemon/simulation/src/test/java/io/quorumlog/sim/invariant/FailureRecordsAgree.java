@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.ObservedFailures.Attempt;
 import io.quorumlog.sim.invariant.ObservedFailures.Text;
@@ -73,8 +72,7 @@ public final class FailureRecordsAgree extends SimulationInvariant {
         final SortedMap<byte[], byte[]> rows = tables.rowsAfter(entry.index(), entry.term());
         final ObservedFailures before = failures;
         failures = ObservedFailures.of(rows);
-        final boolean isAllowed = committed.level(committed.lastIndex()) >= Level.VERSION_0_10;
-        if (failures.bytes() > (isAllowed ? budget : 0)) {
+        if (failures.bytes() > budget) {
             throw broken("after " + entry + ", failure records take " + failures.bytes() + " bytes");
         }
         if (failures.bytes() > 0) {
@@ -83,7 +81,7 @@ public final class FailureRecordsAgree extends SimulationInvariant {
         }
         if (isUsed) {
             final ObservedGroup after = ObservedGroup.of(rows, GROUP);
-            checkNewRecords(entry, before, after, isAllowed && hasRoomForAll);
+            checkNewRecords(entry, before, after, hasRoomForAll);
             group = after;
         }
     }

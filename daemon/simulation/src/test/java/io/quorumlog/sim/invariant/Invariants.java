@@ -43,7 +43,7 @@ public final class Invariants {
     private final SchedulesKeepTheirTimes schedules = new SchedulesKeepTheirTimes(tables, streams);
     private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
     private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
-    private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(committed, tables, streams);
+    private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(tables, streams);
     private final HistoriesKeepTheirNewest histories = new HistoriesKeepTheirNewest(tables, streams);
     private final FailureRecordsAgree failureRecords = new FailureRecordsAgree(committed, tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
@@ -81,7 +81,8 @@ public final class Invariants {
             new BeginIsWhole(committed),
             new TrimIsAgreed(committed),
             new LevelIsAgreed(committed),
-            new LevelNeedsCommand(committed),
+            new FirstEntryRaisesOldLog(committed),
+            new OnlyCommandsRaiseFurther(committed),
             new BlankVotesAreInquired(founders.stream().map(this::member).toArray(ObservedMember[]::new)),
             new BlanknessEndsWhole(committed),
             new TimestampsNeverDecrease(),

@@ -19,7 +19,6 @@ import java.util.SortedMap;
  * An ID names one job, which leaves its old message in the batch of each move, and ends once, with its newest payload.
  */
 public final class JobsKeepTheirIdentity extends SimulationInvariant {
-    private final CommittedLog committed;
     private final TableIsReplay tables;
     private final StreamsAreLinearizable streams;
     private final JobHistory history;
@@ -41,9 +40,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private boolean isUsed;
     private int rowCount;
 
-    JobsKeepTheirIdentity(
-            final CommittedLog committed, final TableIsReplay tables, final StreamsAreLinearizable streams) {
-        this.committed = committed;
+    JobsKeepTheirIdentity(final TableIsReplay tables, final StreamsAreLinearizable streams) {
         this.tables = tables;
         this.streams = streams;
         history = new JobHistory(streams);
@@ -128,7 +125,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
             }
         }
         if (isUsed && !entry.hasMore() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.MESSAGE)) {
-            onBatch(tables.rowsAfter(entry.index(), entry.term()), committed.level(entry.index() - 1));
+            onBatch(tables.rowsAfter(entry.index(), entry.term()));
         }
     }
 
@@ -185,7 +182,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         }
     }
 
-    private void onBatch(final SortedMap<byte[], byte[]> rows, final int level) {
+    private void onBatch(final SortedMap<byte[], byte[]> rows) {
         history.onBatch(rows);
         repeats.onBatch(rows, history.current().queueNumber());
         final List<ObservedJobRow> jobRows = ObservedJobRow.allOf(rows);
@@ -201,6 +198,6 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
             usedIds.add(history.current().queueNumber() + "/" + job.id());
             history.onBatch(rows); // Only the group says whether the job has started.
         });
-        progress.onBatch(jobRows, level);
+        progress.onBatch(jobRows);
     }
 }

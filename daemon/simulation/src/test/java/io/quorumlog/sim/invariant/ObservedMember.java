@@ -44,7 +44,6 @@ public final class ObservedMember {
 
     private boolean restarting;
     private boolean joining;
-    private int maxLevel;
     private final BitSet connected = new BitSet();
 
     /** The end of its log was cut off, and none of its records says so: what it kept may say that it is not blank. */
@@ -174,15 +173,6 @@ public final class ObservedMember {
     /** Sets whether its process has the setting {@code join}. */
     public void joining(final boolean isJoining) {
         joining = isJoining;
-    }
-
-    /** The highest feature level that its current process allows. */
-    public void maxLevel(final int level) {
-        maxLevel = level;
-    }
-
-    int maxLevel() {
-        return maxLevel;
     }
 
     boolean isJoining() {
