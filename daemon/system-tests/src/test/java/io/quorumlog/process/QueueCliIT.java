@@ -247,7 +247,7 @@ final class QueueCliIT {
         final ToolRun script = run(
                 "queue create jobs",
                 "xgroup policy jobs workers redeliver 1m",
-                "xadd jobs * task resize --delay 30s --to bob",
+                "xadd jobs * task resize --delay 30s",
                 "xcfgset jobs maxage 7",
                 "xrange missing");
         for (final String warning : List.of(
