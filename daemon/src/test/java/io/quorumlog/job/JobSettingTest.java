@@ -3,9 +3,6 @@ package io.quorumlog.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,23 +201,5 @@ class JobSettingTest extends TrackedQueueFixture {
         assertEquals("0", ask("XJOBPROGRESS p g c 1-0 half"));
         assertEquals(":1 :0 :0", member.ask("XJOBDONE p g 1-0 RESULT r", "XACK p g 1-0", "EXISTS p:out"));
         assertEquals(":0 :0", member.ask("XJOBDONE missing g 1-0", "XJOBPROGRESS missing g c 1-0 half"));
-    }
-
-    @Test
-    void earlierFeatureLevelRefusesTheSettingAndStoresNothing() {
-        final SingleMember old = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.VERSION_0_8);
-        old.ask(plainQueue("q"));
-        final long lastIndex = old.log.lastIndex();
-
-        assertError("ERR", "level", ParsedReply.ask(old.client, setting("q")).get(0));
-        for (final String request : List.of("XJOBADD q k FIELDS", "XJOBDONE q g 1-0", "XJOBGET q key:k")) {
-            assertError("ERR", "level", ParsedReply.ask(old.client, request).get(0));
-        }
-        assertEquals(lastIndex, old.log.lastIndex());
-
-        old.maxLevel = Level.VERSION_0_9;
-        old.restart();
-        old.ask("LEVEL " + Level.VERSION_0_9);
-        assertEquals("+OK", old.ask(setting("q")));
     }
 }

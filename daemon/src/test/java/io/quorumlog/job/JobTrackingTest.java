@@ -3,9 +3,6 @@ package io.quorumlog.job;
 import static io.quorumlog.transaction.StreamTransactionTest.each;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -163,14 +160,5 @@ class JobTrackingTest extends SmallTableFixture {
 
         assertEquals("1 scheduled", ask("XJOBCANCEL q key:k EARLIER"));
         run("XADD q:later * job-at +1h job-key k", "XADD q:later * job-at +2h job-key k");
-    }
-
-    @Test
-    void levelOfTheLastReleaseRefusesIt() {
-        final SingleMember old = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.VERSION_0_9);
-        assertError(
-                "ERR",
-                "level",
-                ParsedReply.ask(old.client, "XJOBTRACK q 17:k queue:1-0").get(0));
     }
 }

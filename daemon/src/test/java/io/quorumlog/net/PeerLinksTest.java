@@ -94,7 +94,7 @@ class PeerLinksTest {
                 .incarnation(incarnation)
                 .members(members)
                 .levels(Level.OLDEST, Level.OLDEST)
-                .settings(TestNode.MAX_ENTRY_BYTES, 200, false)
+                .settings(TestNode.MAX_ENTRY_BYTES, 60_000, false)
                 .retention(0, 0)
                 .extension(Level.OLDEST, 0);
         return bytes(buffer, handshake);
@@ -471,7 +471,7 @@ class PeerLinksTest {
     private enum Refusal {
         OTHER_MEMBERS(handshake(1, 1, 2, 3), "the peer's cluster has members [1, 2, 3], but this cluster has [1, 2]"),
         OWN_ID(handshake(2, 1, 2), "the peer claims to be member 2, which is this member's ID"),
-        UNKNOWN_ID(handshake(9, 1, 2), "member 9 is not in this cluster"),
+        UNKNOWN_ID(handshake(0, 1, 2), "member 0 is not in this cluster"),
         OTHER_CLUSTER(
                 handshakeOfCluster(5, 5, 1, 1, 2), "member 1 belongs to cluster 00000000000000050000000000000005"),
         OTHER_VERSION(changed(b -> b[Handshake.PROTOCOL_VERSION_OFFSET] = 99), "the peer uses protocol version 99,"),
@@ -615,16 +615,15 @@ class PeerLinksTest {
     }
 
     @Test
-    void memberWithTheHigherIdDoesNotDial() throws IOException {
+    void connectionFromTheHigherIdIsOnlyAProbe() throws IOException {
         final TestNode node = closed(new TestNode(1, TestNode.nobody(2)));
 
-        final String log = logOf(() -> {
-            final Socket socket = closed(node.peerSocket());
-            socket.getOutputStream().write(handshake(2, 1, 2));
-            assertTrue(endsSoon(socket));
-        });
+        final Socket socket = closed(node.peerSocket());
+        socket.getOutputStream().write(handshake(2, 1, 2));
+        socket.getOutputStream().write(keepAlive(2));
 
-        assertTrue(log.contains("member 2 opened the connection, but the member with the lower ID must open it"), log);
+        assertTrue(endsSoon(socket));
+        assertEquals(List.of(), node.events());
     }
 
     @Test
@@ -686,6 +685,24 @@ class PeerLinksTest {
         await().atMost(TestNode.PATIENCE)
                 .until(() -> String.join("\n", capture.lines()).contains("it speaks level " + Level.OLDEST));
         assertEquals(List.of("up 1", "down 1"), node.events());
+    }
+
+    @Test
+    void memberWithAShortHandshakeIsRefusedAndLearnsTheLevel() throws IOException {
+        final TestNode node = acceptor();
+        final LogCapture capture = closed(LogCapture.begin());
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Handshake.MAX_LENGTH]);
+        final Socket socket = closed(node.peerSocket());
+
+        socket.getOutputStream()
+                .write(bytes(
+                        buffer, new Handshake().wrapAndEncode(buffer, 0, 1, 1).members(new int[] {1, 2})));
+
+        assertEquals(MessageKind.HANDSHAKE, nextKind(socket));
+        assertTrue(endsSoon(socket));
+        await().atMost(TestNode.PATIENCE)
+                .until(() -> String.join("\n", capture.lines()).contains("needs level 12: upgrade that member"));
+        assertEquals(List.of(), node.events());
     }
 
     @Test

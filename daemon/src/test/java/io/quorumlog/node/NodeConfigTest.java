@@ -43,6 +43,17 @@ final class NodeConfigTest {
         assertNull(config.trace());
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, set at least 12 or remove the setting", "11, set at least 12 or remove", "14, from 12 to 13"})
+    void maxLevelOutsideTheServedLevelsIsRefused(final int level, final String remedy) {
+        final String message = assertThrows(
+                        ConfigException.class,
+                        () -> parse("--node-id=1", "--cluster=" + MEMBERS, "--max-level=" + level))
+                .getMessage();
+
+        assertTrue(message.contains(remedy), message);
+    }
+
     @Test
     void whatResolversTakeIsTakenByAllSettingsThatNameAHost() {
         final NodeConfig named = parse(

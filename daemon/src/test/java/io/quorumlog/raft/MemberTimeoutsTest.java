@@ -20,12 +20,6 @@ class MemberTimeoutsTest {
         assertEquals(10, heartbeatsAtRest(ELECTION_TIMEOUT_MS / 5, 10 * ELECTION_TIMEOUT_MS / 10));
     }
 
-    /** Members of the first version don't say what their timeout is. */
-    @Test
-    void leaderAtRestGoesOnAsUnderLoadWhileItDoesNotKnowATimeout() {
-        assertEquals(10, heartbeatsAtRest(0, 10 * HEARTBEAT_MS));
-    }
-
     private static long heartbeatsAtRest(final long timeoutOf3Ms, final long ms) {
         final CoreFixture fixture = CoreFixture.cluster(3);
         fixture.core(1).onGreeting(3, false, timeoutOf3Ms * MILLISECOND_NS);

@@ -122,7 +122,7 @@ class ForeignClusterTest {
                         300_000_000,
                         600_000_000,
                         1024,
-                        Level.FIRST,
+                        Level.NEWEST,
                         Retained.ALL,
                         1,
                         1,

@@ -230,8 +230,6 @@ class TrimmedReplicaTest {
         start(Level.FIRST);
         append();
         start(Level.NEWEST);
-        assertEquals("level, until LEVEL 2", status("kept_for"));
-        client.ask("LEVEL 2");
         disk.low(true);
         turns(20);
         assertEquals(1, log.firstIndex(), "no file could be deleted yet");
@@ -352,25 +350,14 @@ class TrimmedReplicaTest {
     }
 
     @Test
-    void nearlyFullDiskRaisesTheLevelAndDeletesTheFilesOfTheFirstFormat() {
+    void nearlyFullDiskDeletesTheFilesOfTheFirstFormatAtTheLastMoment() {
         retained = new Retained(3 * FILE_BYTES, 0, 0);
         start(Level.FIRST);
         append();
-        seconds(3);
-        assertEquals("level, until member 1 raises its max-level", status("kept_for"));
-        assertNotice("Member 1 allows only level 1: set max-level=2 on that member");
-        disk.free = 1;
-        seconds(1);
-        assertEquals("1", status("level"), "max-level is a decision, not a delay");
-
-        disk.low(false);
         start(Level.NEWEST);
-        seconds(3);
-        assertEquals("1", status("level"));
-        assertNotice("the command LEVEL 2 raises it immediately");
+
         disk.free = 500_000_000;
         seconds(1);
-        assertEquals("2", status("level"));
         assertEquals(0, log.baseIndex(), "entries within the limit are deleted only at the last moment");
         disk.free = 1;
         seconds(1);
@@ -426,29 +413,6 @@ class TrimmedReplicaTest {
         turns(10);
 
         assertEquals("clock", status("kept_for"));
-    }
-
-    @Test
-    void levelIsRaisedByACommandAndTrimWorksThen() {
-        start(Level.FIRST);
-        append();
-        assertEquals(
-                "-ERR the cluster is at feature level 1, but TRIM needs level 2: member 1 supports only level 1: set max-level=2 on that member, or remove the setting, and restart it",
-                client.ask("TRIM 5"));
-
-        start(Level.NEWEST);
-        assertEquals("*2\r\n:1\r\n:" + Level.NEWEST, client.ask("LEVEL"));
-        assertEquals(
-                "-ERR the cluster is at feature level 1, but TRIM needs level 2: it rises automatically in 24 h; LEVEL 2 raises the level immediately",
-                client.ask("TRIM 5"));
-        assertEquals(86_400_000 - 1_000, Long.parseLong(status("level_rises_in_ms")), 1_000);
-        final String raised = client.ask("LEVEL 2");
-        assertEquals(":" + log.lastIndex(), raised);
-        assertEquals(raised, client.ask("LEVEL 2"), "the entry that has raised it");
-        assertEquals("*2\r\n:2\r\n:" + Level.NEWEST, client.ask("LEVEL"));
-        assertEquals(":5", client.ask("TRIM 5"));
-        client.ask("LEVEL 5");
-        assertEquals("", status("level_rises_in_ms"));
     }
 
     /** A client whose socket takes all, or nothing. */

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.table.TableLimits;
 import java.lang.management.ManagementFactory;
@@ -173,28 +172,6 @@ class WriterCommandsTest {
             member.assertError("ERR ", request);
         }
         assertEquals(1, member.log.lastIndex());
-    }
-
-    @Test
-    void commandsWaitForTheirLevel() {
-        member = new SingleMember(64 * 1024, TableLimits.DEFAULT, Level.RETENTION);
-        for (final String request :
-                List.of("WRITER", "APPENDONCE 1 1 x", "APPENDIFONCE 1 1 0 x", "OUTCOME 1 1", "WRITEREND 1")) {
-            final String command = request.split(" ", -1)[0];
-            member.assertError("ERR the cluster is at feature level 2, but " + command + " needs level 3", request);
-        }
-        member.assertError("ERR transactions are not supported", "MULTI");
-        member.assertError("ERR not executed", "APPEND x");
-        member.assertError("EXECABORT", "EXEC");
-        assertEquals(1, member.log.lastIndex());
-
-        member.maxLevel = Level.NEWEST;
-        member.restart();
-        member.number("LEVEL 3");
-        final String append = "APPENDONCE " + member.register("WRITER") + " 1 x";
-        final long index = member.number(append);
-        member.restart();
-        assertEquals(index, member.number(append));
     }
 
     @Test

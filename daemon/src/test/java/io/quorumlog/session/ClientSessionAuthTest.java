@@ -137,7 +137,7 @@ class ClientSessionAuthTest {
             Command.ERASE,
             Command.FLUSHALL);
 
-    private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);
+    private final FakeLog log = new FakeLog().entry(1, "a").commit(1);
     private final Sessions sessions = FakeClient.sessions(log);
     private final Map<String, Users.User> users = new HashMap<>();
 
@@ -216,6 +216,12 @@ class ClientSessionAuthTest {
             for (final Permission rank : Permission.values()) {
                 final FakeClient client = rank == Permission.NONE ? client() : client(nameOf(rank));
                 final long last = log.lastIndex();
+                // Most changes need a real replica. A follower checks the permission too, and then redirects them.
+                if (rank.compareTo(needed) >= 0) {
+                    log.follows(log.term() + 1, 2);
+                } else {
+                    log.leads(log.term() + 1);
+                }
 
                 final String reply = client.line(line).turn().replies();
 
@@ -346,7 +352,7 @@ class ClientSessionAuthTest {
 
     @Test
     void whoLogsInAnewIsWhoHeSaidLast() {
-        final FakeClient client = client("admin").line("AUTH reader redaer", "LEVEL 2");
+        final FakeClient client = client("admin").line("AUTH reader redaer", "LEVEL 13");
 
         assertEquals("+OK\r\n" + refusal(Command.LEVEL, Permission.READ), client.replies());
     }
@@ -414,8 +420,8 @@ class ClientSessionAuthTest {
         final ClientInfo neighbour = new ClientInfo("127.0.0.1:40000", true, null);
         for (final AccessPolicy.Anonymous anonymous : AccessPolicy.Anonymous.values()) {
             guard(anonymous);
-            final FakeClient near = new FakeClient(sessions, neighbour).line("LEVEL 2");
-            final FakeClient far = client().line("LEVEL 2");
+            final FakeClient near = new FakeClient(sessions, neighbour).line("LEVEL 13");
+            final FakeClient far = client().line("LEVEL 13");
 
             assertEquals(anonymous == AccessPolicy.Anonymous.NONE ? NOAUTH : ":3\r\n", near.replies(), anonymous::name);
             assertEquals(anonymous == AccessPolicy.Anonymous.ANY ? ":3\r\n" : NOAUTH, far.replies(), anonymous::name);
@@ -562,11 +568,11 @@ class ClientSessionAuthTest {
 
     @Test
     void whoChangesTheClusterIsNamed() {
-        log.level = 1;
-        log.nextLevel = 1;
-        client("admin").line("LEVEL 2").turn();
-        log.level = 2;
-        final FakeClient admin = client("admin").line("TRIM 2", "LEVEL", "LEVEL 2", "TRANSFER 1", "TRANSFER 3");
+        log.level = 12;
+        log.nextLevel = 12;
+        client("admin").line("LEVEL 13").turn();
+        log.level = 13;
+        final FakeClient admin = client("admin").line("TRIM 2", "LEVEL", "LEVEL 13", "TRANSFER 1", "TRANSFER 3");
         FakeLogs.commitAll(log, admin);
         guard(AccessPolicy.Anonymous.ANY);
         client().line("TRIM 3").turn();
@@ -574,7 +580,7 @@ class ClientSessionAuthTest {
         final String place = " from " + SOMEBODY.address();
         assertEquals(
                 List.of(
-                        "LEVEL 2 by admin" + place,
+                        "LEVEL 13 by admin" + place,
                         "TRIM 2 by admin" + place,
                         "TRANSFER 3 by admin" + place,
                         "TRIM 3 by null" + place),

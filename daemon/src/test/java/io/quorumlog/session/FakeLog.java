@@ -89,13 +89,6 @@ public class FakeLog implements Consensus, LogView, Admin {
         bytes = new UnsafeBuffer(Arrays.copyOf(bytes.byteArray(), length));
     }
 
-    /** Goes to the last level without writers and batches, which need a real replica. */
-    FakeLog withoutWriters() {
-        level = Level.RETENTION;
-        nextLevel = Level.RETENTION;
-        return this;
-    }
-
     /** Forgets all entries. */
     void clear() {
         trimIndex = Long.MAX_VALUE;

@@ -73,7 +73,7 @@ class StatusReportTest {
             """;
     private static final String MEMBERS = """
             # Members
-            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=12
+            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=13
             member_2:peer=[::1]:5502,client=[::1]:6502,connected=no,match_index=4,last_contact_ms=17,speaks=,tls=no
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;

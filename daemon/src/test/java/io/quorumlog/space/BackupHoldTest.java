@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -255,8 +254,7 @@ final class BackupHoldTest {
     }
 
     @Test
-    void backupNeedsLevel7AndAnIndexOfTheLog() {
-        new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.VERSION_0_4).assertError("ERR", "BACKUP DONE 1");
+    void backupNeedsAnIndexOfTheLog() {
         member.assertError("ERR", "BACKUP DONE 1000");
         member.assertError("ERR syntax", "BACKUP NOW 1");
     }

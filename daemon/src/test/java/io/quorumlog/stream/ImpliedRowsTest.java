@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a message stands for the change of its row. The simulation compares the rows that members derive. */
 class ImpliedRowsTest {
-    private SingleMember member = new SingleMember(1 << 20, TableLimits.DEFAULT);
+    private final SingleMember member = new SingleMember(1 << 20, TableLimits.DEFAULT);
 
     /** The record version of each message that these requests add: 7 if it implies its row. */
     private List<Integer> versions(final String... requests) {
@@ -48,14 +48,5 @@ class ImpliedRowsTest {
         final String before = member.ask("XINFO STREAM a FULL COUNT 0", "XINFO STREAM b FULL");
         member.restart();
         assertEquals(before, member.ask("XINFO STREAM a FULL COUNT 0", "XINFO STREAM b FULL"));
-    }
-
-    @Test
-    void everyRowIsLoggedAtLevel6() {
-        member = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_4);
-        member.ask("LEVEL " + Level.VERSION_0_4);
-        member.ask("XADD a * f v");
-
-        assertEquals(List.of(5), versions("XADD a * f v"));
     }
 }

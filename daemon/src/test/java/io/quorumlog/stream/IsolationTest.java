@@ -4,10 +4,7 @@ import static io.quorumlog.replica.GroupReplies.ids;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ReplicaClient;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,9 +173,5 @@ class IsolationTest extends QueueFixture {
         }
         member.assertError("ERR ISOLATED and", "XREADGROUP GROUP g c ISOLATED STREAMS s 0");
         member.assertError("ERR syntax", "XREAD ISOLATED STREAMS s 0");
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        old.ask("XGROUP CREATE s g 0 MKSTREAM");
-        old.assertError("ERR the cluster is at feature level", SKIP);
-        old.assertError("ERR the cluster is at feature level", TAKE);
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.GroupReplies;
 import io.quorumlog.stream.group.RunStarts;
 import java.util.List;
@@ -20,7 +19,7 @@ class JobDetailsTest extends QueueFixture {
     private static final String RENEW = "XCLAIM s g c 0 1 JUSTID IFOWNER c";
     private static final String LONG = "x".repeat(1000);
 
-    /** Its failure records get as much memory as those of a leader below level 12. */
+    /** Failure records get 3 MiB of it. */
     private static final int TABLE_BYTES = 24 << 20;
 
     /** So many different long reasons exceed that. */
@@ -59,10 +58,8 @@ class JobDetailsTest extends QueueFixture {
         member.idle(61);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
-    void equalReasonsAreGroupedAndStoredOnce(final int level) {
-        useLevel(level);
+    @Test
+    void equalReasonsAreGroupedAndStoredOnce() {
         startDistinct(5000, POLICY);
         member.ask(READ_ONE, READ_ONE, "XNACK s g FAIL IDS 1 1 REASON rare", "XNACK s g FATAL IDS 1 2 REASON fatal");
 
@@ -73,10 +70,8 @@ class JobDetailsTest extends QueueFixture {
         assertEquals("1 " + LONG + " c", failure(3));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
-    void floodWithIdsInItsTextLosesItsOwnOldestReasons(final int level) {
-        useLevel(level);
+    @Test
+    void floodWithIdsInItsTextLosesItsOwnOldestReasons() {
         restartWithTable(TABLE_BYTES);
         startDistinct(2 * FLOOD, POLICY);
         member.ask(READ_ONE, "XNACK s g FAIL IDS 1 1 REASON rare");
@@ -102,10 +97,8 @@ class JobDetailsTest extends QueueFixture {
         assertEquals(1000, reasons(1000).size());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.VERSION_0_9, Level.NEWEST})
-    void jobKeepsItsLastReasonInItsOwnGroup(final int level) {
-        useLevel(level);
+    @Test
+    void jobKeepsItsLastReasonInItsOwnGroup() {
         start("a", POLICY);
         member.ask(READ, "MULTI", "XNACK s g FAIL IFOWNER c IDS 1 1 REASON aborted", "XADD s 1 f v", "EXEC");
         assertEquals("unknown", failure(1));

@@ -1,17 +1,14 @@
 package io.quorumlog.stream;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
-import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,20 +62,5 @@ class LargeDeadLetterTest {
         assertTrue(cluster.leader(cluster.except(leader))
                 .ask("XRANGE " + DEAD + " - +")
                 .contains("x".repeat(maxMessageBytes - 100)));
-    }
-
-    @Test
-    void belowLevel8ItStaysPendingWithAWarning() {
-        final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
-        deliverLargest(member::ask, SingleMember.MAX_ENTRY_BYTES - 32 * 1024);
-        member.idle(1);
-        assertEquals(0, member.number("XLEN " + DEAD));
-        assertTrue(member.notices.toString().contains("would exceed max-entry-bytes"));
-
-        member.maxLevel = Level.NEWEST;
-        member.restart();
-        member.ask("LEVEL " + Level.VERSION_0_6);
-        member.idle(2);
-        assertEquals(1, member.number("XLEN " + DEAD));
     }
 }

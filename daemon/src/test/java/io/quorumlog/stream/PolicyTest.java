@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.READ;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.status.GroupLags;
@@ -114,9 +113,10 @@ class PolicyTest {
 
     @Test
     void messageThatCannotBeMovedStaysPendingAndHoldsUpNoOther() {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
         start(1, "MAXDELIVER 5 DEADLETTER dead");
-        member.ask("XADD s 2 f " + "x".repeat(SingleMember.MAX_ENTRY_BYTES - 32 * 1024 - 100), "XADD s 3 f v");
+        member.ask("XADD s 2 f " + "x".repeat(8000), "XADD s 3 f v");
+        member.maxEntryBytes = 4096;
+        member.restart();
         read();
         assertEquals(":2 :1", member.ask("XNACK s g FATAL IDS 2 1 2", "XLEN dead"));
         member.ask("XNACK s g FAIL IDS 1 3 RETRYCOUNT 5");

@@ -28,11 +28,6 @@ abstract class QueueFixture {
     SingleMember member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
     private int lastId;
 
-    /** Replaces the member with an empty one at this feature level. */
-    void useLevel(final int level) {
-        member = new SingleMember(FILE_BYTES, member.limits, level);
-    }
-
     /** Adds a message for each letter, which is its key. The IDs count from 1. */
     void add(final String keys) {
         for (int from = 0; from < keys.length(); from += 1000) {

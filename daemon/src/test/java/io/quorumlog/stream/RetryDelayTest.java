@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ReplicaClient;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -143,18 +140,6 @@ class RetryDelayTest extends QueueFixture {
     }
 
     @Test
-    void delayAndPauseNeedTheLevelThatStoresThem() {
-        start("a", POLICY);
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
-        old.ask("XGROUP CREATE s g 0 MKSTREAM", "XGROUP POLICY s g " + POLICY, "XADD s 1 f v", READ);
-        for (final String request : List.of("XNACK s g FAIL IDS 1 1 DELAY 5", "XGROUP PAUSE s g")) {
-            final String reply = old.ask(request);
-            assertTrue(reply.startsWith("-") && reply.contains("level 8"), reply);
-        }
-        assertEquals(":1", old.ask("XNACK s g FATAL IDS 1 1 REASON why"));
-    }
-
-    @Test
     void onlyTheLastFailureKeepsItsReason() {
         start("abcd", "REDELIVER 30000 MAXDELIVER 2 DEADLETTER dead");
         read();
@@ -187,17 +172,13 @@ class RetryDelayTest extends QueueFixture {
 
     @Test
     void reasonThatDoesNotFitIsDropped() {
-        start("", POLICY);
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
-        old.maxEntryBytes = 4096;
-        old.restart();
-        old.ask(
-                "XGROUP CREATE s g 0 MKSTREAM",
-                "XGROUP POLICY s g MAXDELIVER 1 DEADLETTER dead",
-                "XADD s 1 f " + "x".repeat(3500),
-                READ);
-        assertEquals(":1", old.ask("XNACK s g FAIL IDS 1 1 REASON " + "y".repeat(1024)));
-        old.idle(1);
-        assertTrue(old.ask("XRANGE dead - +").contains("x $18 dead-letter-stream"));
+        start("", "MAXDELIVER 1 DEADLETTER dead");
+        member.ask("XADD s 1 f " + "x".repeat(3500), READ);
+        member.maxEntryBytes = 2048; // A copy may exceed it by 2 KiB.
+        member.restart();
+
+        assertEquals(":1", member.ask("XNACK s g FAIL IDS 1 1 REASON " + "y".repeat(1024)));
+        member.idle(1);
+        assertTrue(member.ask("XRANGE dead - +").contains("x $18 dead-letter-stream"));
     }
 }

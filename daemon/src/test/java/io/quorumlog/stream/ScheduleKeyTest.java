@@ -11,7 +11,6 @@ import static io.quorumlog.stream.KeyedSchedule.timeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.request.Errors;
 import io.quorumlog.table.RowKind;
@@ -326,21 +325,6 @@ class ScheduleKeyTest {
         member.assertError(Errors.REDIS_OOM, add("a", "0", 3));
         assertEquals(1, member.number("XCANCEL later b"));
         assertEquals(List.of(1), in("later"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                SETTING,
-                "XCFGSET later SCHEDULE OFF REPLACEBY k",
-                "XCANCEL later a",
-                "XADD later NOKEY * at 0",
-                "XADD later EARLIEST * at 0 k a"
-            })
-    void keysNeedLevel9(final String request) {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_6);
-        accept("XCFGSET later SCHEDULE at jobs REPLACEBY OFF");
-        assertAborts("feature level 8", request);
     }
 
     @ParameterizedTest

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules that skip a run while the previous one waits or is unfinished. */
 @Tag("slow")
@@ -61,12 +60,6 @@ class ScheduleModeTest {
 
     private void assertAddedAndSkipped(final long added, final long skipped) {
         assertEquals(List.of(added, skipped), List.of(member.number("XLEN jobs"), skipped()));
-    }
-
-    private void raiseLevel() {
-        member.maxLevel = Level.VERSION_0_8;
-        member.restart();
-        accept("LEVEL " + Level.VERSION_0_8);
     }
 
     @Test
@@ -196,44 +189,8 @@ class ScheduleModeTest {
         assertEquals("*1 *2 $3 2-0 :1800000000000", member.ask("XINFO SCHEDULED later KEY FULL"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {IF_WAITING, IF_UNFINISHED, "cron @daily UTC"})
-    void level9RefusesNewRulesAndKeepsTheOldOne(final String rule) {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        accept(SETTING, add("r", EVERY_RUN, 1));
-        assertHas("in the rule '" + rule + "' needs level 10", member.ask(add("r", rule, 2)));
-        assertHas("-EXECABORT", member.ask("MULTI", "XCANCEL later r", add("r", rule, 2), "EXEC"));
-        assertEquals(List.of(1), numbers(member.client, "later"));
-    }
-
     private void assertKeyRowsHave(final int bytes) {
         auditedRows(member.log).forEach(ScheduleKeys.TYPE, row -> assertEquals(bytes, row.valueLength()));
-    }
-
-    @Test
-    void rowKeepsItsFormatUntilLevel10() {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        accept(SETTING, GROUP, add("r", EVERY_RUN, 1));
-        passPeriods(2);
-        assertKeyRowsHave(40);
-        raiseLevel();
-        accept(add("r", IF_WAITING, 1));
-        passPeriods(3);
-        assertAddedAndSkipped(3, 2);
-    }
-
-    @Test
-    void importedRuleIsAnErrorUntilLevel10() {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        accept(add("r", IF_WAITING, 1), SETTING, GROUP);
-        passPeriods(2);
-        assertAddedAndSkipped(0, 0);
-        assertKeyRowsHave(40);
-        assertHas("errors :1", member.ask("XINFO WAITING later"));
-        assertHas("starts once the cluster has feature level 10", member.notices);
-        raiseLevel();
-        passPeriods(7);
-        assertAddedAndSkipped(1, 2);
     }
 
     @Test

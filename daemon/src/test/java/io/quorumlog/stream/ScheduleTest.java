@@ -411,10 +411,12 @@ class ScheduleTest {
 
     @Test
     void messageThatIsTooBigForTheTargetHoldsUpNoOther() {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_5);
-        final String big = "XADD later * at 0 f " + "x".repeat(SingleMember.MAX_ENTRY_BYTES - 32 * 1024 - 100);
+        final String big = "XADD later * at 0 f " + "x".repeat(6100);
         final String target = "t".repeat(200);
-        member.ask(big, "XADD later * at 0", "XCFGSET later SCHEDULE at " + target);
+        member.ask(big, "XADD later * at 0");
+        member.maxEntryBytes = 4150; // A copy may exceed it by 2 KiB, which is too little for the target's long name.
+        member.restart();
+        member.ask("XCFGSET later SCHEDULE at " + target);
         member.assertError("TOOBIG", big);
         member.idle(1);
         assertEquals(":1 :1", member.ask("XLEN later", "XLEN " + target));
@@ -465,20 +467,6 @@ class ScheduleTest {
         member.idle(2);
         assertEquals(":1 :1", member.ask("XLEN later", "XLEN s"));
         assertTrue(member.ask("INFO server").contains("read_only:yes"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                SCHEDULE,
-                "XCFGSET s TRIMACKED 0",
-                "XGROUP POLICY s g REDELIVER 1 MAXPENDING 1",
-                "XGROUP POLICY s g REDELIVER 1 ORDERBY k"
-            })
-    void settingsNeedLevel7(final String request) {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, Level.VERSION_0_4);
-        member.ask("XGROUP CREATE s g 0 MKSTREAM");
-        member.assertError("ERR the cluster is at feature level 6", request);
     }
 
     @Test

@@ -3,11 +3,8 @@ package io.quorumlog.stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.GroupReplies;
 import io.quorumlog.replica.ScriptedCluster;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,10 +185,5 @@ class StateCheckTest extends QueueFixture {
             assertTransactionFails("-EXECABORT", request);
         }
         assertTransactionFails("-CONFLICT", "XACKDEL s missing ACKED IFSTATE unread 0 IDS 1 1");
-
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        old.ask("XGROUP CREATE s g 0 MKSTREAM");
-        old.assertError("ERR the cluster is at feature level", RETRY);
-        old.assertError("ERR the cluster is at feature level", DELETE_UNREAD + "1 1");
     }
 }

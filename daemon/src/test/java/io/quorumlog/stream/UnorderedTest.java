@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +40,5 @@ class UnorderedTest extends QueueFixture {
         for (final String options : List.of("", " MAXPENDING 1 ORDERBY k", " 0 MAXPENDING 1")) {
             member.assertError("ERR", "XGROUP POLICY s g REDELIVER 1 UNORDERED" + options);
         }
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_7);
-        old.ask("XGROUP CREATE s g 0 MKSTREAM");
-        old.assertError("ERR the cluster is at feature level", "XGROUP POLICY s g UNORDERED " + STRICT);
     }
 }

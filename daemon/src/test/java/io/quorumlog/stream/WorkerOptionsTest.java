@@ -11,12 +11,10 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.command.StreamRule;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.GroupReplies;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
-import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
 import java.util.EnumSet;
 import java.util.List;
@@ -148,19 +146,6 @@ class WorkerOptionsTest {
             assertEquals(List.of(1), ids(client.ask()));
             assertEquals(List.of(2, 11), ids(client.ask(take, take, take)));
         }
-    }
-
-    @Test
-    void onlyMaxCountWorksAtLevelEight() {
-        final SingleMember member = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.VERSION_0_6);
-        addJobs(member.client);
-        assertEquals(List.of(1, 2, 11), ids(member.ask(READ)));
-        for (final String request : List.of(ACK, ACK_AND_DELETE, NACK, RENEW, RATE)) {
-            member.assertError("ERR the cluster is at feature level", request);
-            member.ask("MULTI", "XADD results * f v", request);
-            member.assertError("EXECABORT", "EXEC");
-        }
-        assertEquals(":0 :2", member.ask("XLEN results", "XACK s g 1 2"));
     }
 
     @Test

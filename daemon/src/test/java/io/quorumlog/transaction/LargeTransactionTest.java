@@ -206,11 +206,6 @@ class LargeTransactionTest {
     }
 
     @Test
-    void lowerFeatureLevelKeepsTheSmallLimits() {
-        assertOnlySmallOnesFit(new SingleMember(FILE_BYTES, LARGE, 5).client, "LEVEL 6");
-    }
-
-    @Test
     void memberWithLittleMemoryKeepsTheSmallLimits() {
         final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> LARGE.withLargeRequests(id != 3));
         assertOnlySmallOnesFit(

@@ -122,9 +122,7 @@ final class PeerHandshake {
         if (dialed != null && theirs.from() != dialed.id()) {
             return "member " + theirs.from() + " answers at the address of member " + dialed.id();
         }
-        if (dialed == null && !isDynamic && nodeId < theirs.from()) {
-            return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
-        }
+
         if (dialed != null && !isDynamic && nodeId > theirs.from()) {
             return NO_CHANGE;
         }

@@ -5,7 +5,6 @@ import static io.quorumlog.command.stream.StreamModel.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.replica.ReplicaClient;
 import io.quorumlog.replica.SingleMember;
@@ -288,14 +287,6 @@ class StreamCommandsTest {
 
         readers.forEach(reader -> reader.session.close());
         assertEquals("*-1", member.ask(request.replace("BLOCK 0", "BLOCK 1")));
-    }
-
-    @Test
-    void streamsNeedTheirFeatureLevel() {
-        final SingleMember old = new SingleMember(1 << 20, SingleMember.SMALL_LIMITS, Level.MEMBERSHIP);
-        old.number("LEVEL 4");
-        old.assertError("ERR the cluster is at feature level 4, but XADD needs level 5", "XADD a * f v");
-        old.assertError("ERR the cluster is at feature level 4, but XLEN needs level 5", "XLEN a");
     }
 
     /** XADD reuses the decoded row of the previous XADD. */

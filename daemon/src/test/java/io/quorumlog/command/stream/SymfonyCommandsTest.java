@@ -99,12 +99,6 @@ class SymfonyCommandsTest {
         assertEquals(":" + accepted + " :0", small.ask("XLEN jobs__queue", ZCOUNT));
     }
 
-    @Test
-    void featureLevelOfScheduleIsEnough() {
-        final SingleMember old = new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.VERSION_0_5);
-        assertEquals("+OK :1 :0", old.ask(SETUP, ZADD, ZCOUNT));
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 6, 8, 12})
     void forwardedJobsAreAddedOnceWheneverTheLeaderFails(final int afterMs) {

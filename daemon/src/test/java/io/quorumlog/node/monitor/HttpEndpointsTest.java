@@ -2,6 +2,7 @@ package io.quorumlog.node.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.net.HttpPort;
@@ -27,13 +28,21 @@ class HttpEndpointsTest {
             """)
     void memberIsReadyWhileItHearsALeaderAndCounts(
             final int leaderId, final long contactMs, final boolean isBlank, final String expected) {
-        assertEquals(expected, ready(leaderId, contactMs, isBlank, true, "follower"));
+        assertEquals(expected, ready(leaderId, contactMs, isBlank, true, Level.OLDEST));
     }
 
     @Test
     void learnerIsReadyOnceItHasCaughtUp() {
-        assertEquals("503 catching up", ready(2, 0, false, false, "learner"));
-        assertEquals("200 ready", ready(2, 0, false, true, "learner"));
+        assertEquals("503 catching up", ready(2, 0, false, false, Level.OLDEST));
+        assertEquals("200 ready", ready(2, 0, false, true, Level.OLDEST));
+    }
+
+    @Test
+    void followerOfALeaderBelowTheOldestLevelIsNotReady() {
+        assertEquals(
+                "503 the cluster is at feature level 11, but this node needs level 12: run the command 'level 12'",
+                ready(2, 0, false, true, 11));
+        assertEquals("503 catching up", ready(2, 0, false, false, 11), "the raise may be among the missing entries");
     }
 
     private static String ready(
@@ -41,7 +50,7 @@ class HttpEndpointsTest {
             final long contactMs,
             final boolean isBlank,
             final boolean isCaughtUp,
-            final String role) {
+            final int level) {
         final NodeStatus status = new NodeStatus(
                 "1",
                 1,
@@ -55,7 +64,7 @@ class HttpEndpointsTest {
                 "fsync",
                 300,
                 "",
-                null,
+                new NodeStatus.ClusterLevel(level, 1, level, Level.NEWEST),
                 1,
                 2,
                 2,
@@ -71,7 +80,7 @@ class HttpEndpointsTest {
                 0,
                 0,
                 0,
-                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0, "")),
+                List.of(new NodeStatus.Member(1, "", "", "learner", true, 0, 0, 0, 0, false, 0, "")),
                 NodeStatus.UsersFile.NONE);
         final Figures figures = new Figures(
                 new ReplicaFigures(

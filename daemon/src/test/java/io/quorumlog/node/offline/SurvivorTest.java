@@ -89,7 +89,7 @@ final class SurvivorTest {
             final ReplicaLog log = node.log;
             final MembersEntry entry = log.membership().entry();
             assertFalse(log.isBlank());
-            assertEquals(Level.MEMBERSHIP, log.level());
+            assertEquals(Level.OLDEST, log.level());
             assertEquals(log.lastIndex(), log.commitWatermark());
             assertEquals(log.lastIndex(), log.membership().index());
             assertEquals(List.of(member(2, false)), entry.members());
@@ -100,7 +100,7 @@ final class SurvivorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 4, 11, 12})
     void recreatesAClusterOfEveryLevel(final int level) throws IOException {
         write(level).close();
 
@@ -110,7 +110,7 @@ final class SurvivorTest {
         assertContains("all entries after 2,", output);
         assertContains("node-id=2 cluster=2=n2:5500:6500 join=true", output);
         final Membership members = assertRecreated(1, 3);
-        assertEquals(level < Level.MEMBERSHIP ? 4 : 3, members.index());
+        assertEquals(level < Level.OLDEST ? 4 : 3, members.index());
         final String newId = ClusterIdentity.idText(members.entry().clusterIdHigh(), 2);
         assertContains("new cluster       " + newId, output);
         assertContains("removed IDs       1, 3\ncluster           " + newId, verify());
@@ -319,7 +319,7 @@ final class SurvivorTest {
 
     @Test
     void tailerContinuesAcrossARecreationUnlessItHasReadLostEntries() throws IOException {
-        write(Level.MEMBERSHIP).client("lost").close();
+        write(Level.OLDEST).client("lost").close();
         try (CommittedTailer ahead = CommittedTailer.open(directory, 3)) {
             assertEquals(3, ahead.poll().index());
             assertNull(ahead.poll());

@@ -3,7 +3,6 @@ package io.quorumlog.stream.cleaner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
@@ -156,20 +155,6 @@ class GathererTest {
             assertTrue(member.log.lastIndex() < 100_000, "gathering makes no progress");
         }
         assertTrue(slices > 10 && writes > 4 * slices, slices + " slices among " + writes + " writes");
-    }
-
-    @Test
-    void dataOfALowerLevelIsGatheredOnceTheLevelHasRisen() {
-        member = new SingleMember(256 * 1024, TableLimits.DEFAULT, Level.VERSION_0_4);
-        member.ask("LEVEL " + Level.VERSION_0_4);
-        interleave(1, 300);
-        assertComesToRestWith(0);
-        assertEquals("the feature level is below 7", status("gathering_paused_by"));
-
-        member.maxLevel = Level.NEWEST;
-        member.restart();
-        member.ask("LEVEL " + Level.NEWEST);
-        assertComesToRestWith(STREAMS * 300);
     }
 
     @Test
