@@ -67,11 +67,6 @@ final class AppendLink {
         return connection.address();
     }
 
-    /** False for a node of version 0.1, which would reject MULTI and then run the batch's appends one by one. */
-    boolean knowsMulti() {
-        return connection.status().containsKey("level");
-    }
-
     boolean isIdle() {
         return unanswered.isEmpty() && !probing;
     }
@@ -131,7 +126,7 @@ final class AppendLink {
      * @param waiting supplies further appends; null if there are none.
      */
     void write(Sequencer waiting, long nowNs) throws IOException {
-        boolean more = !retired && !probing && waiting != null && waiting.peek(this, nowNs) != null;
+        boolean more = !retired && !probing && waiting != null && waiting.peek(this) != null;
         if (more && isIdle() && nowNs - connection.lastHeardNs() > QUIET_NS) {
             probing = true;
             waitingSinceNs = nowNs;
@@ -162,7 +157,7 @@ final class AppendLink {
         while (out.hasRemaining()) {
             if (entering == null) {
                 boolean hasRoom = waiting != null && out.remaining() > OnceHead.MAX_BYTES;
-                AppendCall call = hasRoom ? waiting.peek(this, nowNs) : null;
+                AppendCall call = hasRoom ? waiting.peek(this) : null;
                 if (call == null || !call.isControl() && !mayBegin(call, nowNs)) {
                     return;
                 }

@@ -281,7 +281,7 @@ final class AppendPipeline implements Runnable {
             return;
         }
         sequencer.onRegistration(reply);
-        if (writer.isNamed() && Replies.isLoggedOut(reply)) {
+        if (Replies.isLoggedOut(reply)) {
             retireLink();
         }
     }
@@ -292,7 +292,7 @@ final class AppendPipeline implements Runnable {
             call.mayBeStored |= Replies.isUncertain(failure);
             leaveLeader(failure);
             returned.add(call);
-        } else if (hasWriter && isWriterGone(failure)) {
+        } else if (hasWriter && failure.code().equals("EXPIRED")) {
             writer.onExpired(call.writerId);
             leaveLeader(failure); // All appends in flight come back before any is sent under a new writer.
             returned.add(call);
@@ -308,12 +308,6 @@ final class AppendPipeline implements Runnable {
                 retireLink();
             }
         }
-    }
-
-    /** A cluster that was re-created or restored may not support writers at all. */
-    private boolean isWriterGone(Reply.Failure failure) {
-        return failure.code().equals("EXPIRED")
-                || !writer.isNamed() && (Replies.isBelowLevel(failure) || Replies.isUnknownCommand(failure));
     }
 
     /** The number is not in the log and never will be. Typically a rejection was lost with its connection. */

@@ -43,8 +43,8 @@ final class MeantCluster {
      * Whether the node at an address belongs to the cluster. The first id that a given address names decides. Another
      * id replaces it only when all given addresses name that one.
      *
-     * @param clusterId the id that the node names. It is null or empty if the node names none, as older nodes do and
-     *     those without data. Such a node is taken for one of the cluster.
+     * @param clusterId the id that the node names. It is null or empty if the node names none, as one without
+     *     data does. Such a node is taken for one of the cluster.
      * @param givenDecide false once the cluster has moved away from the given addresses.
      */
     synchronized boolean includes(ServerAddress address, String clusterId, boolean givenDecide) {

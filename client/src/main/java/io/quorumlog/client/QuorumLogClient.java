@@ -35,8 +35,8 @@ import javax.net.ssl.SSLContext;
  * <p>The client also follows membership changes, even while it is idle. If the cluster is re-created from a survivor,
  * every call fails with a {@link HistoryChangedException}.
  *
- * <p>Exactly-once appends need feature level 3. Below that level, and with {@link Builder#plain}, the client never
- * repeats an append whose outcome is unknown, and throws an {@link UncertainException} instead.
+ * <p>With {@link Builder#plain}, the client never repeats an append whose outcome is unknown, and throws an
+ * {@link UncertainException} instead.
  *
  * <p>Calls that contact a node block until the node replies, except for those whose names end in
  * {@code Async}. Blocking calls can be interrupted. An interrupted call throws an {@link UncertainException}
@@ -171,7 +171,7 @@ public final class QuorumLogClient implements AutoCloseable {
      *
      * @param number 1 or greater. Numbers must increase, and may have gaps.
      * @throws WriterReplacedException if another client has taken over the name.
-     * @throws ServerErrorException if the number was skipped or given up, or the cluster is below feature level 3.
+     * @throws ServerErrorException if the number was skipped or given up.
      * @throws IllegalStateException if the client is not a {@linkplain Builder#writer named writer}.
      */
     public long append(long number, byte[] payload) {
@@ -202,7 +202,6 @@ public final class QuorumLogClient implements AutoCloseable {
      * @param payloads at least one.
      * @return the entries' indexes.
      * @throws TooBigException if the batch exceeds {@link #MAX_BATCH_ENTRIES} or {@link #MAX_BATCH_BYTES}.
-     * @throws ServerErrorException if the cluster is below feature level 3.
      */
     public List<Long> appendAll(List<byte[]> payloads) {
         return appends.appendAllAndWait(appends.unnumbered(), null, payloads);
@@ -253,7 +252,7 @@ public final class QuorumLogClient implements AutoCloseable {
      *
      * @throws IllegalStateException if the client is not a {@linkplain Builder#writer named writer}.
      * @throws UnavailableException if no leader replied within the timeout, or the client is closed.
-     * @throws ServerErrorException if the cluster is below feature level 3 or has no room for another name.
+     * @throws ServerErrorException if the cluster has no room for another name.
      */
     public long lastAppended() {
         return appends.lastAppended();
@@ -333,8 +332,6 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Like {@link #read(long, int)}, but starts at the first remaining entry whose timestamp is not before {@code from}.
      * To continue, read from the index after the last entry returned.
-     *
-     * @throws ServerErrorException if the node is older than version 0.3.
      */
     public List<Entry> read(Instant from, int count) {
         return read(from, count, Duration.ZERO);
@@ -350,7 +347,6 @@ public final class QuorumLogClient implements AutoCloseable {
      * before the call.
      *
      * @throws UnavailableException if no node could reach a leader within the timeout, or the client is closed.
-     * @throws ServerErrorException if the node is older than version 0.3.
      */
     public List<Entry> readFresh(long from, int count) {
         List<Entry> entries = readFresh(Long.toString(from), count);
@@ -395,8 +391,6 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /**
      * Like {@link #last}, and equally linearizable, but a follower can reply too.
-     *
-     * @throws ServerErrorException if the node is older than version 0.3.
      */
     public long lastFresh() {
         return Replies.number(calls().any(Requests.LAST_FRESH));
@@ -462,7 +456,7 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /**
      * Adds a member as a learner, or changes the addresses of an existing member. The leader promotes a learner once it
-     * has caught up; {@link #members} shows when. The call is idempotent, and needs feature level 4.
+     * has caught up; {@link #members} shows when. The call is idempotent.
      *
      * @param memberId 1 to 65535, and never the ID of a removed member.
      * @param peerAddress the {@code host:port} for peer connections.
@@ -633,8 +627,8 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Like {@link #tail(long)}, but starts at the first remaining entry whose timestamp is not before {@code from}. It
-     * needs nodes of version 0.3 or later. After its first entry, the tail resumes by index.
+     * Like {@link #tail(long)}, but starts at the first remaining entry whose timestamp is not before {@code from}.
+     * After its first entry, the tail resumes by index.
      */
     public LogTail tail(Instant from) {
         return new LogTail(finder, refresh, callTime.timeoutNs(), from);
@@ -811,7 +805,7 @@ public final class QuorumLogClient implements AutoCloseable {
          * Makes the client a named writer, which can resume after a crash of its own process. Its appends carry your
          * sequence numbers: see {@link QuorumLogClient#append(long, byte[])} and {@link QuorumLogClient#lastAppended}.
          * The cluster remembers the name until WRITEREND frees it. The client that registers a name last holds it, and
-         * earlier ones fail with a {@link WriterReplacedException}. Named writers need feature level 3.
+         * earlier ones fail with a {@link WriterReplacedException}.
          *
          * @param name 1 to 64 printable ASCII characters without spaces.
          * @throws IllegalArgumentException if the name is invalid.

@@ -37,16 +37,6 @@ final class Replies {
         return reply instanceof Reply.Failure failure && failure.code().equals(code);
     }
 
-    static boolean isUnknownCommand(Reply reply) {
-        return reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown command");
-    }
-
-    /** Whether the node knows the command, but the cluster's feature level is too low for it. */
-    static boolean isBelowLevel(Reply reply) {
-        return reply instanceof Reply.Failure failure
-                && failure.text().startsWith("ERR the cluster is at feature level");
-    }
-
     /** Whether the node does not know the client any more. Another connection may say anew who the client is. */
     static boolean isLoggedOut(Reply reply) {
         return reply instanceof Reply.Failure failure && failure.code().equals("NOAUTH");
@@ -77,16 +67,8 @@ final class Replies {
 
     /** The exception for the error that ended a batch. */
     static QuorumLogException batchException(Reply.Failure failure) {
-        if (failure.text().startsWith("ERR transactions are not supported")) {
-            return batchesUnsupported();
-        }
         boolean isBusy = failure.code().equals("EXECABORT") && failure.text().contains("try again");
         return isBusy ? new UnavailableException(failure.text()) : exception(failure);
-    }
-
-    static QuorumLogException batchesUnsupported() {
-        return new ServerErrorException(
-                "atomic batches need feature level 3: upgrade all members and raise the cluster's level");
     }
 
     private static QuorumLogException conflict(Reply.Failure failure) {

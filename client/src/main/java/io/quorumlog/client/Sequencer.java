@@ -2,15 +2,12 @@ package io.quorumlog.client;
 
 import io.quorumlog.codec.resp.Reply;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Decides what the current link sends next. It registers the writer before the first append, numbers the appends, and
  * holds back those that must wait. Used by the pipeline's thread.
  */
 final class Sequencer {
-    private static final long REGISTER_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final Deque<AppendCall> waiting;
     private final Writer writer; // null: appends are always plain
     private final CallResults results;
@@ -18,9 +15,6 @@ final class Sequencer {
 
     // Of the current link:
     private boolean registering;
-    private boolean refused; // it has refused the writer, so appends are plain
-    private boolean registersAgain;
-    private long registerAtNs;
     private boolean draining; // nothing is sent until all appends in flight have ended
     private int largestAccepted; // bytes of a frame
 
@@ -32,22 +26,12 @@ final class Sequencer {
 
     void onNewLink() {
         registering = false;
-        refused = false;
         draining = false;
         largestAccepted = 0;
     }
 
     /** The call to send next, or null. Calls that can't be sent any more are ended on the way. */
-    AppendCall peek(AppendLink link, long nowNs) {
-        AppendCall call = next(link, nowNs);
-        while (call != null && call.batch != null && !link.knowsMulti()) {
-            results.fail(waiting.poll(), Replies.batchesUnsupported());
-            call = next(link, nowNs);
-        }
-        return call;
-    }
-
-    private AppendCall next(AppendLink link, long nowNs) {
+    AppendCall peek(AppendLink link) {
         if (writer == null) {
             return waiting.peek();
         }
@@ -57,7 +41,7 @@ final class Sequencer {
             if (call.mayBeStored && call.writerId != id) {
                 results.fail(waiting.poll(), new UncertainException("the writer expired before the leader answered"));
             } else if (id == 0) {
-                return withoutWriter(call, nowNs);
+                return registering ? null : AppendCall.control(writer.registration());
             } else if (!writer.isNamed()) {
                 return call;
             } else if (call.kind == AppendCall.Kind.LAST_APPENDED) {
@@ -77,13 +61,6 @@ final class Sequencer {
             }
         }
         return null;
-    }
-
-    private AppendCall withoutWriter(AppendCall call, long nowNs) {
-        if (!registering && (!refused || registersAgain && registerAtNs - nowNs <= 0)) {
-            return AppendCall.control(writer.registration());
-        }
-        return refused ? call : null;
     }
 
     /** The link sends the call that {@link #peek} has returned. */
@@ -123,23 +100,14 @@ final class Sequencer {
                 && array.values().get(1) instanceof Reply.Number last
                 && id.value() > 0) {
             writer.onRegistered(id.value(), last.value());
-            draining = true; // A plain append in flight may come back, and then needs a lower number than later ones.
-        } else if (writer.isNamed()) {
+        } else {
             while (!waiting.isEmpty()) {
                 results.fail(waiting.poll(), refusal(reply));
             }
-        } else {
-            refused = true;
-            registersAgain = Replies.isBelowLevel(reply);
-            registerAtNs = System.nanoTime() + REGISTER_AGAIN_NS;
         }
     }
 
-    private QuorumLogException refusal(Reply reply) {
-        if (Replies.isUnknownCommand(reply)) {
-            return new ServerErrorException("the named writer '" + writer.name()
-                    + "' needs feature level 3, which the leader does not support: upgrade the cluster");
-        }
+    private static QuorumLogException refusal(Reply reply) {
         return reply instanceof Reply.Failure failure
                 ? Replies.exception(failure)
                 : new ServerErrorException("unexpected reply to WRITER: expected an ID and a number");

@@ -239,36 +239,15 @@ class ExactlyOnceTest extends WriterFixture {
     }
 
     @Test
-    void clientStartsToUseAWriterWhenTheLevelRises() {
-        a.atLevel(2);
+    void refusedWriterFailsTheAppendWithTheNodesError() {
+        String error = "ERR the cluster is at feature level 2, but WRITER needs level 3";
+        once("WRITER", (words, session) -> session.reply("-" + error + "\r\n"));
         QuorumLogClient client = client();
-        List<String> expected = new ArrayList<>(List.of("first"));
-        client.append(bytes("first"));
-        assertTrue(a.received().contains("APPEND first"));
-        a.atLevel(3);
 
-        while (!requests().contains("APPENDONCE")) {
-            CompletableFuture<Long> last = null;
-            for (int i = 0; i < 10; i++) {
-                expected.add("p" + expected.size());
-                last = client.appendAsync(bytes(expected.get(expected.size() - 1)));
-            }
-            last.join();
-        }
+        ServerErrorException e = assertThrows(ServerErrorException.class, () -> client.append(bytes("x")));
 
-        assertEquals(expected, a.log());
-    }
-
-    @Test
-    void writerIsRequestedAgainFromTheLeaderAfterAnOldOne() {
-        a.atLevel(1);
-        QuorumLogClient client = client();
-        client.append(bytes("x"));
-        b.leads();
-        a.follows(b);
-
-        assertEquals(2, client.append(bytes("y")));
-        assertTrue(b.received().stream().anyMatch(request -> request.startsWith("APPENDONCE")), b.received()::toString);
+        assertEquals(error, e.getMessage());
+        assertEquals(1, client.append(bytes("y")));
     }
 
     @Test
@@ -284,19 +263,6 @@ class ExactlyOnceTest extends WriterFixture {
         assertThrows(ConflictException.class, () -> client.appendAllIf(0, payloads("no", "no")));
         assertEquals(5, client.append(bytes("v")));
         assertEquals(List.of("x", "y", "z", "w", "v"), a.log());
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void batchNeedsLevelThree(int level) {
-        a.atLevel(level);
-
-        for (QuorumLogClient client : List.of(client(), build(builder().plain()))) {
-            String message = assertThrows(ServerErrorException.class, () -> client.appendAll(payloads("x", "y")))
-                    .getMessage();
-            assertTrue(message.contains("feature level 3"), message);
-        }
-        assertEquals(List.of(), a.log());
     }
 
     @Test

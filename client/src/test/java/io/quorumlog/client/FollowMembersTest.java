@@ -30,7 +30,7 @@ class FollowMembersTest {
     private static final String LEARNER = ",role=learner";
 
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final FakeNode a = closedLater(new FakeNode().atLevel(3).ofCluster("x"));
+    private final FakeNode a = closedLater(new FakeNode().ofCluster("x"));
     private final FakeNode b = follower(2);
     private final FakeNode c = follower(3);
 
@@ -47,7 +47,7 @@ class FollowMembersTest {
     }
 
     private FakeNode follower(int id) {
-        return closedLater(a.peer().atLevel(3).ofCluster("x").withId(id).follows(a));
+        return closedLater(a.peer().ofCluster("x").withId(id).follows(a));
     }
 
     private static String servers(FakeNode... nodes) {

@@ -224,24 +224,17 @@ class LoginTest {
     @Test
     void rankThatIsTooLowIsToldAtOnce() {
         a.script((words, session) -> {
-            boolean isAppend = words.get(0).equals("APPEND");
-            if (isAppend) {
-                session.reply("-NOPERM this user has no permissions to run the 'append' command\r\n");
+            boolean isWriter = words.get(0).equals("WRITER");
+            if (isWriter) {
+                session.reply("-NOPERM this user has no permissions to run the 'writer' command\r\n");
             }
-            return isAppend;
+            return isWriter;
         });
 
         AccessException e =
                 assertThrows(AccessException.class, () -> client("secret").append(bytes("x")));
 
-        assertEquals("NOPERM this user has no permissions to run the 'append' command", e.getMessage());
-    }
-
-    /** Older nodes have no users. The fake node answers AUTH as they do. */
-    @Test
-    void nodeThatDoesNotKnowAuthServesTheClient() {
-        assertEquals(1, client("secret").append(bytes("x")));
-        assertTrue(a.received().contains("AUTH app secret"));
+        assertEquals("NOPERM this user has no permissions to run the 'writer' command", e.getMessage());
     }
 
     @Test

@@ -39,7 +39,7 @@ class MeantClusterTest {
 
         assertFalse(meant.includes(LEARNED, "y"));
         assertTrue(meant.includes(LEARNED, "x"));
-        assertTrue(meant.includes(LEARNED, null), "an older node names none");
+        assertTrue(meant.includes(LEARNED, null), "a node without data names none");
         assertTrue(meant.includes(LEARNED, ""), "nor does one without data");
         assertEquals("x", meant.id());
     }

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A writer with a name and the caller's own sequence numbers. */
 class NamedWriterTest extends WriterFixture {
@@ -129,21 +127,6 @@ class NamedWriterTest extends WriterFixture {
         a.leads();
 
         assertEquals(OptionalLong.of(1), named().outcome(failure(UncertainException.class, append)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void nameNeedsLevelThree(int level) {
-        a.atLevel(level);
-        QuorumLogClient client = named();
-
-        String message = assertThrows(ServerErrorException.class, () -> client.append(1, bytes("x")))
-                .getMessage();
-        assertTrue(message.contains("level 3"), message);
-        assertEquals(List.of(), a.log());
-
-        a.atLevel(3);
-        assertEquals(1, client.append(1, bytes("x")));
     }
 
     @Test

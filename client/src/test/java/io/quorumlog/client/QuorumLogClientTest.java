@@ -51,8 +51,10 @@ class QuorumLogClientTest {
         }
     }
 
+    /** Its appends are plain. {@link ExactlyOnceTest} covers those of a writer. */
     private QuorumLogClient client(Duration timeout, String... servers) {
         QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(String.join(",", servers))
                 .timeout(timeout)
                 .build();
@@ -471,6 +473,7 @@ class QuorumLogClientTest {
             return false;
         });
         QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(a.address())
                 .timeout(TIMEOUT)
                 .maxInflightBytes(3000)
@@ -533,6 +536,7 @@ class QuorumLogClientTest {
         b.leads();
         for (int i = 0; i < 200; i++) {
             QuorumLogClient closing = QuorumLogClient.builder()
+                    .plain()
                     .servers(b.address())
                     .timeout(Duration.ofSeconds(60))
                     .maxInflightBytes(20_000) // so that it has no more to finish than it does in a moment

@@ -58,6 +58,7 @@ class SlowLineTest {
     @Test
     void appendsWhoseTimeIsUpWereNeverSent() throws Exception {
         try (QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(line.address())
                 .timeout(TIMEOUT)
                 .build()) {
@@ -110,6 +111,7 @@ class SlowLineTest {
             return false;
         });
         try (QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(node.address())
                 .timeout(TIMEOUT)
                 .build()) {
@@ -126,6 +128,7 @@ class SlowLineTest {
     @Test
     void everythingGetsThroughWhereOnlyIdlenessEndsACall() {
         try (QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(line.address())
                 .idleTimeout(TIMEOUT)
                 .build()) {
@@ -140,6 +143,7 @@ class SlowLineTest {
     void largeEntryIsNoSilence() {
         byte[] large = new byte[2 * BYTES_PER_S];
         try (QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(line.address())
                 .idleTimeout(TIMEOUT)
                 .build()) {
@@ -157,6 +161,7 @@ class SlowLineTest {
     void readGivesWhatCameInTime() {
         fillLog();
         try (QuorumLogClient client = QuorumLogClient.builder()
+                .plain()
                 .servers(line.address())
                 .timeout(TIMEOUT)
                 .build()) {
@@ -172,6 +177,7 @@ class SlowLineTest {
     void tailGivesEntriesAsTheyCome() {
         fillLog();
         try (QuorumLogClient client = QuorumLogClient.builder()
+                        .plain()
                         .servers(line.address())
                         .timeout(TIMEOUT)
                         .build();

@@ -30,8 +30,8 @@ abstract class WriterFixture {
         void inject(List<String> words, FakeNode.Session session) throws IOException, InterruptedException;
     }
 
-    final FakeNode a = new FakeNode().atLevel(3);
-    final FakeNode b = a.peer().atLevel(3).follows(a);
+    final FakeNode a = new FakeNode();
+    final FakeNode b = a.peer().follows(a);
     private final List<QuorumLogClient> clients = new ArrayList<>();
 
     @AfterEach

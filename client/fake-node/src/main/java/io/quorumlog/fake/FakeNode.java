@@ -37,11 +37,10 @@ public final class FakeNode implements AutoCloseable {
     private final AtomicLong first; // index of the log's first entry that is not trimmed
     private final FakeWriters writers;
     private final AtomicInteger registrations = new AtomicInteger();
-    private volatile int level = 1;
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Script script = (words, session) -> false;
     private volatile String leaderAddress = "";
-    private volatile String clusterId = ""; // empty: it names none, as older nodes do
+    private volatile String clusterId = ""; // empty: it names none, like a node without data
     private volatile List<String> members = List.of();
     private volatile List<String> statusLines = List.of();
     private volatile int id = 1;
@@ -93,15 +92,6 @@ public final class FakeNode implements AutoCloseable {
 
     public FakeNode knowsNoLeader() {
         leaderAddress = "";
-        return this;
-    }
-
-    /**
-     * At level 1, the default, it is a node of the first release and knows neither writers nor MULTI. At level 2 it
-     * knows and refuses them. At level 3 it supports them.
-     */
-    public FakeNode atLevel(int level) {
-        this.level = level;
         return this;
     }
 
@@ -361,14 +351,15 @@ public final class FakeNode implements AutoCloseable {
 
         /** Runs a request as the node would, and returns the reply without sending it. */
         public String defaultReply(List<String> words) throws InterruptedException {
-            if (level > 1 && (queued != null || words.get(0).equals("MULTI"))) {
+            if (queued != null || words.get(0).equals("MULTI")) {
                 return inBatch(words);
             }
-            if (level > 1 && FakeWriters.COMMANDS.contains(words.get(0))) {
+            if (FakeWriters.COMMANDS.contains(words.get(0))) {
                 return asWriter(words);
             }
             return switch (words.get(0).toUpperCase(Locale.ROOT)) {
                 case "PING" -> words.size() == 1 ? "+PONG\r\n" : bulk(words.get(1));
+                case "AUTH" -> "+OK\r\n";
                 case "ECHO" -> bulk(words.get(1));
                 case "STATUS" -> bulk(status());
                 case "LEADER" -> leaderAddress.isEmpty() ? "*-1\r\n" : "*2\r\n:2\r\n" + bulk(leaderAddress);
@@ -384,9 +375,6 @@ public final class FakeNode implements AutoCloseable {
             if (!leading()) {
                 return notLeader();
             }
-            if (level < 3) {
-                return "-ERR the cluster is at feature level 2, but " + words.get(0) + " needs level 3\r\n";
-            }
             synchronized (log) {
                 return writers.run(words, this::asLeader);
             }
@@ -395,16 +383,16 @@ public final class FakeNode implements AutoCloseable {
         private String inBatch(List<String> words) {
             if (queued == null) {
                 queued = new ArrayList<>();
-                return level < 3 ? "-ERR transactions are not supported\r\n" : "+OK\r\n";
+                return "+OK\r\n";
             }
             if (!words.get(0).equals("EXEC")) {
                 queued.add(words);
-                return level < 3 ? "-ERR not executed\r\n" : "+QUEUED\r\n";
+                return "+QUEUED\r\n";
             }
             List<List<String>> batch = queued;
             queued = null;
-            if (level < 3 || !leading()) {
-                return level < 3 ? "-EXECABORT discarded\r\n" : notLeader();
+            if (!leading()) {
+                return notLeader();
             }
             StringBuilder replies = new StringBuilder("*" + batch.size() + "\r\n");
             synchronized (log) {
@@ -423,9 +411,6 @@ public final class FakeNode implements AutoCloseable {
             StringBuilder status = new StringBuilder("# Node\r\nnode_id:" + id + "\r\n");
             if (!clusterId.isEmpty()) {
                 status.append("cluster_id:").append(clusterId).append("\r\n");
-            }
-            if (level > 1) {
-                status.append("level:").append(level).append("\r\n");
             }
             status.append("role:").append(leading() ? "leader" : "follower").append("\r\n");
             status.append("leader_address:").append(leaderAddress).append("\r\n");

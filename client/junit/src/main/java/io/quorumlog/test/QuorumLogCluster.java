@@ -61,7 +61,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class QuorumLogCluster
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int WRITERS_LEVEL = 3;
     private static final long PAUSE_NS = 20_000_000;
     private static final int OUTPUT_LINES = 40;
     private static final int SHUTDOWN_WAIT_SECONDS = 10;
@@ -151,7 +150,7 @@ public final class QuorumLogCluster
         }
     }
 
-    /** Starts every node that is not running, and waits for a leader that can commit and supports writers. */
+    /** Starts every node that is not running, and waits for a leader that can commit. */
     public synchronized void start() {
         if (files == null) {
             files = NodeFiles.make();
@@ -168,22 +167,6 @@ public final class QuorumLogCluster
         }
         IntStream.rangeClosed(1, size).filter(id -> !runs(id)).forEach(this::launch);
         leader();
-        awaitWriters();
-    }
-
-    /** A cluster that bootstraps before all members are connected starts at level 1, and rises soon after. */
-    private void awaitWriters() {
-        final long deadline = System.nanoTime() + PATIENCE.toNanos();
-        try (QuorumLogClient client = client().timeout(PATIENCE).build()) {
-            while (Integer.parseInt(client.status().getOrDefault("level", "0")) < WRITERS_LEVEL) {
-                if (System.nanoTime() - deadline >= 0) {
-                    throw new IllegalStateException("no feature level " + WRITERS_LEVEL + " within "
-                            + PATIENCE.toSeconds() + " s\n" + outputs());
-                }
-                nodes.forEach(this::checkAlive);
-                LockSupport.parkNanos(PAUSE_NS);
-            }
-        }
     }
 
     /** Restarts a killed node with its existing data, without waiting for it to be ready. */

@@ -174,7 +174,7 @@ public final class NodeConnection implements AutoCloseable {
         Reply reply = receive(deadlineNs + computedNs);
         computedNs = 0;
         if (reply instanceof Reply.Failure failure) {
-            throw isUnknownCommand(failure)
+            throw failure.text().startsWith("ERR unknown command")
                     ? new IOException("not a quorumlog node: it does not support STATUS")
                     : trouble(failure);
         }
@@ -321,18 +321,13 @@ public final class NodeConnection implements AutoCloseable {
         return reply;
     }
 
-    /** A node of an older release does not know AUTH, and serves everybody. */
     private void checkLogin(Reply reply) throws IOException {
-        if (reply instanceof Reply.Failure failure && !isUnknownCommand(failure)) {
+        if (reply instanceof Reply.Failure failure) {
             if (!isLoginOptional || !failure.text().startsWith("WRONGPASS")) {
                 throw trouble(failure);
             }
             loginFailure = failure;
         }
-    }
-
-    private static boolean isUnknownCommand(Reply.Failure reply) {
-        return reply.text().startsWith("ERR unknown command");
     }
 
     /** Only a refusal ends the attempts. Any other error may pass, or come from a server that is no node. */

@@ -28,11 +28,6 @@ final class ExactlyOnceClientIT {
 
     private int processes;
 
-    private void start() {
-        cluster.startAll();
-        ProcessCluster.untilTrue("feature level 3", () -> cluster.figure(cluster.awaitLeader(), "level") >= 3);
-    }
-
     private QuorumLogClient.Builder client() {
         return QuorumLogClient.builder().servers(cluster.servers()).timeout(ProcessCluster.PATIENCE);
     }
@@ -55,7 +50,7 @@ final class ExactlyOnceClientIT {
 
     @Test
     void pipelinedAppendsAndBatchesSurviveLeaderKills() {
-        start();
+        cluster.startAll();
         final List<CompletableFuture<List<Long>>> appends = new ArrayList<>();
         int count = 0;
         try (QuorumLogClient client = client().build()) {
@@ -85,7 +80,7 @@ final class ExactlyOnceClientIT {
     @Test
     @Tag("slow")
     void namedWriterResumesAndShutsOutItsPredecessor() {
-        start();
+        cluster.startAll();
         try (QuorumLogClient first = client().writer("billing").build();
                 QuorumLogClient second = client().writer("billing").build()) {
             final long index = first.append(1, bytes(0));
@@ -115,7 +110,7 @@ final class ExactlyOnceClientIT {
     @Test
     @Tag("slow")
     void cliPipelineSurvivesALeaderKillAndReadsFromATimeOrTheEnd() {
-        start();
+        cluster.startAll();
         final List<String> indexes;
         try (ClientProcess cli = cli()) {
             final int leader = cluster.awaitLeader();

@@ -265,19 +265,28 @@ class ClientMainTest {
         assertFails(command("--timeout", "0.3", "last"), "no leader found: " + node.address() + " connection refused");
     }
 
-    @Test
-    void uncertainAppendIsSaidAndNotRepeated() {
+    /** The node stores so many appends without a reply. Their writers expire, so the client can't learn the outcome. */
+    private void loseWritersAndReplies(int count) {
+        int[] losses = {0};
         node.script((words, session) -> {
-            if (words.get(0).equals("APPEND")) {
+            boolean isLost = words.get(0).equals("APPENDONCE") && losses[0] < count;
+            if (isLost && session.defaultReply(words).startsWith(":")) {
+                losses[0]++;
+                node.expireWriters();
                 session.close();
                 return true;
             }
             return false;
         });
+    }
+
+    @Test
+    void uncertainAppendIsSaidAndNotRepeated() {
+        loseWritersAndReplies(1);
 
         assertEquals(1, command("append", "x"));
         assertTrue(errors().contains("may or may not be in the log"), errors());
-        assertEquals(1, node.received().size());
+        assertEquals(List.of("x"), node.log());
     }
 
     /** No entry is at stake, and nothing is said of one. */
@@ -298,15 +307,7 @@ class ClientMainTest {
 
     @Test
     void uncertainAppendIsRepeatedIfAsked() {
-        int[] breaks = {0};
-        node.script((words, session) -> {
-            boolean breakIt = words.get(0).equals("APPEND") && breaks[0]++ < 2;
-            if (breakIt) {
-                node.log().add(words.get(1));
-                session.close();
-            }
-            return breakIt;
-        });
+        loseWritersAndReplies(2);
 
         assertEquals(0, command("--retry-uncertain", "append", "x"));
         assertEquals("3\n", output());
@@ -806,17 +807,11 @@ class ClientMainTest {
 
     @Test
     void uncertainLineIsReportedAndNotRepeated() {
-        node.script((words, session) -> {
-            if (words.contains("b")) {
-                session.reset();
-                return true;
-            }
-            return false;
-        });
+        loseWritersAndReplies(1);
 
         assertEquals(1, filter("append b\n"));
-        assertTrue(errors().startsWith("client: line 1: the connection to the leader broke"), errors());
-        assertEquals(List.of("APPEND b"), node.received());
+        assertTrue(errors().startsWith("client: line 1: the writer expired"), errors());
+        assertEquals(List.of("b"), node.log());
     }
 
     // Output that can't be written.

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a new user tries first: help, wrong commands, URLs, blocking reads and tables. */
 @Timeout(90)
 class FirstUseTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private boolean isTerminal;
 

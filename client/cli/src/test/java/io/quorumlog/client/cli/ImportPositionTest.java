@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A {@code --writer} import resumes only if its input fits what the log holds. */
 @Timeout(90)
 class ImportPositionTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
 
     @AfterEach
     void closeNode() {

@@ -35,7 +35,7 @@ class MembershipCommandsTest {
     private static final String LEARNER = ",role=learner";
     private static final String TWO_VOTERS = "client: warning: a cluster with two voters tolerates no failure";
 
-    private final FakeNode one = new FakeNode().atLevel(3);
+    private final FakeNode one = new FakeNode();
     private final FakeNode two = one.peer().withId(2).follows(one);
     private final FakeNode three = one.peer().withId(3).follows(one);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An option never becomes a name, and a name never changes the layout of the output. */
 @Timeout(90)
 class NamesAndOptionsTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
 
     private record Result(int status, String output, String errors) {}
 

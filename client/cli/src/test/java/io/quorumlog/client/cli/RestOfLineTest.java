@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Timeout(90)
 final class RestOfLineTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
 
     /** Each has a comma between its words. */
     private final List<String> requests = new CopyOnWriteArrayList<>();

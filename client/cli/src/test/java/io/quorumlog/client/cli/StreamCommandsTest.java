@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The CLI's stream commands when a scripted node fails, refuses, or removes messages. */
 @Timeout(90)
 class StreamCommandsTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
 
     private record Result(int status, String output, String errors) {}
 

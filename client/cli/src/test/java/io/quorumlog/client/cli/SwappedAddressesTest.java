@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 class SwappedAddressesTest {
     @Test
     void settingWithADuplicateAddressIsNotRecommended() {
-        try (FakeNode node = new FakeNode().atLevel(3)) {
+        try (FakeNode node = new FakeNode()) {
             String addresses = ":peer=[::1]:5,client=" + node.address() + ",connected=yes,match_index=7";
             node.withStatus("membership_index:7", "commit_index:7", "member_1" + addresses, "member_2" + addresses);
             node.script((words, session) -> {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The CLI against a scripted node: writers, batches, and where reads start. */
 @Timeout(90)
 class WriterCommandsTest {
-    private final FakeNode node = new FakeNode().atLevel(3);
+    private final FakeNode node = new FakeNode();
 
     private record Result(int status, String output, String errors) {}
 

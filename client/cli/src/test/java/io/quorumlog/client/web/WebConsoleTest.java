@@ -202,9 +202,9 @@ class WebConsoleTest {
         "-NOLEADER none is known, 503",
     })
     void errorSaysWhatHasBecomeOfTheAppend(String reply, int status) throws IOException {
-        boolean timesOut = reply.startsWith("-NOLEADER");
+        boolean timesOut = reply.startsWith("-NOLEADER") || reply.startsWith("-UNCERTAIN");
         node.script((words, session) -> {
-            boolean isAppend = words.get(0).equals("APPEND");
+            boolean isAppend = words.get(0).equals("APPENDONCE");
             if (isAppend) {
                 if (timesOut) {
                     node.knowsNoLeader(); // A retry that is in flight at the timeout would be uncertain.
@@ -222,7 +222,7 @@ class WebConsoleTest {
 
     @Test
     void appendWithoutAnAnswerIsUncertain() throws IOException {
-        node.script((words, session) -> words.get(0).equals("APPEND"));
+        node.script((words, session) -> words.get(0).equals("APPENDONCE"));
 
         assertEquals(504, appendImpatiently().status());
     }
