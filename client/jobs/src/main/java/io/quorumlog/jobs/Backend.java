@@ -15,8 +15,6 @@ interface Backend {
     /** The jobs all go to one stream. Only a single job can have a deduplication ID. */
     List<Receipt> add(List<NewJob> jobs, @Nullable String deduplicationId);
 
-    Overlap overlapOf(Rule rule);
-
     Cancellation cancel(String queue, String key);
 
     List<ScheduledJob> scheduled(String queue, int most);

@@ -3,7 +3,6 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,13 +16,11 @@ final class ClusterBackend implements Backend {
     private static final int PAGE = 100;
 
     private final Jobs jobs;
-    private final Predecessors predecessors;
     private final KeyCancellations cancellations;
 
     ClusterBackend(final Jobs jobs) {
         this.jobs = jobs;
-        predecessors = new Predecessors(jobs.link, jobs.setup.level);
-        cancellations = new KeyCancellations(jobs.link, jobs.setup, predecessors);
+        cancellations = new KeyCancellations(jobs.link, jobs.setup);
     }
 
     @Override
@@ -61,33 +58,9 @@ final class ClusterBackend implements Backend {
         if (!all.isEmpty() && all.get(0).isTracked()) {
             cancellations.assumeTracked(all.get(0).queue());
         }
-        final List<Receipt> receipts = jobs.calls.track(() ->
-                all.stream().anyMatch(NewJob::replaces) ? replace(all) : jobs.producer.send(all, deduplicationId));
+        final List<Receipt> receipts = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
         jobs.warnings.onAdded(all);
         return receipts;
-    }
-
-    private List<Receipt> replace(final List<NewJob> all) {
-        try {
-            return predecessors.reach(
-                    reachesThem -> jobs.producer.send(
-                            reachesThem
-                                    ? all.stream().map(NewJob::replacingRetries).toList()
-                                    : all,
-                            null),
-                    failure -> all.size() == 1 && failure instanceof SendException refusal && refusal.uncertain() == 0);
-        } catch (JobsException e) {
-            throw e instanceof SendException ? e : new SendException(e, List.of(), 0);
-        }
-    }
-
-    @Override
-    public Overlap overlapOf(final Rule rule) {
-        try {
-            return jobs.link.retry(() -> jobs.setup.overlap(rule.overlap));
-        } catch (JobsException e) {
-            throw new SendException(e, List.of(), 0);
-        }
     }
 
     @Override
@@ -103,12 +76,7 @@ final class ClusterBackend implements Backend {
         String cursor = "0";
         do {
             final int count = Math.min(PAGE, most - found.size());
-            final List<Object> command =
-                    new ArrayList<>(List.of("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor));
-            if (jobs.setup.knownLevel() >= QueueSetup.LEVEL_0_8) {
-                command.add("FULL");
-            }
-            final List<Reply> page = read(command.toArray());
+            final List<Reply> page = read("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, "FULL");
             final Iterator<Reply> messages =
                     readMessages(stream, Replies.list(page.get(1))).iterator();
             for (final Reply entry : Replies.list(page.get(1))) {
@@ -133,7 +101,7 @@ final class ClusterBackend implements Backend {
     }
 
     private static ScheduledJob describe(final Job job, final List<Reply> entry) {
-        job.skippedRuns = entry.size() > 2 ? Replies.number(entry.get(2)) : 0;
+        job.skippedRuns = Replies.number(entry.get(2));
         final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
                 ? Optional.of(Instant.ofEpochMilli(time.value()))
                 : Optional.empty();
@@ -188,7 +156,7 @@ final class ClusterBackend implements Backend {
 
     @Override
     public JobStore store(final String queue) {
-        return new ClusterStore(jobs.link, jobs.setup, predecessors, queue);
+        return new ClusterStore(jobs.link, jobs.setup, queue);
     }
 
     @Override

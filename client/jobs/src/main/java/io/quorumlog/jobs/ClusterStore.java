@@ -15,13 +15,11 @@ final class ClusterStore implements JobStore {
 
     private final Link link;
     private final QueueSetup setup;
-    private final Predecessors predecessors;
     private final String queue;
 
-    ClusterStore(final Link link, final QueueSetup setup, final Predecessors predecessors, final String queue) {
+    ClusterStore(final Link link, final QueueSetup setup, final String queue) {
         this.link = link;
         this.setup = setup;
-        this.predecessors = predecessors;
         this.queue = queue;
     }
 
@@ -76,11 +74,7 @@ final class ClusterStore implements JobStore {
 
     @Override
     public Answer cancelWithEarlier(final JobReference latest, final List<JobState> states) {
-        return predecessors.reach(
-                reachesThem -> reachesThem || latest.id() != null
-                        ? send(new Change(Action.CANCEL, latest, reachesThem ? EARLIER : null, states))
-                        : Answer.declined(JobState.UNKNOWN.word()),
-                failure -> true);
+        return send(new Change(Action.CANCEL, latest, EARLIER, states));
     }
 
     @Override
@@ -91,11 +85,6 @@ final class ClusterStore implements JobStore {
                 .flatMap(entries -> entries.stream().findFirst())
                 .map(entry -> JobReference.ofPosition(
                         "scheduled:" + Replies.text(Replies.list(entry).get(0)), key));
-    }
-
-    @Override
-    public boolean canRunRules() {
-        return link.retry(setup.level::has12Now);
     }
 
     @Override

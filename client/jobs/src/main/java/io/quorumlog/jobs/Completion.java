@@ -10,7 +10,7 @@ final class Completion {
 
     private final Job job;
     private final byte @Nullable [] result;
-    private boolean isTracked;
+    private final boolean isTracked;
     private boolean isDropped;
 
     Completion(final Job job) {
@@ -50,14 +50,7 @@ final class Completion {
 
     /** Returns whether the command has changed, so that a repeat may avoid this error. Failing would repeat finished work. */
     boolean adaptTo(final JobsException error) {
-        if (!isTracked || error.kind() != JobsException.Kind.OTHER || error.hasCode("CONFLICT")) {
-            return false;
-        }
-        if (error.isUnsupported()) {
-            isTracked = false;
-            return true;
-        }
-        if (resultBytes() == 0) {
+        if (resultBytes() == 0 || error.kind() != JobsException.Kind.OTHER || error.hasCode("CONFLICT")) {
             return false;
         }
         drop(String.valueOf(error.getMessage()));

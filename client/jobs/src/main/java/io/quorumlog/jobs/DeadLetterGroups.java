@@ -36,17 +36,6 @@ final class DeadLetterGroups implements Policies.Source {
     }
 
     @Override
-    public FeatureLevel level() {
-        return setup.level;
-    }
-
-    /** A group without MAXDELIVER has no isolated messages to ask for. */
-    @Override
-    public boolean isolatesJobs() {
-        return false;
-    }
-
-    @Override
     public List<Policy> policies(final List<JobQueue> queues, final @Nullable String ownGroup) {
         final List<Policy> sources = setup.policies(queues, jobGroup);
         final List<List<Object>> commands = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param timedOut whether the worker has never reported, as after a crash; there is then no error
  * @param error the reason, as in {@link JobStatus#error}
  * @param errorClass the stack's first line
- * @param stack the class names and frames of the error and its causes, without their messages; workers of version 0.9 send none
+ * @param stack the class names and frames of the error and its causes, without their messages; a report may have none
  */
 public record FailedAttempt(
         int attempt,

@@ -73,7 +73,7 @@ final class Fetcher {
             }
             if (policies.areOfDeadLetters()) {
                 readDeadLetter(consumer, queues);
-            } else if (policies.isolatesJobs() && System.nanoTime() - nextIsolatedNs >= 0 && ledger.acquirePermit()) {
+            } else if (System.nanoTime() - nextIsolatedNs >= 0 && ledger.acquirePermit()) {
                 readIsolated(() -> read(consumer, List.of("ISOLATED"), queues));
             } else {
                 readBatch(consumer, queues, Math.min(free, batchLimit));
@@ -125,10 +125,7 @@ final class Fetcher {
 
     private void readBatch(final String consumer, final List<String> queues, final int most) {
         final Duration block = ledger.hasIsolatedJob() ? SHORT_BLOCK : BLOCK;
-        final List<Object> options = new ArrayList<>(List.of("MAXCOUNT", most, "BLOCK", block.toMillis()));
-        if (policies.isolatesJobs()) {
-            options.add("SKIPISOLATED");
-        }
+        final List<Object> options = List.of("MAXCOUNT", most, "BLOCK", block.toMillis(), "SKIPISOLATED");
         try {
             ledger.onDelivered(read(consumer, options, queues));
             batchLimit = Math.min(slots, batchLimit + 1);

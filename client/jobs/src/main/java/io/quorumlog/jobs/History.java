@@ -31,14 +31,12 @@ final class History {
 
     /** It makes only one attempt. A queue that no longer tracks jobs has no progress. */
     Optional<String> lastProgress(final String id) {
-        setup.level.require12("lastProgress");
         return QueueSetup.unless(JobsException.Kind.MISSING, () -> link.call("XJOBGET", queue, "FULL", id))
                 .map(records -> JobRecords.decode(Replies.list(records).get(0), JobReference.ofId(id)).lastProgress);
     }
 
     private List<FailedAttempt> read(final String job, final Supplier<String> group) {
         final Reply records = link.retry(() -> {
-            setup.level.require12("listing a job's failures");
             setup.declareIfLazy(queue);
             return link.call("XINFO", "FAILURES", queue, group.get(), job);
         });

@@ -276,7 +276,7 @@ public final class Job {
 
     /**
      * Asks the cluster for the last progress that any attempt of a tracked job has stored, so that a retry can resume there. It can be
-     * older than the work that was done, or missing. That needs feature level 12. A job from {@link #of} returns what was set last.
+     * older than the work that was done, or missing. A job from {@link #of} returns what was set last.
      */
     public Optional<String> lastProgress() {
         final Supplier<Optional<String>> source = storedProgress;

@@ -129,8 +129,8 @@ public final class JobHandle {
 
     /**
      * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. A running job's handler is canceled
-     * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}. From
-     * feature level 12, the handle of a key also cancels the key's earlier jobs that are unfinished and in these states.
+     * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}. The
+     * handle of a key also cancels the key's earlier jobs that are unfinished and in these states.
      *
      * @throws JobRefusedException if that is refused, as for a running job unless that state is named
      */
@@ -144,7 +144,7 @@ public final class JobHandle {
 
     /**
      * Makes the job due now if it is in one of these states, by default scheduled, retrying or dead. That needs the right {@code manage}.
-     * From feature level 12, a recurring job gets one additional run, unless its {@link Overlap} skips that.
+     * A recurring job gets one additional run, unless its {@link Overlap} skips that.
      *
      * @throws JobRefusedException if that is refused, as for a dead job whose key has an unfinished one
      */
@@ -184,7 +184,7 @@ public final class JobHandle {
     private Answer sendRetry(final List<JobState> states) {
         final Answer answer = reference.id() == null ? retryLatest(states) : send(Action.RETRY, reference, states);
         final boolean mayBeRule = answer.equals(reference.isPlain() ? Answer.RECURRING : Answer.UNTRACKED);
-        return mayBeRule ? new RecurringJobs(queue).runNow(this, reference, states, answer) : answer;
+        return mayBeRule ? new RecurringJobs(queue).runNow(reference, states, answer) : answer;
     }
 
     private Answer retryLatest(final List<JobState> states) {

@@ -103,10 +103,8 @@ public final class JobQueue {
     public void repeat(final String key, final Rule rule, final Map<String, ?> fields) {
         Objects.requireNonNull(key);
         final Map<String, byte[]> encoded = Fields.encode(fields);
-        jobs.calls.track(() -> {
-            final String time = rule + jobs.backend.overlapOf(rule).suffix;
-            return store(new NewJob(name, encoded, time, key), null);
-        });
+        final Overlap overlap = Objects.requireNonNullElse(rule.overlap, Overlap.SKIP_IF_WAITING);
+        store(new NewJob(name, encoded, rule + overlap.suffix, key), null);
     }
 
     private String add(final Map<String, ?> fields, final @Nullable String time, final @Nullable String key) {
@@ -212,7 +210,7 @@ public final class JobQueue {
 
     /**
      * Cancels the scheduled or recurring job with this key, and the key's latest tracked job if that is scheduled, ready or retrying.
-     * From feature level 12, it also cancels the key's earlier jobs in those states.
+     * It also cancels the key's earlier jobs in those states.
      * If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
      * After a {@link JobsException}, the job may or may not be canceled.
      */
@@ -266,7 +264,7 @@ public final class JobQueue {
 
     /**
      * Lists the failed attempts of the plain or tracked job with this {@link Job#id}, oldest first. The cluster keeps a job's newest 20
-     * for up to seven days, also after the job has ended. That needs feature level 12, and the right {@code read}.
+     * for up to seven days, also after the job has ended. That needs the right {@code read}.
      */
     public List<FailedAttempt> failures(final String id) {
         if (JobReference.isId(id)) {

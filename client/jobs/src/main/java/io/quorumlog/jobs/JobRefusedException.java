@@ -19,11 +19,7 @@ public final class JobRefusedException extends JobsException {
     private final String reason;
 
     JobRefusedException(final JobHandle job, final String reason) {
-        this(job, reason, Objects.requireNonNull(EXPLANATIONS.get(reason)));
-    }
-
-    JobRefusedException(final JobHandle job, final String reason, final String explanation) {
-        super(Kind.OTHER, job + " was not changed, because " + explanation);
+        super(Kind.OTHER, job + " was not changed, because " + Objects.requireNonNull(EXPLANATIONS.get(reason)));
         this.reason = reason;
     }
 

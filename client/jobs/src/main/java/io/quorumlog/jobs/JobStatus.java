@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A job at one moment. It is immutable. It has no getters for a JSON mapper, so copy what a response needs into a record. Below feature
- * level 12, {@link #maxAttempts}, {@link #startedAt}, {@link #worker} and {@link #lastProgress()} are empty.
+ * A job at one moment. It is immutable. It has no getters for a JSON mapper, so copy what a response needs into a record.
  */
 public final class JobStatus {
     private final JobQueue queue;

@@ -87,9 +87,6 @@ interface JobStore {
     /** Returns the position of the scheduled job with this key. It makes only one attempt. */
     Optional<JobReference> scheduledPosition(String key);
 
-    /** Returns whether the cluster's feature level allows {@link #runNow}. */
-    boolean canRunRules();
-
     /** Adds one run of the rule at this position. */
     Answer runNow(JobReference rule);
 

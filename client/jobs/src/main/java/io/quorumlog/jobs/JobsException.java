@@ -78,11 +78,6 @@ public class JobsException extends RuntimeException {
         return hasCode("UNCERTAIN");
     }
 
-    /** Returns whether the node's version or the cluster's feature level lacks the command. */
-    boolean isUnsupported() {
-        return text.startsWith("ERR unknown command") || text.startsWith("ERR the cluster is at feature level");
-    }
-
     boolean isReplyTooLarge() {
         return isUncertain() && text.endsWith("too large for the heap");
     }

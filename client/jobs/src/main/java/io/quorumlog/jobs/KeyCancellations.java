@@ -3,7 +3,6 @@ package io.quorumlog.jobs;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,13 +19,11 @@ final class KeyCancellations {
 
     private final Link link;
     private final QueueSetup setup;
-    private final Predecessors predecessors;
     private final Map<String, Setting> settings = new ConcurrentHashMap<>();
 
-    KeyCancellations(final Link link, final QueueSetup setup, final Predecessors predecessors) {
+    KeyCancellations(final Link link, final QueueSetup setup) {
         this.link = link;
         this.setup = setup;
-        this.predecessors = predecessors;
     }
 
     Cancellation cancel(final String queue, final String key) {
@@ -38,7 +35,7 @@ final class KeyCancellations {
         if (!JobReference.isKey(key) || !isTracked(queue)) {
             return repeat(() -> cancelPlain(queue, key));
         }
-        return predecessors.reach(reachesThem -> repeat(() -> cancelBoth(queue, key, reachesThem)), failure -> true);
+        return repeat(() -> cancelBoth(queue, key));
     }
 
     private Cancellation repeat(final Supplier<Boolean> attempt) {
@@ -58,24 +55,19 @@ final class KeyCancellations {
     }
 
     /** Returns the commands that cancel the key's tracked jobs, and then its plain one. */
-    static List<List<Object>> commandsForBoth(final String queue, final String key, final boolean reachesEarlier) {
-        final List<Object> tracked = new ArrayList<>(
-                List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text()));
-        if (reachesEarlier) {
-            tracked.add("EARLIER");
-        }
-        return List.of(tracked, List.of("XCANCEL", NewJob.scheduledStream(queue), key));
+    static List<List<Object>> commandsForBoth(final String queue, final String key) {
+        return List.of(
+                List.of("XJOBCANCEL", queue, JobReference.ofKey(key).text(), "EARLIER"),
+                List.of("XCANCEL", NewJob.scheduledStream(queue), key));
     }
 
-    private boolean cancelBoth(final String queue, final String key, final boolean reachesEarlier) {
+    private boolean cancelBoth(final String queue, final String key) {
         try {
-            final List<Reply> replies = link.transaction(commandsForBoth(queue, key, reachesEarlier));
+            final List<Reply> replies = link.transaction(commandsForBoth(queue, key));
             return Replies.number(Replies.list(replies.get(0)).get(0)) > 0 || Replies.number(replies.get(1)) > 0;
         } catch (JobsException e) {
-            // With EARLIER, the node may lack only that option.
-            final boolean lacksCommand = e.isUnsupported() && !reachesEarlier;
             // A right on the schedule alone is enough for a plain job.
-            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM") && !lacksCommand) {
+            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM")) {
                 throw e;
             }
             settings.remove(queue);

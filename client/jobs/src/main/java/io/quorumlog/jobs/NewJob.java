@@ -12,15 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param time null unless it is scheduled
  * @param mode null unless it is tracked
- * @param replacesRetries whether a replacement also applies to a job that waits for its retry, which needs feature level 12
  */
 record NewJob(
         String queue,
         Map<String, byte[]> fields,
         @Nullable String time,
         @Nullable String key,
-        Submission.@Nullable Mode mode,
-        boolean replacesRetries) {
+        Submission.@Nullable Mode mode) {
     /** What the framing adds to a field, and to the rest of the command. */
     private static final int FIELD_BYTES = 32;
 
@@ -32,23 +30,6 @@ record NewJob(
             final @Nullable String time,
             final @Nullable String key) {
         this(queue, fields, time, key, null);
-    }
-
-    NewJob(
-            final String queue,
-            final Map<String, byte[]> fields,
-            final @Nullable String time,
-            final @Nullable String key,
-            final Submission.@Nullable Mode mode) {
-        this(queue, fields, time, key, mode, false);
-    }
-
-    boolean replaces() {
-        return mode == Submission.Mode.REPLACE;
-    }
-
-    NewJob replacingRetries() {
-        return new NewJob(queue, fields, time, key, mode, true);
     }
 
     static String scheduledStream(final String queue) {
@@ -105,8 +86,8 @@ record NewJob(
 
     private List<Object> xjobadd(final Object... options) {
         final List<Object> words = new ArrayList<>(List.of("XJOBADD", queue, Objects.requireNonNull(key)));
-        if (replaces()) {
-            words.addAll(replacesRetries ? List.of("REPLACE", "RETRYING") : List.of("REPLACE"));
+        if (mode == Submission.Mode.REPLACE) {
+            words.addAll(List.of("REPLACE", "RETRYING"));
         } else if (mode == Submission.Mode.UNTIL_STARTED) {
             words.addAll(List.of("UNTIL", "STARTED"));
         }

@@ -11,25 +11,21 @@ import java.util.Set;
 /** Chooses the commands for a batch of rows, which depend on the outbox's format and on the cluster. Not thread-safe. */
 final class OutboxCommands {
     private final Jobs jobs;
-    private final Predecessors predecessors;
     private boolean hasWarnedOfId;
 
     OutboxCommands(final Jobs jobs) {
         this.jobs = jobs;
-        predecessors = new Predecessors(jobs.link, jobs.setup.level);
     }
 
     List<List<Object>> of(final Batch batch) {
         final Set<String> tracked = trackedQueuesWithCancellations(batch);
-        final boolean replaces = batch.rows().stream().anyMatch(row -> row.job().replaces());
-        final boolean reachesRetries = (replaces || !tracked.isEmpty()) && predecessors.areReachableNow();
         final List<List<Object>> commands = new ArrayList<>();
         for (final OutboxRow row : batch.rows()) {
             final NewJob job = row.job();
             if (!row.isCancellation()) {
-                commands.add((reachesRetries && job.replaces() ? job.replacingRetries() : job).command());
+                commands.add(job.command());
             } else if (tracked.contains(job.queue())) {
-                commands.addAll(cancelInTrackedQueue(job.queue(), Objects.requireNonNull(job.key()), reachesRetries));
+                commands.addAll(cancelInTrackedQueue(job.queue(), Objects.requireNonNull(job.key())));
             } else {
                 commands.add(List.of("XCANCEL", job.stream(), Objects.requireNonNull(job.key())));
             }
@@ -51,8 +47,7 @@ final class OutboxCommands {
     }
 
     /** Does what {@link JobQueue#cancel} does. */
-    private List<List<Object>> cancelInTrackedQueue(
-            final String queue, final String key, final boolean reachesEarlier) {
+    private List<List<Object>> cancelInTrackedQueue(final String queue, final String key) {
         if (jobs.queue(queue).isOnlyAnId(key)) {
             return List.of(List.of("XJOBCANCEL", queue, key));
         }
@@ -61,6 +56,6 @@ final class OutboxCommands {
             Log.warn("the outbox cancels " + key + " as a key, although it looks like a job's ID;"
                     + " to find a job by its ID, the relay needs the right read=" + queue);
         }
-        return KeyCancellations.commandsForBoth(queue, key, reachesEarlier);
+        return KeyCancellations.commandsForBoth(queue, key);
     }
 }

@@ -1,10 +1,10 @@
 package io.quorumlog.jobs;
 
-/** What a recurring job does if its next run is due before the previous one has finished. Skipping needs feature level 10. */
+/** What a recurring job does if its next run is due before the previous one has finished. */
 public enum Overlap {
-    /** Every run is added, so runs pile up while no worker takes them. This is the default below feature level 10. */
+    /** Every run is added, so runs pile up while no worker takes them. */
     ALLOW(""),
-    /** A run is skipped while no worker has received the previous one. This is the default from feature level 10. */
+    /** A run is skipped while no worker has received the previous one. This is the default. */
     SKIP_IF_WAITING(" skip-if-waiting"),
     /** A run is also skipped while the previous one runs, or waits for a retry. */
     SKIP_IF_UNFINISHED(" skip-if-unfinished");

@@ -16,10 +16,6 @@ final class Policies {
 
         /** Returns a policy for each queue. The group, if any, replaces those that the queues name. */
         List<QueueSetup.Policy> policies(List<JobQueue> queues, @Nullable String group);
-
-        boolean isolatesJobs();
-
-        FeatureLevel level();
     }
 
     private static final long RENEWAL_MS = 1000;
@@ -89,14 +85,6 @@ final class Policies {
 
     boolean haveLimits() {
         return byQueue.values().stream().anyMatch(QueueSetup.Policy::isLimited);
-    }
-
-    boolean isolatesJobs() {
-        return source.isolatesJobs();
-    }
-
-    FeatureLevel level() {
-        return source.level();
     }
 
     Duration renewalInterval() {

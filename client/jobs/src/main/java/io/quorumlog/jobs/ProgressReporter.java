@@ -138,7 +138,7 @@ final class ProgressReporter {
     private void onError(final Run run, final JobsException error) {
         if (error.isRetriable()) {
             add(run);
-        } else if (!hasWarned && !error.isUnsupported() && !run.job.hasEnded) {
+        } else if (!hasWarned && !run.job.hasEnded) {
             hasWarned = true;
             Log.warn("the progress of " + run.job + " is not stored: " + error.getMessage());
         }

@@ -64,7 +64,7 @@ public final class QueueOptions {
         return positive("maxpending", "maxInFlight", jobs);
     }
 
-    /** If false, later jobs overtake a failed or postponed one under a {@link #maxInFlight} of 1. That needs feature level 10. */
+    /** If false, later jobs overtake a failed or postponed one under a {@link #maxInFlight} of 1. */
     public QueueOptions strictOrder(final boolean isStrict) {
         final QueueOptions next = with("unordered", "1");
         if (isStrict) {
@@ -93,7 +93,7 @@ public final class QueueOptions {
 
     /**
      * Keeps only this many of the newest dead jobs, and those that {@link Worker.Builder#onDead} has not finished. By default, all are kept.
-     * That needs feature level 12, and for an existing queue, {@link #update}.
+     * For an existing queue, that needs {@link #update}.
      */
     public QueueOptions keepDead(final int jobs) {
         if (jobs < 0) {
@@ -111,8 +111,7 @@ public final class QueueOptions {
     }
 
     /**
-     * Enables {@link JobQueue#submit} and the calls that find jobs, also for a queue that exists. That needs feature level 11. Upgrade
-     * the workers first, because a tracked job that version 0.8 finishes becomes unknown.
+     * Enables {@link JobQueue#submit} and the calls that find jobs, also for a queue that exists.
      */
     public QueueOptions tracked() {
         return with(TRACKED, "1");

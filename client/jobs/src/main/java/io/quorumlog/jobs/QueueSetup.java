@@ -16,15 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class QueueSetup implements Policies.Source {
     static final Duration REFRESH = Duration.ofMinutes(1);
 
-    /** The feature level with isolated jobs, skipped runs and limits without strict order. */
-    static final int LEVEL_0_8 = 10;
-
-    /** The feature level with tracked jobs. */
-    static final int LEVEL_0_9 = 11;
-
     private static final String TRACKED_GROUP = "jobs-group";
 
-    private static final int LEVEL = 9;
     private static final int MAX_REMEMBERED = 10_000;
 
     /** What a producer must know of a stream. */
@@ -55,8 +48,6 @@ final class QueueSetup implements Policies.Source {
         }
     }
 
-    final FeatureLevel level;
-
     private final Link link;
     private final ReadAhead reads;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
@@ -69,7 +60,6 @@ final class QueueSetup implements Policies.Source {
     QueueSetup(final Link link) {
         this.link = link;
         reads = new ReadAhead(link);
-        level = new FeatureLevel(link, reads);
     }
 
     static JobsException missing(final String stream, final String queue) {
@@ -87,7 +77,6 @@ final class QueueSetup implements Policies.Source {
         if (old != null && Link.since(old.readNs()).compareTo(REFRESH) < 0) {
             return old;
         }
-        checkLevel();
         final Map<String, Reply> config = config(stream);
         if (config.isEmpty()) {
             throw missing(stream, queue);
@@ -112,44 +101,6 @@ final class QueueSetup implements Policies.Source {
     long knownIdmpMaxSize(final String stream) {
         final Settings settings = known.get(stream);
         return settings == null ? 1 : settings.idmpMaxSize();
-    }
-
-    /** Returns the cluster's feature level as of the last check. */
-    long knownLevel() {
-        return level.known();
-    }
-
-    /** Chooses the overlap of a rule that may name none. */
-    Overlap overlap(final @Nullable Overlap chosen) {
-        checkLevel();
-        if (chosen == null) {
-            return level.known() >= LEVEL_0_8 ? Overlap.SKIP_IF_WAITING : Overlap.ALLOW;
-        }
-        if (chosen != Overlap.ALLOW) {
-            requireNewLevel("skipping runs");
-        }
-        return chosen;
-    }
-
-    private void requireNewLevel(final String feature) {
-        if (level.known() < LEVEL_0_8) {
-            throw new JobsException(feature + " needs feature level " + LEVEL_0_8
-                    + "; upgrade all members to 0.8 or later, and run: level " + LEVEL_0_8);
-        }
-    }
-
-    private void checkLevel() {
-        final long found = level.read();
-        if (found == 1) {
-            throw new JobsException(
-                    JobsException.Kind.UNAVAILABLE,
-                    "jobs need feature level " + LEVEL + ", and the cluster has level 1; start all members of a new"
-                            + " cluster, or else run: level " + LEVEL);
-        }
-        if (found < LEVEL) {
-            throw new JobsException("jobs need feature level " + LEVEL + ", and the cluster has level " + found
-                    + "; upgrade all members to 0.7 or later, and run: level " + LEVEL);
-        }
     }
 
     /** Empty if the stream does not exist. */
@@ -225,16 +176,6 @@ final class QueueSetup implements Policies.Source {
     }
 
     @Override
-    public FeatureLevel level() {
-        return level;
-    }
-
-    @Override
-    public boolean isolatesJobs() {
-        return level.known() >= LEVEL_0_8;
-    }
-
-    @Override
     public List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
         try {
             readAhead(queues.stream().map(JobQueue::name).toList());
@@ -248,7 +189,6 @@ final class QueueSetup implements Policies.Source {
 
     private void readAhead(final List<String> queues) {
         final List<List<Object>> ofStreams = new ArrayList<>();
-        ofStreams.add(List.of("LEVEL"));
         for (final String queue : queues) {
             ofStreams.add(List.of("XINFO", "CONFIG", queue));
             ofStreams.add(List.of("XINFO", "GROUPS", queue));
@@ -257,7 +197,6 @@ final class QueueSetup implements Policies.Source {
             }
         }
         reads.fetch(ofStreams);
-        checkLevel();
         final List<List<Object>> ofGroups = new ArrayList<>();
         for (final String queue : queues) {
             for (final String group : visibleGroups(queue)) {
@@ -335,10 +274,6 @@ final class QueueSetup implements Policies.Source {
 
     /** Creates what is missing, as far as the user may see that. */
     void declare(final String queue, final Map<String, String> options) {
-        checkLevel();
-        if (options.containsKey(QueueOptions.KEEP_DEAD)) {
-            level.require12("keepDead");
-        }
         final QueueUpdate update = new QueueUpdate(reads, queue, options);
         final String later = NewJob.scheduledStream(queue);
         final Map<String, Reply> config = config(queue);
@@ -411,9 +346,6 @@ final class QueueSetup implements Policies.Source {
             keepMs.ifPresent(ms -> QueueUpdate.logDifference(queue, QueueOptions.KEEP_RESULTS, ms, config));
             return List.of();
         }
-        if (level.known() < LEVEL_0_9) {
-            throw Remedies.oldCluster();
-        }
         final String group = named.orElseGet(() -> groups.isEmpty() ? "workers" : onlyGroup(queue, groups));
         final String outcomes = queue + ":outcomes";
         final List<List<Object>> commands = new ArrayList<>();
@@ -434,7 +366,6 @@ final class QueueSetup implements Policies.Source {
                 .filter(options::containsKey)
                 .forEach(name -> policy.addAll(List.of(name, options.get(name))));
         if (options.containsKey("unordered")) {
-            requireNewLevel("a limit without strict order");
             policy.add("UNORDERED");
         }
         final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");

@@ -194,11 +194,6 @@ final class RecordedStore implements JobStore {
     }
 
     @Override
-    public boolean canRunRules() {
-        return true;
-    }
-
-    @Override
     public Answer runNow(final JobReference position) {
         synchronized (recorder) {
             final RecordedJob rule = jobs().find(position).orElse(null);

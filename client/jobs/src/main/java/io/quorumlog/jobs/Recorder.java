@@ -177,11 +177,6 @@ final class Recorder implements Backend {
     }
 
     @Override
-    public Overlap overlapOf(final Rule rule) {
-        return Objects.requireNonNullElse(rule.overlap, Overlap.SKIP_IF_WAITING);
-    }
-
-    @Override
     public synchronized Cancellation cancel(final String queue, final String key) {
         ping();
         final Instant now = now();

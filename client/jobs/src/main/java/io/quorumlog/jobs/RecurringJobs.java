@@ -29,11 +29,7 @@ final class RecurringJobs {
     }
 
     /** Runs the rule that this key or position names, if it is one. The refusal is what a retry has answered so far. */
-    JobStore.Answer runNow(
-            final JobHandle handle,
-            final JobReference reference,
-            final List<JobState> states,
-            final JobStore.Answer refusal) {
+    JobStore.Answer runNow(final JobReference reference, final List<JobState> states, final JobStore.Answer refusal) {
         JobStore.Answer answer = refusal;
         for (int lookups = 0; lookups < MAX_LOOKUPS; lookups++) {
             final Optional<JobReference> rule = reference.isPlain() ? Optional.of(reference) : findRule(reference);
@@ -42,10 +38,6 @@ final class RecurringJobs {
             }
             if (!states.isEmpty() && !states.contains(JobState.SCHEDULED)) {
                 return JobStore.Answer.declined(JobState.SCHEDULED.word());
-            }
-            if (!store.canRunRules()) {
-                throw new JobRefusedException(
-                        handle, refusal.reason(), FeatureLevel.needs12("running a recurring job now"));
             }
             answer = store.runNow(rule.get());
             if (reference.isPlain() || !answer.reason().equals(JobState.UNKNOWN.word())) {

@@ -6,9 +6,6 @@ final class Remedies {
 
     /** Returns the error of an XJOB command with its remedy, if it needs one. */
     static JobsException explain(final JobsException error, final String queue) {
-        if (error.isUnsupported()) {
-            return oldCluster().causedBy(error);
-        }
         // A node names a missing right on a stream, but not a missing role.
         if (String.valueOf(error.getMessage()).endsWith("' command")) {
             return ifForbidden(error, "give the user the role append");
@@ -33,11 +30,6 @@ final class Remedies {
                 JobsException.Kind.MISSING,
                 "the queue '" + queue + "' does not exist, or does not track jobs;"
                         + " declare it with the option tracked, or run: queue create " + queue + " --tracked");
-    }
-
-    static JobsException oldCluster() {
-        return new JobsException("tracked jobs need feature level " + QueueSetup.LEVEL_0_9
-                + "; upgrade all members to 0.9 or later, and run: level " + QueueSetup.LEVEL_0_9);
     }
 
     static JobsException untracked(final String queue, final JobRecord job) {

@@ -21,7 +21,7 @@ record Report(
         @Nullable ForAttempt forAttempt,
         @Nullable Details details) {
     /**
-     * What a failure record has beside the reason, from feature level 12.
+     * What a failure record has beside the reason.
      *
      * @param attempts the job's limit under this worker's retry policy
      */

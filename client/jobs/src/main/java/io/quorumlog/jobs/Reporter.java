@@ -42,7 +42,7 @@ final class Reporter {
             return;
         }
         try {
-            final Map<Batch, List<PendingReport>> batches = nextBatches(fitToLevel(applyRetryPolicies(reports)));
+            final Map<Batch, List<PendingReport>> batches = nextBatches(applyRetryPolicies(reports));
             if (!batches.isEmpty()) {
                 send(batches);
             }
@@ -100,26 +100,6 @@ final class Reporter {
         final Confirmation confirmation = pending.confirmation();
         if (confirmation != null) {
             confirmation.attempt = attempt;
-        }
-    }
-
-    private List<PendingReport> fitToLevel(final List<PendingReport> reports) {
-        if (reports.stream().allMatch(pending -> pending.report().details() == null) || takesDetails()) {
-            return reports;
-        }
-        return reports.stream()
-                .map(pending -> pending.with(pending.report().withDetails(null)))
-                .toList();
-    }
-
-    private boolean takesDetails() {
-        try {
-            return policies.level().has12();
-        } catch (JobsException e) {
-            if (e.isRetriable()) {
-                throw e;
-            }
-            return false;
         }
     }
 
@@ -211,13 +191,6 @@ final class Reporter {
             final Batch batch, final List<PendingReport> reports, final JobsException error) {
         final Completion completion = batch.report().completion();
         if (completion != null && completion.adaptTo(error)) {
-            return Optional.empty();
-        }
-        if (batch.report().details() != null && error.kind() == JobsException.Kind.OTHER) {
-            // The report matters more than its stack.
-            policies.level().doubt();
-            reports.forEach(pending ->
-                    ledger.replaceReport(pending.job(), batch.report().withDetails(null)));
             return Optional.empty();
         }
         if (!error.isRetriable()) {

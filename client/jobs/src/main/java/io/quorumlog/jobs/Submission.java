@@ -70,7 +70,6 @@ public final class Submission {
     /**
      * Gives the key's scheduled, ready or retrying job these fields and this time, or else adds a job. A replaced job keeps its ID and
      * restarts its attempts. It goes to the back of the queue, so it never runs while replacements come faster than it reaches a worker.
-     * Below feature level 12, a retrying job is not replaced.
      */
     public Submission replace() {
         return with(next -> next.replaces = true);

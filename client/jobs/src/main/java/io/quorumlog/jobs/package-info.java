@@ -12,8 +12,8 @@
  *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
  *       {@code Replies}, {@code Threads}, {@code Log}, {@code EscapedError}.
  *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
- *       {@code QueueUpdate}, {@code FeatureLevel},
- *       {@code MiddlewareChain}, {@code NextGuard}, {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
+ *       {@code QueueUpdate}, {@code MiddlewareChain}, {@code NextGuard},
+ *       {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
  *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},
  *       {@code Receipt}.
@@ -30,7 +30,7 @@
  *   <li>Tracked jobs, which finds, awaits and changes jobs: {@code JobHandle}, {@code JobStore}, {@code JobReference},
  *       {@code JobRecord}, {@code JobPoller}, {@code JobWait}, {@code JobPages}, {@code BulkActions},
  *       {@code ClusterStore}, {@code JobRecords}, {@code KeyCancellations}, {@code Remedies}, {@code RecordedStore},
- *       {@code RecordedStates}, {@code WaitOrder}, {@code History}, {@code Predecessors},
+ *       {@code RecordedStates}, {@code WaitOrder}, {@code History},
  *       {@code RecurringJobs}, {@code RecordedHistory}, {@code RecordedWorkers}.
  *   <li>Outbox, which sends jobs with a database transaction: {@code OutboxTransfer} and the other classes whose names
  *       start with {@code Outbox}.

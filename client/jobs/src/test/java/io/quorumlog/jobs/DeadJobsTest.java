@@ -124,7 +124,6 @@ final class DeadJobsTest extends RetryingTest {
 
     @Test
     void noLetterIsReadWhileTheProcessRunsAnIsolatedJob() {
-        link.always("LEVEL", List.of(10));
         link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "2-0"));
         final Worker other = worker().start(WAIT);
         link.await("XCLAIM");

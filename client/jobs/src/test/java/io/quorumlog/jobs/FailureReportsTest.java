@@ -15,11 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a worker sends about a failed attempt, and how it shows that it is alive. */
 class FailureReportsTest extends TrackedScriptedTest {
-    private static final String PLAIN = "XNACK mail workers FAIL REASON java.io.IOException IFOWNER c1 IDS 1 1-0";
     private static final String PROGRESS = "XJOBPROGRESS mail workers c1 1-0 ";
     private static final String SIGN_OF_LIFE = "XREADGROUP GROUP workers c1 STREAMS";
     private static final JobHandler FAIL = throwing(new IOException());
@@ -30,8 +28,7 @@ class FailureReportsTest extends TrackedScriptedTest {
     }
 
     @BeforeEach
-    void raiseLevel() {
-        link.always("LEVEL", List.of(12));
+    void acceptJobCommands() {
         link.always("XJOB", 1);
     }
 
@@ -44,12 +41,13 @@ class FailureReportsTest extends TrackedScriptedTest {
         ScriptedLink.until(() -> !outcomes.isEmpty());
         assertEquals(Worker.State.RUNNING, worker.state());
         worker.close();
-        return link.requests("XJOBPROGRESS|XJOBDONE|" + REPORTS);
+        return link.fullRequests("XJOBPROGRESS|XJOBDONE|" + REPORTS);
     }
 
     @Test
     void aFailureHasItsStackAndTheQueuesAttempts() {
-        assertLinesMatch(List.of(detailed("FAIL REASON java.io.IOException", 5)), reportsOf(FAIL));
+        link.deliver("1-0");
+        assertLinesMatch(List.of(detailed("FAIL REASON java.io.IOException", 5)), requestsOf(worker(), FAIL));
     }
 
     @ParameterizedTest
@@ -63,34 +61,19 @@ class FailureReportsTest extends TrackedScriptedTest {
 
     @Test
     void aPostponementHasNoStack() {
+        link.deliver("1-0");
         assertEquals(
                 List.of("XNACK mail workers SILENT DELAY 0 IFOWNER c1 IDS 1 1-0"),
-                reportsOf(throwing(JobFailure.postpone(Duration.ZERO))));
+                requestsOf(worker(), throwing(JobFailure.postpone(Duration.ZERO))));
     }
 
     @Test
-    void belowLevel12AFailureHasOnlyItsReason() {
-        link.always("LEVEL", List.of(11));
-        assertEquals(List.of(PLAIN), reportsOf(FAIL));
-    }
-
-    @Test
-    void aRaisedLevelIsNoticedAfterASecond() {
-        link.always("LEVEL", List.of(11));
-        assertLinesMatch(List.of(detailed("FAIL REASON \\S+", 5)), reportsOf(job -> {
-            link.always("LEVEL", List.of(12));
-            link.skip(Duration.ofSeconds(1));
-            FAIL.handle(job);
-        }));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ERR syntax error", "ERR the cluster is at feature level 11, but", "TOOBIG no"})
-    void aRefusedStackDoesNotLoseTheReport(final String refusal) {
-        link.always("XNACK .* STACK", error(refusal));
+    void aRefusedReportStopsTheWorkerWithTheNodesError() {
+        final String refusal = "ERR the cluster is at feature level 11, but XNACK needs level 12";
+        link.always("XNACK", error(refusal));
         link.deliver("1-0");
-        assertLinesMatch(List.of(detailed("FAIL REASON \\S+", 5), PLAIN), requestsOf(worker(), FAIL));
-        assertEquals(List.of(Outcome.FAILED), outcomes);
+        assertFails(JobsException.class, refusal, () -> worker().run(FAIL));
+        assertEquals(1, link.requests("XNACK").size());
     }
 
     @Test
@@ -139,19 +122,11 @@ class FailureReportsTest extends TrackedScriptedTest {
 
     @Test
     void aPlainJobHasNoLastProgressAndAsksNothing() {
-        link.always("LEVEL", List.of(9));
         link.deliver("1-0");
-        assertLinesMatch(List.of("XNACK .* REASON Optional.empty .*"), requestsOf(worker(), job -> {
+        assertLinesMatch(List.of("(?s)XNACK .* REASON Optional.empty .*"), requestsOf(worker(), job -> {
             job.setProgress("1");
             throw JobFailure.reject(job.lastProgress().toString());
         }));
-    }
-
-    @Test
-    void lastProgressNamesTheLevel() {
-        link.always("LEVEL", List.of(11));
-        deliverTrackedJob();
-        assertLinesMatch(List.of(".*lastProgress needs feature level 12.*"), requestsOf(worker(), Job::lastProgress));
     }
 
     @Test

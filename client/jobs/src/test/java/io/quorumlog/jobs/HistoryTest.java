@@ -15,7 +15,6 @@ class HistoryTest extends TrackedScriptedTest {
 
     @BeforeEach
     void addRule() {
-        link.always("LEVEL", List.of(12));
         link.always("XJOBGET mail (FULL )?key:r", List.of(List.of("state", "untracked")));
         link.always("XINFO SCHEDULED mail:scheduled KEY r", List.of(List.of("5-0", 9000)));
         final List<Object> message = List.of("5-0", List.of("job-at", "every 1h", "job-key", "r"));
@@ -71,16 +70,6 @@ class HistoryTest extends TrackedScriptedTest {
     }
 
     @Test
-    void failuresNameTheLevelOnlyUntilItIsRaised() {
-        link.clock = () -> 0;
-        link.always("LEVEL", List.of(11));
-        assertFails(JobsException.class, "failures needs feature level 12", () -> mail.failures("1-0"));
-        link.always("LEVEL", List.of(12));
-        link.always("XINFO FAILURES mail workers 1-0", List.of());
-        assertEquals(List.of(), mail.failures("1-0"));
-    }
-
-    @Test
     void onlyRecentlySeenConsumersAreWorkers() {
         link.always(
                 "XINFO CONSUMERS mail workers",
@@ -106,17 +95,6 @@ class HistoryTest extends TrackedScriptedTest {
         link.always(RUN_NOW, ScriptedLink.LOST_REPLY);
         assertEquals(JobHandle.Retrial.UNKNOWN, mail.job("r").retry());
         assertEquals(List.of(RUN_NOW), link.requests("XJOBRETRY"));
-    }
-
-    @Test
-    void belowLevel12ARuleHasAStatusButIsStillRefused() {
-        link.always("LEVEL", List.of(11));
-        assertEquals(JobState.SCHEDULED, mail.job("r").status().state());
-        assertFails(JobsException.class, "failures needs feature level 12", mail.job("r")::failures);
-        assertEquals(
-                "untracked",
-                assertFails(JobRefusedException.class, "feature level 12", mail.job("r")::retry)
-                        .reason());
     }
 
     @Test

@@ -30,10 +30,9 @@ class JobActionsTest extends TrackedScriptedTest {
     @ParameterizedTest
     @CsvSource({"1,ready,CANCELED", "0,canceled,UNKNOWN", "0,unknown,UNKNOWN", "0,done,NOT_FOUND"})
     void aLostCancellationIsRepeatedById(final int code, final String state, final Cancellation expected) {
-        link.once("XJOBGET mail key:k", List.of(brief("ready")));
         link.once("XJOBCANCEL mail 7000:k", List.of(code, state));
         link.once("XJOBCANCEL mail 7000:k", LOST_REPLY);
-        assertEquals(expected, mail.job("k").cancel());
+        assertEquals(expected, mail.jobById(ID).cancel());
     }
 
     @Test
@@ -107,7 +106,7 @@ class JobActionsTest extends TrackedScriptedTest {
     @ValueSource(booleans = {true, false})
     void cancelingAKeyNoticesThatTheQueueBecameTracked(final boolean hasSubmitted) {
         link.always("XCANCEL", 0);
-        link.always("MULTI XJOBCANCEL mail key:k; XCANCEL mail:scheduled k", List.of(CHANGED, 0));
+        link.always("MULTI XJOBCANCEL mail key:k EARLIER; XCANCEL mail:scheduled k", List.of(CHANGED, 0));
         assertEquals(Cancellation.NOT_FOUND, mail.cancel("k"));
         if (hasSubmitted) {
             link.once("XJOBADD", List.of(1, "7000"));

@@ -25,7 +25,7 @@ class LazyQueueTest extends ScriptedTest {
     void theFirstSuccessfulUseOfAnyHandleDeclaresOnce() {
         jobs.declare("mail", LAZY);
         jobs.declare("mail", LAZY);
-        link.once("LEVEL", new Reply.Failure("NOPERM no"));
+        link.once("XINFO CONFIG mail$", new Reply.Failure("NOPERM no"));
         assertThrows(SendException.class, () -> mail.send(FIELDS));
         mail.send(FIELDS);
         mail.send(FIELDS);
@@ -60,7 +60,7 @@ class LazyQueueTest extends ScriptedTest {
     void declaringNowOutlastsAnOutageAndCreatesOnlyTheNamedLazyQueues() {
         jobs.declare("mail", LAZY);
         jobs.declare("audit", LAZY);
-        link.once("LEVEL", new Reply.Failure("NOLEADER none"));
+        link.once("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
         jobs.declareNow(List.of("mail", "reports"));
         assertLinesMatch(List.of("MULTI XGROUP CREATE mail .*"), link.requests("MULTI"));
     }
@@ -68,10 +68,10 @@ class LazyQueueTest extends ScriptedTest {
     @Test
     void aWorkerWaitsForTheClusterAndThenDeclares() {
         jobs.declare("mail", LAZY);
-        link.always("LEVEL", new Reply.Failure("NOLEADER none"));
+        link.always("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
         final Worker worker = worker().start(WAIT);
         ScriptedLink.until(() -> worker.state() == Worker.State.WAITING);
-        link.always("LEVEL", List.of(9));
+        link.always("XINFO CONFIG mail$", List.of("idmp-duration", 100, "idmp-maxsize", 2));
         link.await("XREADGROUP");
         assertEquals(1, link.requests(DECLARATION).size());
     }
@@ -95,8 +95,8 @@ class LazyQueueTest extends ScriptedTest {
 
     @Test
     void retriesAreOffOnlyDuringTheAction() {
-        link.once("LEVEL", new Reply.Failure("NOLEADER none"));
-        link.once("LEVEL", new Reply.Failure("OOM full"));
+        link.once("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
+        link.once("XINFO CONFIG mail$", new Reply.Failure("OOM full"));
         final Exception error =
                 assertThrows(JobsException.class, () -> jobs.withoutRetries(() -> jobs.declare("mail")));
         assertEquals("OOM full", error.getMessage());

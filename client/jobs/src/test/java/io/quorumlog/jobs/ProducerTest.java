@@ -56,7 +56,7 @@ class ProducerTest extends ScriptedTest {
         mail.schedule("k", Duration.ofNanos(1), FIELDS);
         mail.repeat("k", Rule.every(Duration.ofMillis(2250)), FIELDS);
         assertEquals(
-                List.of("+1s500ms", "+0s1ms job-key k", "every 2s250ms job-key k"),
+                List.of("+1s500ms", "+0s1ms job-key k", "every 2s250ms skip-if-waiting job-key k"),
                 link.requests("XADD").stream()
                         .map(sent -> sent.split("job-at ", 2)[1])
                         .toList());
@@ -109,11 +109,9 @@ class ProducerTest extends ScriptedTest {
     }
 
     @Test
-    void runsAreSkippedFromLevel10() {
+    void runsAreSkippedByDefault() {
         final Rule rule = Rule.every(Duration.ofSeconds(1));
         final Rule skipping = rule.overlap(Overlap.SKIP_IF_UNFINISHED);
-        assertThrows(SendException.class, () -> mail.repeat("k", skipping, FIELDS));
-        link.always("LEVEL", List.of(10));
         List.of(rule, rule.overlap(Overlap.ALLOW), skipping).forEach(each -> mail.repeat("k", each, FIELDS));
         assertEquals(
                 List.of("1s skip-if-waiting", "1s", "1s skip-if-unfinished"),

@@ -18,7 +18,6 @@ class QueueUpdateTest extends TrackedScriptedTest {
 
     @BeforeEach
     void createQueue() {
-        link.always("LEVEL", List.of(12));
         link.policy(List.of("backoff", 600, "deadletter", "graves", "maxpending", 3, "orderby", "user"));
     }
 
@@ -73,11 +72,6 @@ class QueueUpdateTest extends TrackedScriptedTest {
                 () -> jobs.declare("mail", UPDATE.backoff(Duration.ofMillis(100))));
         link.always("XINFO GROUPS", List.of(List.of("name", "a"), List.of("name", "b")));
         assertFails(JobsException.class, "name one of them", () -> jobs.declare("mail", UPDATE.attempts(8)));
-        link.always("LEVEL", List.of(11));
-        assertFails(
-                JobsException.class,
-                "keepDead needs feature level 12",
-                () -> jobs.declare("mail", DEFAULTS.keepDead(1)));
         assertEquals(List.of(), link.requests("MULTI"));
     }
 

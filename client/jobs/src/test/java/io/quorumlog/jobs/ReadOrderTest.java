@@ -44,7 +44,6 @@ final class ReadOrderTest extends RetryingTest {
 
     @Test
     void anIsolatedJobDoesNotCount() {
-        link.always("LEVEL", List.of(10));
         link.once("XREADGROUP .* ISOLATED", delivery("mail", "1-0"));
         workerOf("mail", "bulk").weights(1, 1).start(WAIT);
         assertReads(BATCH_READ, List.of("mail bulk"));

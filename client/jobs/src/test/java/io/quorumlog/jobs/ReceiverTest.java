@@ -77,12 +77,12 @@ class ReceiverTest extends ScriptedTest {
     @Test
     void afterALostReadOnlyUnknownJobsAreReleased() {
         link.once("XPENDING", List.of(List.of("1-0"), List.of("2-0")));
-        link.once("XREADGROUP", LOST_REPLY);
+        link.once("XREADGROUP .*BLOCK", LOST_REPLY);
         link.deliver("1-0");
         worker().concurrency(2).start(WAIT);
         assertEquals(
-                "XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 STREAMS mail >",
-                link.await("XREADGROUP GROUP workers c2"));
+                "XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >",
+                link.await("XREADGROUP GROUP workers c2 MAXCOUNT"));
         assertEquals(List.of("XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0"), link.requests(REPORTS));
         assertEquals(List.of(), link.requests("XGROUP"));
     }
@@ -119,7 +119,6 @@ class ReceiverTest extends ScriptedTest {
 
     @Test
     void aProcessRunsOneIsolatedJobAtATime() {
-        link.always("LEVEL", List.of(10));
         link.once("XREADGROUP .* ISOLATED", ScriptedLink.delivery("mail", "1-0"));
         final Worker first = worker().concurrency(2).start(WAIT);
         link.await("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ");
@@ -132,17 +131,10 @@ class ReceiverTest extends ScriptedTest {
 
     @Test
     void anIdleWorkerAsksForAnIsolatedJobOncePerSecond() {
-        link.always("LEVEL", List.of(10));
         final long startNs = System.nanoTime();
         worker().start(WAIT);
         link.awaitMore("XREADGROUP", 20);
         assertTrue(
                 link.requests(".* ISOLATED").size() <= 2 + Link.since(startNs).toSeconds());
-    }
-
-    @Test
-    void belowLevel10NothingIsIsolated() {
-        reportsOf(job -> {});
-        assertEquals(List.of(), link.requests(".*ISOLATED"));
     }
 }

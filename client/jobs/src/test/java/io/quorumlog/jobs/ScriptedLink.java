@@ -44,7 +44,6 @@ final class ScriptedLink extends Link {
 
     ScriptedLink(final Duration timeout) {
         super(QuorumLogClient.builder().servers("127.0.0.1:1"), timeout);
-        always("LEVEL", List.of(9));
         always("XINFO GROUPS", List.of(List.of("name", "workers")));
         always("XINFO CONFIG", List.of("idmp-duration", 100, "idmp-maxsize", 2));
         always("XINFO CONFIG mail:scheduled", List.of("idmp-duration", 100, "idmp-maxsize", 2, "replaceby", "job-key"));
@@ -94,9 +93,18 @@ final class ScriptedLink extends Link {
     }
 
     /** Consumer names appear as c1, c2 and so on. */
-    synchronized List<String> requests(final String start) {
+    synchronized List<String> fullRequests(final String start) {
         final Pattern pattern = Pattern.compile(start);
         return requests.stream()
+                .filter(request -> pattern.matcher(request).lookingAt())
+                .toList();
+    }
+
+    /** Leaves out the stack and the limit of a failure, because stacks change with the code. */
+    List<String> requests(final String start) {
+        final Pattern pattern = Pattern.compile(start);
+        return fullRequests("").stream()
+                .map(request -> request.replaceFirst("(?s) STACK .* ATTEMPTS \\d+", ""))
                 .filter(request -> pattern.matcher(request).lookingAt())
                 .toList();
     }

@@ -29,7 +29,8 @@ class SubmissionTest extends TrackedScriptedTest {
         assertEquals(ID, handle.id());
         assertFalse(handle.added());
         final List<String> sent = link.requests("XJOBADD|.*:scheduled");
-        assertLinesMatch(List.of("XJOBADD mail k REPLACE AT \\+3s IDMP \\S+ 1 FIELDS to ada", sent.get(0)), sent);
+        assertLinesMatch(
+                List.of("XJOBADD mail k REPLACE RETRYING AT \\+3s IDMP \\S+ 1 FIELDS to ada", sent.get(0)), sent);
     }
 
     @Test
@@ -60,8 +61,6 @@ class SubmissionTest extends TrackedScriptedTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ERR unknown command,run: level 11",
-        "ERR the cluster is at feature level 10,run: level 11",
         "NOPERM this user has no permissions to run the 'xjobadd' command,role append",
         "NOGROUP no,queue create mail --tracked"
     })
@@ -100,11 +99,9 @@ class SubmissionTest extends TrackedScriptedTest {
     }
 
     @Test
-    void aSecondLazyDeclarationAddsTrackingOnceTheLevelAllowsIt() {
+    void aSecondLazyDeclarationAddsTracking() {
         jobs.declare("mail", QueueOptions.defaults().lazy());
         jobs.declare("mail", TRACKED.lazy());
-        assertFails(JobsException.class, "level 11", mail.job("k")::status);
-        link.always("LEVEL", List.of(11));
         link.once("XJOBGET", List.of(full("ready")));
         mail.job("k").status();
         assertEquals(
@@ -123,14 +120,12 @@ class SubmissionTest extends TrackedScriptedTest {
 
     @Test
     void trackingDoesNotGuessAmongSeveralGroups() {
-        link.always("LEVEL", List.of(11));
         link.always("XINFO GROUPS", List.of(List.of("name", "audit"), List.of("name", "workers")));
         assertFails(JobsException.class, "name one", () -> jobs.declare("mail", TRACKED));
     }
 
     @Test
     void aForbiddenCallNamesItsOwnRight() {
-        link.always("LEVEL", List.of(11));
         link.always("MULTI", error("NOPERM without the right read=mail"));
         assertFails(JobsException.class, "grant manage", () -> jobs.declare("mail", TRACKED));
         link.always("XINFO", error("NOPERM without the right read=mail"));

@@ -46,14 +46,9 @@ class TrackedWorkerTest extends TrackedScriptedTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "TOOBIG no,XJOBDONE .* DROPPED 2,false",
-        "TOOBIG no,MULTI XJOBDONE .* IFOWNER c1 DROPPED 2; XADD .*,true",
-        "ERR unknown command,XACK mail workers 1-0,false",
-        "ERR the cluster is at feature level 10,MULTI XACK mail workers IFOWNER c1 1-0; XADD .*,true"
-    })
-    void aRefusedReportStillFinishesTheJob(final String refusal, final String repeat, final boolean hasFollowUp) {
-        link.always(".* RESULT", error(refusal));
+    @CsvSource({"XJOBDONE .* DROPPED 2,false", "MULTI XJOBDONE .* IFOWNER c1 DROPPED 2; XADD .*,true"})
+    void aRefusedReportStillFinishesTheJob(final String repeat, final boolean hasFollowUp) {
+        link.always(".* RESULT", error("TOOBIG no"));
         final List<String> reports = finish(job -> {
             job.setResult("ä");
             if (hasFollowUp) {
