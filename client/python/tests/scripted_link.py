@@ -70,7 +70,6 @@ class ScriptedLink(Link):
         self._script: list[tuple[str, object, bool]] = []
         self._requests: list[str] = []
         self._consumers: dict[str, str] = {}
-        self.always("LEVEL", [9])
         self.always("XINFO GROUPS", [["name", "workers"]])
         self.always("XINFO CONFIG", ["idmp-duration", 100, "idmp-maxsize", 2])
         self.always("XINFO CONFIG mail:scheduled", ["idmp-duration", 100, "idmp-maxsize", 2, "replaceby", "job-key"])
@@ -95,9 +94,13 @@ class ScriptedLink(Link):
     def deliver(self, job_id: str) -> None:
         self.once("XREADGROUP .*BLOCK", delivery("mail", job_id))
 
-    def requests(self, start: str) -> list[str]:
+    def full_requests(self, start: str) -> list[str]:
         """Consumer names appear as c1, c2 and so on, and a transaction is one request."""
         return [request for request in self._requests if re.match(start, request)]
+
+    def requests(self, start: str) -> list[str]:
+        """Leaves out the stack and the limit of a failure, because stacks change with the code."""
+        return [re.sub(r"(?s)( STACK .*)? ATTEMPTS \d+", "", request) for request in self.full_requests(start)]
 
     def wait_for(self, start: str) -> str:
         until(lambda: self.requests(start))

@@ -8,9 +8,7 @@ from quorumlog import JobsError
 
 CONFIG = ["idmp-duration", 100, "idmp-maxsize", 2]
 UNKNOWN = ["state", "unknown"]
-OLD_NODE = JobsError("unknown command 'XJOBDONE'")
-OLD_LEVEL = JobsError("the cluster is at feature level 10, but XJOBDONE needs level 11: raise it")
-BELOW_12 = JobsError("the cluster is at feature level 11, but this option needs level 12: raise it")
+LEVEL_TOO_LOW = JobsError("the cluster is at feature level 11, but this option needs level 12: raise it")
 
 
 class Key(str, Enum):

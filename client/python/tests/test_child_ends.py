@@ -112,7 +112,6 @@ class DeathsTest(ChildrenTest):
         self.assertEqual("XACK mail workers 2-0", self.link.wait_for("XACK"))
 
     def test_an_isolated_job_that_crashes_frees_the_permit(self) -> None:
-        self.link.always("LEVEL", [10])
         for job_id, action in (("2-0", "nothing"), ("1-0", "exits")):
             self.link.once("XREADGROUP .* ISOLATED", [["mail", [[job_id, ["do", action]]]]])
         self.start()

@@ -47,11 +47,11 @@ class ChildHandlersTest(ChildrenTest):
         self.assertEqual((1, "9:k"), (self.results[0].job.progress, self.results[0].job.result[0]))
 
     def test_a_handler_resumes_from_a_checkpoint_and_leaves_the_next_one_with_its_stack(self) -> None:
-        self.link.always("LEVEL", [12])
         self.link.always("XJOBGET mail FULL 9:k", [[*full("running"), "last-progress", "500"]])
         self.link.always("XJOBPROGRESS", 1)
         self.start()
-        stack = self.finish("resumes", *TRACKED).partition(" STACK ")[2]
+        self.finish("resumes", *TRACKED)
+        stack = self.link.full_requests("XNACK")[0].partition(" STACK ")[2]
         frame = r'  File ".*child_handlers.py", line \d+, in resumes'
         self.assertRegex(stack, f"^KeyError\n{frame}\n(  File .*\n)*Caused by: ValueError\n{frame} ATTEMPTS 5 ")
         self.assertRegex(self.link.requests("XJOBPROGRESS")[-1], " 1-0 599$")

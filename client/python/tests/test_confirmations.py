@@ -251,7 +251,6 @@ class ExpiredDeliveryTest(ScriptedTest):
             with self.subTest(read):
                 self.setUp()
                 started: list[Job] = []
-                self.link.always("LEVEL", [10])
                 self.link.always("XCLAIM", ["2-0"])
                 self.deliver_slowly(read, "2-0")
                 self.deliver_slowly(read, "1-0")

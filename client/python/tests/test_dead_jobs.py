@@ -73,7 +73,6 @@ class DeadJobsTest(RetryingTest):
         self.assertIn("XNACK mail:dead on-dead:workers SILENT IFOWNER", str(self.link.requests(REPORTS)))
 
     def test_no_letter_is_read_while_the_process_runs_an_isolated_job(self) -> None:
-        self.link.always("LEVEL", [10])
         self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "2-0"))
         with self.worker().start(wait):
             self.link.wait_for("XCLAIM")

@@ -8,7 +8,7 @@ from unittest.mock import patch
 
 from scripted_link import FIELDS, LOST_REPLY, after, raising, until, wait
 from scripted_retries import RetryingTest, fail
-from scripted_tracking import BELOW_12, full
+from scripted_tracking import LEVEL_TOO_LOW, full
 
 from quorumlog import Job, JobsError, Postpone, Reject, RetryPolicy
 from quorumlog._values.job import Handler
@@ -18,14 +18,12 @@ from quorumlog._worker.report import Report
 from quorumlog._worker.reporter import _next_batches
 
 TRACKED = ("job-serial", "7", "job-key", "k")
-WITHOUT_DETAILS = "XNACK mail workers FAIL REASON RuntimeError: boom IFOWNER c1 IDS 1 1-0"
 PRESENCE = "XREADGROUP GROUP workers c1 STREAMS mail other 18446744073709551615-0 18446744073709551615-0$"
 
 
 class HistoryTest(RetryingTest):
     def setUp(self) -> None:
         super().setUp()
-        self.link.always("LEVEL", [12])
         self.link.always("XJOBDONE|XJOBPROGRESS", 1)
 
     def run_job(self, handler: Handler, fields: tuple[str, ...] = TRACKED, **options: Any) -> list[str]:
@@ -33,7 +31,7 @@ class HistoryTest(RetryingTest):
         with self.worker(**options).start(handler) as worker:
             until(lambda: self.outcomes)
             self.assertNotEqual("failed", worker.state)
-        return self.link.requests("XNACK|XJOB")
+        return self.link.full_requests("XNACK|XJOB")
 
 
 class DetailsTest(HistoryTest):
@@ -61,36 +59,11 @@ class DetailsTest(HistoryTest):
             ["XNACK mail workers SILENT DELAY 1000 IFOWNER c1 IDS 1 1-0"], self.run_job(raising(Postpone(1)))
         )
 
-    def test_success_does_not_ask_for_the_level(self) -> None:
-        self.link.always("LEVEL", [11])
-        with patch("quorumlog._setup.feature_level._RECHECK", 0):
-            self.run_job(lambda job: self.link.always("LEVEL", JobsError("NOPERM")))
-        self.assertEqual(["done"], self.outcomes)
-
-    def test_old_cluster_gets_no_details_until_its_level_is_raised(self) -> None:
-        self.link.always("LEVEL", [11])
+    def test_refused_report_stops_the_worker_with_the_nodes_error(self) -> None:
+        self.link.always("XNACK", LEVEL_TOO_LOW)
         self.deliver()
-        with patch("quorumlog._setup.feature_level._RECHECK", 0), self.worker().start(fail):
-            self.assertEqual(WITHOUT_DETAILS, self.link.wait_for("XNACK"))
-            until(lambda: self.outcomes)
-            self.link.always("LEVEL", [12])
-            self.link.deliver("2-0")
-            self.link.wait_for("(?s)XNACK .* STACK .* 2-0")
-
-    def test_refused_details_are_dropped(self) -> None:
-        for refusal in (BELOW_12, JobsError("Unrecognized XNACK option 'STACK'"), JobsError("TOOBIG")):
-            with self.subTest(refusal):
-                self.setUp()
-                self.link.always("XNACK .* STACK", refusal)
-                self.assertEqual([WITHOUT_DETAILS], self.run_job(fail)[1:])
-                self.assertEqual(["failed"], self.outcomes)
-
-    def test_report_that_is_refused_without_details_too_is_not_repeated(self) -> None:
-        self.link.always("XNACK", JobsError("no"))
-        self.deliver()
-        worker = self.worker().start(fail)
-        until(lambda: worker.state == "failed")
-        self.assertEqual(2, len(self.link.requests("XNACK")))
+        self.assertRaisesRegex(JobsError, "needs level 12", self.worker().run, fail)
+        self.assertEqual(1, len(self.link.requests("XNACK")))
 
     def test_stacks_count_toward_the_size_of_a_request(self) -> None:
         reports = [Report("fail", reason=str(n), stack="x" * 8000) for n in range(100)]
@@ -187,11 +160,8 @@ class CheckpointTest(HistoryTest):
         self.run_job(handler)
         self.assertEqual([{"row": 5}, None], found)
 
-    def test_only_a_tracked_job_needs_the_level_for_its_last_progress(self) -> None:
-        self.link.always("LEVEL", [11])
-        self.assertRegex(self.run_job(Job.last_progress)[0], "last_progress needs feature level 12.*run: level 12")
-        self.outcomes.clear()
-        self.run_job(Job.last_progress, ("to", "ada"))
+    def test_plain_job_does_not_ask_for_its_last_progress(self) -> None:
+        self.assertEqual([], self.run_job(Job.last_progress, ("to", "ada")))
         self.assertEqual(["done"], self.outcomes)
 
     def test_job_for_a_test_has_the_progress_that_was_set(self) -> None:

@@ -4,10 +4,9 @@ import asyncio
 import pickle
 from collections.abc import Callable
 from datetime import datetime, timezone
-from unittest.mock import patch
 
-from scripted_link import FIELDS, LOST_REPLY, after
-from scripted_tracking import BELOW_12, CONFIG, UNKNOWN, TrackedTest, brief, done, full
+from scripted_link import FIELDS, LOST_REPLY
+from scripted_tracking import CONFIG, LEVEL_TOO_LOW, UNKNOWN, TrackedTest, brief, done, full
 
 from quorumlog import FailedAttempt, JobRefused, JobsError, Submission, WorkerInfo
 
@@ -24,19 +23,14 @@ def scheduled(time: str, position: str = "3-0") -> list[object]:
     return ["state", "scheduled", "position", f"scheduled:{position}", "next-run", 9000, "message", message]
 
 
-class NewestLevelTest(TrackedTest):
+class KeyTest(TrackedTest):
     def setUp(self) -> None:
         super().setUp()
-        self.link.always("LEVEL", [12])
         self.link.always("XINFO CONFIG mail$", [*CONFIG, "jobs-group", "tracking"])
         self.latest = self.mail.job("k")
 
-    def restore_older_backup(self, refused: str, refusal: JobsError = BELOW_12) -> None:
-        """The client learns of that only from the refusal."""
-        self.link.always(refused, after(lambda: self.link.always("LEVEL", [11]), refusal))
 
-
-class HistoryTest(NewestLevelTest):
+class HistoryTest(KeyTest):
     def test_failures_have_what_the_cluster_knows(self) -> None:
         crashed = ["attempt", 1, "worker", "a", "ended", 2000, "timed-out", 1]
         failed = ["attempt", 2, "worker", "b", "started", 3000, "ended", 4000, "timed-out", 0, "attempts", 5]
@@ -56,17 +50,9 @@ class HistoryTest(NewestLevelTest):
         groups = [request.split()[3] for request in self.link.requests("XINFO FAILURES .* 1-0$")]
         self.assertEqual(["named", "tracking", "workers"], groups)
 
-    def test_failures_name_the_level_or_the_right_that_they_need(self) -> None:
-        self.link.once("LEVEL", [11])
-        self.assertRaisesRegex(JobsError, "failures needs feature level 12.*0.10", self.mail.failures, "1-0")
+    def test_failures_name_the_right_that_they_need(self) -> None:
         self.link.always("XINFO FAILURES", NOPERM)
         self.assertRaisesRegex(JobsError, "needs the right read on 'mail'", self.mail.failures, "1-0")
-
-    def test_failures_of_an_unknown_or_recurring_key_name_the_level_too(self) -> None:
-        self.link.always("LEVEL", [11])
-        for record in (UNKNOWN, UNTRACKED):
-            self.link.always("XJOBGET", [record])
-            self.assertRaisesRegex(JobsError, "failures needs feature level 12", self.latest.failures)
 
     def test_status_has_the_latest_attempt_if_the_cluster_tells_it(self) -> None:
         running = [*full("running"), "started", 1000, "worker", "w", "max-attempts", 3, "last-progress", "half"]
@@ -84,7 +70,7 @@ class HistoryTest(NewestLevelTest):
         self.assertEqual([WorkerInfo("a", 2), WorkerInfo("c", 2)], asyncio.run(self.mail.aworkers()))
 
 
-class EarlierJobsTest(NewestLevelTest):
+class EarlierJobsTest(KeyTest):
     def setUp(self) -> None:
         super().setUp()
         self.link.always("XJOBGET", [brief("done")])
@@ -103,37 +89,21 @@ class EarlierJobsTest(NewestLevelTest):
         changes = self.link.requests("(MULTI )?XJOB(ADD|CANCEL)")
         return ["k REPLACE RETRYING " in request or "k EARLIER" in request for request in changes]
 
-    def test_each_call_gets_its_option_once_the_level_is_raised_and_warns_once_before(self) -> None:
-        self.link.always("LEVEL", [11])
-        with self.assertLogs("quorumlog", "WARNING") as logs:
-            self.assertTrue(all([call() for call in self.calls.values()]))
-        self.assertRegex("".join(logs.output), "^[^;]*earlier job[^;]*; upgrade[^;]*level 12$")
-        self.link.always("LEVEL", [12])
-        with patch("quorumlog._setup.feature_level._RECHECK", 0):
-            self.assertTrue(all([call() for call in self.calls.values()]))
-        self.assertEqual([False] * 5 + [True] * 5, self.options_sent())
+    def test_each_call_has_its_option(self) -> None:
+        self.assertTrue(all([call() for call in self.calls.values()]))
+        self.assertEqual([True] * 5, self.options_sent())
 
-    def test_refused_option_is_dropped(self) -> None:
-        for name in list(self.calls):
-            for refusal in (BELOW_12, JobsError("syntax error"), JobsError("'EARLIER' is no state")):
-                with self.subTest(name):
-                    self.setUp()
-                    self.restore_older_backup(".* (RETRYING|EARLIER)", refusal)
-                    self.assertTrue(self.calls[name]())
-                    self.assertEqual([True, False], self.options_sent())
-
-    def test_other_refusal_is_raised(self) -> None:
-        self.link.always("(MULTI )?XJOB(ADD|CANCEL)", JobsError("shared"))
+    def test_refusal_for_the_level_keeps_its_text_and_is_not_repeated(self) -> None:
+        self.link.always("(MULTI )?XJOB(ADD|CANCEL)", LEVEL_TOO_LOW)
         for call in self.calls.values():
-            self.assertRaisesRegex(JobsError, "shared", call)
+            self.assertRaisesRegex(JobsError, "needs level 12", call)
+        self.assertEqual([True] * 5, self.options_sent())
 
-    def test_ids_and_other_submissions_have_no_option_and_no_warning(self) -> None:
+    def test_ids_and_other_submissions_have_no_option(self) -> None:
         self.script("XJOBGET", [UNKNOWN], [brief("ready")])
         self.mail.job("7:k").cancel()
         self.handle.cancel()
-        self.link.always("LEVEL", [11])
-        with self.assertNoLogs("quorumlog", "WARNING"):
-            self.mail.submit(FIELDS, key="k", until="started")
+        self.mail.submit(FIELDS, key="k", until="started")
         self.assertEqual([False] * 3, self.options_sent())
 
     def test_lost_reply_leaves_open_whether_an_earlier_job_was_canceled(self) -> None:
@@ -145,11 +115,9 @@ class EarlierJobsTest(NewestLevelTest):
         self.link.always("XJOBGET", [UNKNOWN])
         self.link.once("XJOBCANCEL mail key:k EARLIER$", LOST_REPLY)
         self.assertEqual([None, True], [self.latest.cancel(), self.latest.cancel()])
-        self.restore_older_backup("XJOBCANCEL")
-        self.assertIs(False, self.latest.cancel())
 
 
-class RecurringJobsTest(NewestLevelTest):
+class RecurringJobsTest(KeyTest):
     def setUp(self) -> None:
         super().setUp()
         self.link.always("XJOBGET mail (FULL )?key:k$", [UNTRACKED])
@@ -177,11 +145,3 @@ class RecurringJobsTest(NewestLevelTest):
         replies = (LOST_REPLY, [0, "overlap"], [0, "unknown"], [1, "scheduled"])
         self.script("XJOBRETRY mail scheduled:3-0 NOW$", *replies)
         self.assertEqual([None, False, True], [self.latest.retry() for _ in range(3)])
-
-    def test_old_cluster_has_a_status_but_refuses_a_run(self) -> None:
-        self.link.always("LEVEL", [11])
-        self.link.always("XJOBRETRY mail scheduled:3-0$", [0, "recurring"])
-        for handle, reason in ((self.latest, "untracked"), (self.latest.status().handle, "recurring")):
-            with self.assertRaisesRegex(JobRefused, "recurring job now needs feature level 12") as raised:
-                handle.retry()
-            self.assertEqual(reason, raised.exception.reason)

@@ -55,7 +55,7 @@ class ProducerTest(ScriptedTest):
         self.mail.schedule("k", 0.000_001, FIELDS)
         self.mail.repeat("k", FIELDS, every=2.25)
         times = [request.split("job-at ")[1] for request in self.link.requests("XADD")]
-        self.assertEqual(["+1s500ms", "+0s1ms job-key k", "every 2s250ms job-key k"], times)
+        self.assertEqual(["+1s500ms", "+0s1ms job-key k", "every 2s250ms skip-if-waiting job-key k"], times)
 
     def test_failure_tells_what_was_added(self) -> None:
         self.link.always("MULTI", JobsError("NOPERM no right"))
@@ -92,10 +92,7 @@ class ProducerTest(ScriptedTest):
                 result = f"{error.kind} final"
             self.assertEqual(expected, result, text)
 
-    def test_runs_are_skipped_from_level_10(self) -> None:
-        with self.assertRaisesRegex(SendError, "run: level 10"):
-            self.mail.repeat("k", FIELDS, every=1, overlap="skip-if-waiting")
-        self.link.always("LEVEL", [10])
+    def test_runs_are_skipped_by_default(self) -> None:
         for overlap in (None, "allow", "skip-if-unfinished"):
             self.mail.repeat("k", FIELDS, every=1, overlap=overlap)
         self.assertEqual(["skip-if-waiting", "1s", "skip-if-unfinished"], [words[-3] for words in self.sent()])

@@ -99,7 +99,6 @@ class ReadOrderTest(RetryingTest):
         self.assert_reads("mail bulk", "bulk mail", "bulk mail", "bulk mail", "mail bulk", "bulk mail")
 
     def test_an_isolated_job_does_not_count(self) -> None:
-        self.link.always("LEVEL", [10])
         self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "1-0"))
         self.start("mail bulk", weights=[1, 1])
         self.assert_reads("mail bulk")

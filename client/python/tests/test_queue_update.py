@@ -12,7 +12,6 @@ CHANGE = "XGROUP POLICY mail workers {}; XREQUIRE mail"
 class QueueUpdateTest(ScriptedTest):
     def setUp(self) -> None:
         super().setUp()
-        self.link.always("LEVEL", [12])
         self.link.always("XINFO CONFIG mail workers", POLICY)
 
     def declared(self, **options: Any) -> list[str]:
@@ -63,13 +62,6 @@ class QueueUpdateTest(ScriptedTest):
         self.link.always("XINFO CONFIG mail:dead", ["keeplast", 9])
         with self.assertLogs("quorumlog", "WARNING"):
             self.assertNotIn("KEEPLAST", self.declared(keep_dead=3)[0])
-
-    def test_only_keep_dead_needs_the_newest_level(self) -> None:
-        self.link.always("LEVEL", [11])
-        with self.assertRaisesRegex(JobsError, "keep_dead needs feature level 12"):
-            self.declared(attempts=8, keep_dead=1, update=True)
-        self.assertEqual([], self.link.requests("MULTI"))
-        self.assertEqual(1, len(self.declared(attempts=8, update=True)))
 
     def test_only_a_change_needs_a_right_and_its_error_names_that(self) -> None:
         self.link.always("MULTI|XINFO CONFIG lost", NOPERM)

@@ -61,10 +61,10 @@ class QueuesTest(ScriptedTest):
 
     def test_worker_starts_during_an_outage(self) -> None:
         self.declare()
-        self.link.always("LEVEL", JobsError("NOLEADER"))
+        self.link.always("XINFO GROUPS", JobsError("NOLEADER"))
         with self.worker().start(lambda job: None) as worker:
             until(lambda: worker.state == "waiting")
-            self.link.always("LEVEL", [9])
+            self.link.always("XINFO GROUPS", [["name", "workers"]])
             self.link.wait_for(CREATION)
 
     def test_follow_up_declares_first(self) -> None:

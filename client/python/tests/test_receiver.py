@@ -52,11 +52,11 @@ class ReceiverTest(ScriptedTest):
 
     def test_after_a_lost_read_only_unknown_jobs_are_released(self) -> None:
         self.link.once("XPENDING", [["1-0"], ["2-0"]])
-        self.link.once("XREADGROUP", LOST_REPLY)
+        self.link.once("XREADGROUP .*BLOCK", LOST_REPLY)
         self.link.deliver("1-0")
         self.worker(concurrency=2).start(wait)
-        read = self.link.wait_for("XREADGROUP GROUP workers c2")
-        self.assertEqual("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 STREAMS mail >", read)
+        read = self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT")
+        self.assertEqual("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >", read)
         self.assertEqual(["XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0"], self.link.requests(REPORTS))
         self.assertEqual([], self.link.requests("XGROUP"))
 
@@ -82,7 +82,6 @@ class ReceiverTest(ScriptedTest):
         self.assertEqual("missing", caught.exception.kind)
 
     def test_process_runs_one_isolated_job_at_a_time(self) -> None:
-        self.link.always("LEVEL", [10])
         self.link.once("XREADGROUP .* ISOLATED", delivery("mail", "1-0"))
         with self.worker(concurrency=2).start(wait):
             self.link.wait_for("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ")
@@ -92,12 +91,7 @@ class ReceiverTest(ScriptedTest):
         self.link.wait_for("XREADGROUP GROUP workers c2 ISOLATED")
 
     def test_idle_worker_asks_for_an_isolated_job_once_per_second(self) -> None:
-        self.link.always("LEVEL", [10])
         start = time.monotonic()
         self.worker().start(wait)
         self.link.wait_for_more("XREADGROUP", 20)
         self.assertLess(len(self.link.requests(".* ISOLATED")), 2 + time.monotonic() - start)
-
-    def test_below_level_10_nothing_is_isolated(self) -> None:
-        self.reports_of(lambda job: None)
-        self.assertEqual([], self.link.requests(".*ISOLATED"))

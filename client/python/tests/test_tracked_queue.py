@@ -4,7 +4,7 @@ from typing import Any
 from unittest.mock import patch
 
 from scripted_link import FIELDS, LOST_REPLY
-from scripted_tracking import CONFIG, OLD_LEVEL, OLD_NODE, UNKNOWN, Key, TrackedTest, brief, done, full
+from scripted_tracking import CONFIG, UNKNOWN, Key, TrackedTest, brief, done, full
 from test_middleware import Tenant
 
 from quorumlog import BulkResult, JobsError, SendError, Submission
@@ -14,9 +14,7 @@ TRACKED_CONFIG = [*CONFIG, "jobs-group", "workers", "jobs-maxage", 1000]
 
 
 class DeclarationTest(TrackedTest):
-    def test_old_level_is_refused_until_it_has_risen(self) -> None:
-        self.assertRaisesRegex(JobsError, "run: level 11", self.jobs.declare, "mail", tracked=True)
-        self.link.always("LEVEL", [11])
+    def test_declaring_turns_tracking_on(self) -> None:
         self.jobs.declare("mail", tracked=True, keep_results=2)
         self.assertEqual([f"{TRACKING}; XCFGSET mail:outcomes MAXAGE 2000; XREQUIRE mail"], self.link.requests("MULTI"))
 
@@ -28,7 +26,6 @@ class DeclarationTest(TrackedTest):
         self.assertEqual([], self.link.requests("MULTI"))
 
     def test_second_lazy_declaration_adds_tracking_before_a_lookup(self) -> None:
-        self.link.always("LEVEL", [11])
         self.link.always("XJOBGET", [UNKNOWN])
         self.jobs.declare("mail", lazy=True)
         self.jobs.declare("mail", tracked=True, lazy=True)
@@ -65,7 +62,7 @@ class SubmissionTest(TrackedTest):
         self.link.once("XJOBADD", [2, "7"])
         with patch.object(self.jobs._producer.calls, "submit", side_effect=AssertionError):
             handle = asyncio.run(self.mail.asubmit(FIELDS, key="k", replace=True, delay=0))
-        self.assertRegex(self.link.wait_for("XJOBADD"), "mail k REPLACE IDMP")
+        self.assertRegex(self.link.wait_for("XJOBADD"), "mail k REPLACE RETRYING IDMP")
         self.assertEqual(("7:k", False), (handle.id, handle.added))
 
     def test_key_from_an_enum_is_its_value(self) -> None:
@@ -106,8 +103,6 @@ class SubmissionTest(TrackedTest):
 
     def test_errors_name_their_remedy(self) -> None:
         remedies = {
-            OLD_NODE: "run: level 11",
-            OLD_LEVEL: "run: level 11",
             JobsError("NOGROUP"): "tracked=True, or run: queue create mail --tracked",
             JobsError("NOPERM"): "needs the right",
         }
@@ -120,7 +115,6 @@ class SubmissionTest(TrackedTest):
 
 class HandleTest(TrackedTest):
     def test_cancel_is_repeated_by_id(self) -> None:
-        self.link.always("XJOBGET", [brief("ready")])
         for reply, expected in (
             ([0, "canceled"], None),
             ([0, "unknown"], None),
@@ -128,7 +122,7 @@ class HandleTest(TrackedTest):
             ([1, "ready"], True),
         ):
             self.script("XJOBCANCEL mail 7:k$", LOST_REPLY, reply)
-            self.assertIs(expected, self.mail.job("k").cancel())
+            self.assertIs(expected, self.handle.cancel())
 
     def test_retry_is_repeated_only_if_it_has_not_run(self) -> None:
         self.script("XJOBRETRY", JobsError("NOLEADER"), LOST_REPLY)
@@ -184,7 +178,7 @@ class KeyCancellationTest(TrackedTest):
     def test_key_from_an_enum_is_its_value(self) -> None:
         self.link.always("XINFO CONFIG mail$", TRACKED_CONFIG)
         self.mail.cancel(Key.EXPORT)
-        self.assertIn("XJOBCANCEL mail key:k;", self.link.wait_for("MULTI"))
+        self.assertIn("XJOBCANCEL mail key:k EARLIER;", self.link.wait_for("MULTI"))
 
     def test_schedule_alone_suffices(self) -> None:
         self.link.always("XCANCEL", 1)
@@ -228,7 +222,7 @@ class IdAsKeyTest(TrackedTest):
 
     def test_refused_lookup_leaves_the_key(self) -> None:
         self.link.always("MULTI", [[0, "unknown"], 1])
-        for error in (JobsError("NOPERM"), JobsError("NOGROUP"), OLD_NODE, OLD_LEVEL):
+        for error in (JobsError("NOPERM"), JobsError("NOGROUP")):
             self.link.once("XJOBGET", error)
             self.assertTrue(self.mail.cancel(self.ID))
 

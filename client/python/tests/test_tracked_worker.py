@@ -2,7 +2,7 @@ import os
 from unittest.mock import patch
 
 from scripted_link import FIELDS, LOST_REPLY, until
-from scripted_tracking import OLD_LEVEL, OLD_NODE, TrackedTest, brief
+from scripted_tracking import TrackedTest, brief
 
 from quorumlog import Job, JobsError
 from quorumlog._values.job import Handler
@@ -35,7 +35,7 @@ class TrackedWorkerTest(TrackedTest):
         self.assertEqual("stopped", worker.state)
         return self.link.requests("XJOBDONE|XACK|XNACK|MULTI")
 
-    def test_result_is_repeated_until_any_reply_whatever_the_cached_level(self) -> None:
+    def test_result_is_repeated_until_any_reply(self) -> None:
         self.script("XJOBDONE", LOST_REPLY, 0)
         self.assertEqual([f'{DONE} RESULT ["ä",1]'] * 2, self.run_job(set_result))
 
@@ -50,12 +50,6 @@ class TrackedWorkerTest(TrackedTest):
         self.assertEqual([DONE, "XACK mail workers 1-0"], reports)
         self.assertEqual([("7:k", "3"), ("1-0", "3")], [(job.id, job.text("job-serial")) for job in jobs])
         self.assertRaisesRegex(RuntimeError, "has ended", jobs[0].set_result, 1)
-
-    def test_old_cluster_gets_an_acknowledgment(self) -> None:
-        for error in (OLD_NODE, OLD_LEVEL):
-            self.link.always("(MULTI )?XJOBDONE", error)
-            self.assertEqual("XACK mail workers 1-0", self.run_job(set_result)[-1])
-            self.assertRegex(self.run_job(follow_up)[-1], "MULTI XACK .* XADD")
 
     def test_refused_result_is_dropped(self) -> None:
         self.link.always(".* RESULT", JobsError("TOOBIG"))

@@ -37,7 +37,7 @@ class StreamLink(ScriptedLink):
 
     def recover(self) -> None:
         config = ["idmp-duration", 100, "idmp-maxsize", 100, "replaceby", "job-key"]
-        self.always("LEVEL", [9])
+        self.always("LEVEL", [12])
         self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
         self.always("XINFO CONFIG", [*config, "redeliver", 150, "maxdeliver", 5])
         self.always("XACK", 1)

@@ -10,7 +10,6 @@ from scripted_link import until
 
 class SettingsTest(CeleryTest):
     def test_queue_can_be_updated(self) -> None:
-        self.link.always("LEVEL", [12])
         self.options.update(queues={"celery": {"attempts": 7, "keep_dead": 100, "update": True}})
         self.note.delay("a")
         self.assertRegex(self.link.wait_for("MULTI"), "MAXDELIVER 7 .*XCFGSET celery:dead KEEPLAST 100")
@@ -61,7 +60,7 @@ class SettingsTest(CeleryTest):
             patch("quorumlog._connection.link.back_off", pauses.append),
             patch("quorumlog._connection.link.time", monotonic=lambda: len(pauses)),
         ):
-            self.link.always("LEVEL|XADD", NO_LEADER)
+            self.link.always("LEVEL|XINFO|XADD", NO_LEADER)
             self.assertRaisesRegex(OperationalError, "NOLEADER", self.note.delay, "a")
         self.assertEqual(30, len(pauses))
 

@@ -33,9 +33,9 @@ class TasksTest(CeleryTest):
         until(lambda: self.runs == [0, 1, 2])
 
     def test_threads_outlast_the_result_backend(self) -> None:
-        self.link.always("LEVEL", [12])
         self.run_without_backend("threads")
-        self.assert_fails_its_attempt("the backend is away STACK OSError\n  File (?s:.*) ATTEMPTS 5 ")
+        self.assert_fails_its_attempt("the backend is away")
+        self.assertRegex(self.link.full_requests("XNACK")[0], " STACK OSError\n  File (?s:.*) ATTEMPTS 5 ")
 
     def test_solo_outlasts_the_result_backend_without_acks_late(self) -> None:
         self.app.conf.task_acks_late = False

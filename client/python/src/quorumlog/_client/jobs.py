@@ -89,14 +89,14 @@ class Jobs:
         value in the field `order_by` run one at a time, and in order.
 
         A `max_in_flight` of 1 means strict order, so a failed or postponed job stops the queue until its next run. With
-        `strict_order=False`, which needs feature level 10, later jobs overtake it.
+        `strict_order=False`, later jobs overtake it.
 
         The newest `keep_ended` jobs stay even if they have ended, so that an operator can find them. The default is 0.
 
-        `tracked` enables `submit`, handles and listings, and needs feature level 11. The status and result of a done or
+        `tracked` enables `submit`, handles and listings. The status and result of a done or
         canceled job stay for at most `keep_results`, by default one day.
 
-        With `keep_dead`, which needs feature level 12, only so many of the newest dead letters stay, and those that
+        With `keep_dead`, only so many of the newest dead letters stay, and those that
         `on_dead` has yet to finish. By default, all stay.
 
         With `update`, an existing queue gets the given `timeout`, `backoff`, `attempts` and `keep_dead`.

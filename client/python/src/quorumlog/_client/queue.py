@@ -12,7 +12,6 @@ from .._counts import JobCounts
 from .._producer.awaitables import awaitable, awaitable_send
 from .._producer.outbox_row import Row
 from .._producer.producer import Producer
-from .._setup.feature_level import LEVEL_0_8
 from .._setup.setup import Overlap, Setup
 from .._tracked.bulk_actions import BulkActions, BulkResult
 from .._tracked.cluster_store import ClusterStore
@@ -23,7 +22,7 @@ from .._tracked.job_record import JobRecord, JobState, check_states
 from .._tracked.job_store import CHANGED, UNCERTAIN, JobStore
 from .._tracked.remedies import explained, with_remedy
 from .._tracked.submission import HolderId, Submission, Until
-from .._values.errors import JobsError, has_code, send_error
+from .._values.errors import JobsError, has_code
 from .._values.fields import (
     Duration,
     Fields,
@@ -134,7 +133,7 @@ class Queue:
 
         By default, a run is skipped while no worker has received the previous one, which is the overlap
         "skip-if-waiting". "skip-if-unfinished" also skips it while that one runs or waits for a retry, and "allow" adds
-        every run. Below feature level 10, "allow" is the default and the only choice.
+        every run.
 
         Middleware does not see this call, because a field that differs at every start would replace the job.
         """
@@ -144,25 +143,15 @@ class Queue:
             raise ValueError(f"the overlap must be one of {get_args(Overlap)}, not {overlap!r}")
         _required(key)
         rule = f"cron {cron} {zone}" if every is None else f"every {with_units(every)}"
-        encoded = encode(fields)
-
-        def store() -> None:
-            self._store([NewJob(self.name, encoded, self._with_overlap(rule, overlap), key)])
-
-        self._producer.calls.track(store)
-
-    def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
-        try:
-            overlap = self._link.retry(lambda: self._setup.overlap(chosen))
-        except JobsError as error:
-            raise send_error(error, [], 0) from error
-        return rule if overlap == "allow" else f"{rule} {overlap}"
+        if overlap != "allow":
+            rule += f" {overlap or 'skip-if-waiting'}"
+        self._store([NewJob(self.name, encode(fields), rule, key)])
 
     def cancel(self, key: str) -> bool | None:
         """Cancels the scheduled or recurring job with this key, and returns whether there was one.
 
-        It also cancels the key's tracked jobs that are scheduled, ready or retrying, but below feature level 12 only
-        the latest. If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
+        It also cancels the key's tracked jobs that are scheduled, ready or retrying. If no job has this key, and it
+        is a tracked job's ID, it cancels only that job, in the same states.
 
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
         """
@@ -194,10 +183,9 @@ class Queue:
         self._link.retry(lambda: self._setup.checked(self.name, True))
         stream, cursor = scheduled_stream(self.name), b"0"
         found: dict[bytes, ScheduledJob] = {}
-        options = ["FULL"] if self._setup.known_level >= LEVEL_0_8 else []
         while len(found) < most:
             count = min(100, most - len(found))
-            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, *options)
+            cursor, page = self._link.ask("XINFO", "SCHEDULED", stream, count, "CURSOR", cursor, "FULL")
             reads = [["XRANGE", stream, job_id, job_id] for job_id, *_ in page]
             messages = self._link.retry(partial(self._link.call_all, reads))
             for (job_id, *details), message in zip(page, messages, strict=True):
@@ -220,7 +208,7 @@ class Queue:
     def failures(self, job_id: str) -> list[FailedAttempt]:
         """Lists the failed attempts of the plain or tracked job with this `job.id`, oldest first.
 
-        It needs feature level 12. The cluster keeps a job's newest 20 for seven days, unless it runs out of room.
+        The cluster keeps a job's newest 20 for seven days, unless it runs out of room.
         """
         return self._job_store.failures(parse_job_id(job_id))
 
@@ -237,8 +225,8 @@ class Queue:
         """Adds a tracked job, now, after a delay or at a time. The queue must be declared with `tracked`.
 
         If the key's latest job is unfinished, it adds nothing, and the handle names that job. With `until="started"`,
-        only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. From
-        feature level 12, it also replaces a retrying job, whose attempts start again. The default key is random.
+        only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. It
+        also replaces a retrying job, whose attempts start again. The default key is random.
         """
         submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
 
@@ -400,7 +388,7 @@ class Queue:
         return self._producer.send(jobs, deduplication_id)
 
 
-def _describe(job: Job, time: int | None, skipped_runs: int = 0) -> ScheduledJob:
+def _describe(job: Job, time: int | None, skipped_runs: int) -> ScheduledJob:
     rule = without_overlap(job._time) if is_rule(job._time) else None
     return ScheduledJob(job, None if time is None else utc(time), rule, skipped_runs)
 

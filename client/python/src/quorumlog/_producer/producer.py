@@ -31,7 +31,6 @@ class _Batch:
         self._start = start
         self._pid = pid
         self._commands: list[Command] = []
-        self._has_new_option = False  # Whether a command needs feature level 12.
         self._config: dict[str, Any] = {}
         self._safe_until = math.inf
 
@@ -48,9 +47,6 @@ class _Batch:
             if has_code(error, "UNCERTAIN") and not self.uncertain:
                 self.uncertain = len(self._commands)
                 self._safe_until = safe_until
-            elif self._has_new_option and not self.uncertain:
-                self._commands = []  # Nothing was added, so the next attempt may choose other options.
-                raise self._setup.level.on_refused(error) from None
             raise
 
     def _choose(self) -> None:
@@ -63,9 +59,7 @@ class _Batch:
             size += job.size()
             if commands and size > _BATCH_BYTES:
                 break
-            sent = job.for_level(self._setup.level.reaches_earlier_jobs)
-            self._has_new_option |= sent is not job
-            commands.append(self._name.command(sent))
+            commands.append(self._name.command(job))
         self._commands = commands
 
     def _send(self) -> list[str]:

@@ -29,14 +29,13 @@ class Send:
         self._deduplication_id = deduplication_id
         self._unanswered: Command | None = None
 
-    def command(self, job: NewJob, name: Name) -> Command:
-        """The job is this send's, as the feature level allows it."""
+    def command(self, name: Name) -> Command:
         if self._unanswered:
             return self._unanswered
         if self._deduplication_id:
             # As a producer of its own, a deduplication ID is not displaced by other jobs.
-            return job.command("IDMP", f"once:{self._deduplication_id}", 1)
-        return name.command(job)
+            return self.job.command("IDMP", f"once:{self._deduplication_id}", 1)
+        return name.command(self.job)
 
     def on_lost_reply(self, command: Command, safe_until: float) -> None:
         """Only that very command may be repeated, and only while the stream remembers its ID."""
@@ -70,12 +69,10 @@ class SendPipeline:
     def _exchange(self, sends: Sequence[Send], not_after: float) -> dict[Send, Result]:
         first = sends[0].job
         config = self._setup.checked(first.queue, first.stream != first.queue)
-        level = self._setup.level
-        jobs = [send.job.for_level(level.reaches_earlier_jobs) for send in sends]
         self._refuse_in_child(sends)
         name = self._names.take()
         most = config["idmp-maxsize"]  # The name falls short only if the setting has just been lowered.
-        commands = [send.command(jobs[i], name if i < most else Name()) for i, send in enumerate(sends)]
+        commands = [send.command(name if i < most else Name()) for i, send in enumerate(sends)]
         safe_until = last_safe_repeat(config)
         try:
             replies = self._link.pipeline(commands, not_after)
@@ -84,9 +81,7 @@ class SendPipeline:
             raise
         results = {}
         has_lost_reply = False
-        for send, job, command, reply in zip(sends, jobs, commands, replies, strict=True):
-            if job is not send.job and isinstance(reply, JobsError):
-                reply = level.on_refused(reply)
+        for send, command, reply in zip(sends, commands, replies, strict=True):
             results[send] = _result(send.job, reply)
             if has_code(reply, "UNCERTAIN"):
                 has_lost_reply = True

@@ -6,7 +6,6 @@ from .._connection.link import Link, checked
 from .._values.errors import JobsError
 from .._values.fields import Command, as_map, as_text, scheduled_stream
 from .._values.reference import MAX_KEY_BYTES, Reference
-from .feature_level import FeatureLevel
 
 _RECHECK = 1  # Another process may turn tracking on at any time.
 _MAX_REMEMBERED = 10_000
@@ -15,9 +14,8 @@ _MAX_REMEMBERED = 10_000
 class KeyCancellation:
     """It is thread-safe, and serves all queues of a client."""
 
-    def __init__(self, link: Link, level: FeatureLevel) -> None:
+    def __init__(self, link: Link) -> None:
         self._link = link
-        self._level = level
         self._tracked: set[str] = set()
         self._untracked_until: dict[str, float] = {}
 
@@ -39,13 +37,7 @@ class KeyCancellation:
         return bool(self._link.call(*plain))
 
     def _cancel_both(self, queue: str, latest: Reference, plain: Command) -> bool:
-        options = ["EARLIER"] if self._level.reaches_earlier_jobs() else []
-        try:
-            verdict, count = self._link.transaction([["XJOBCANCEL", queue, bytes(latest), *options], plain])
-        except JobsError as error:
-            if options:
-                raise self._level.on_refused(error) from None
-            raise
+        verdict, count = self._link.transaction([["XJOBCANCEL", queue, bytes(latest), "EARLIER"], plain])
         return bool(checked(verdict)[0] or checked(count))
 
     def _is_tracked(self, queue: str) -> bool:

@@ -11,20 +11,15 @@ from .._connection.link import Link, T
 from .._values.errors import ErrorKind, JobsError, has_code
 from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
 from .._values.log import log
-from .feature_level import LEVEL_0_8, LEVEL_0_10, FeatureLevel
 from .key_cancellation import KeyCancellation
 from .options import OF_RETRIES, Options, backoff_mistake, check_options, log_difference, setting_text, with_defaults
 from .queue_update import QueueUpdate
 from .read_ahead import ReadAhead
 
 REFRESH = 60
-_LEVEL = 9
-_TRACKING_LEVEL = 11
 _MAX_REMEMBERED = 10_000
 _OUTSIDE_GROUP = ("trimacked", "tracked", "jobs-maxage", "keeplast", "update")
 _OUTSIDE_POLICY = ("rate", "rate-ms", *_OUTSIDE_GROUP)
-
-OLD_CLUSTER = "tracked jobs need feature level 11; upgrade all members to 0.9 or later, and run: level 11"
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 
@@ -126,16 +121,11 @@ class _Effect(NamedTuple):
 class Setup:
     def __init__(self, link: Link) -> None:
         self._link = link
-        self._reads = reads = ReadAhead(link)
-        self.level = FeatureLevel(lambda: int(reads.call("LEVEL")[0]))
-        self.key_cancellation = KeyCancellation(link, self.level)
+        self._reads = ReadAhead(link)
+        self.key_cancellation = KeyCancellation(link)
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
         # The pending declarations by queue, and then by what each can change after an earlier one.
         self._lazy: dict[str, dict[_Effect, Options]] = {}
-
-    @property
-    def known_level(self) -> int:
-        return self.level.known
 
     def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
         """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
@@ -144,7 +134,6 @@ class Setup:
         read_at, config = self._known.get(stream, (0, {}))
         if config and time.monotonic() - read_at < REFRESH:
             return config
-        self._check_level()
         config = self._config(stream)
         if not config:
             raise missing(stream, queue)
@@ -178,13 +167,12 @@ class Setup:
             self._reads.clear()
 
     def _read_ahead(self, queues: list[str]) -> None:
-        of_streams: list[Command] = [["LEVEL"]]
+        of_streams: list[Command] = []
         for queue in queues:
             of_streams += [["XINFO", "CONFIG", queue], ["XINFO", "GROUPS", queue]]
             if self._lazy.get(queue):
                 of_streams.append(["XINFO", "CONFIG", scheduled_stream(queue)])
         self._reads.fetch(of_streams)
-        self._check_level()
         of_groups: list[Command] = []
         for queue in queues:
             for group in unless("missing", partial(self.groups, queue)) or ():
@@ -221,9 +209,6 @@ class Setup:
 
     def declare(self, queue: str, named_group: str | None, options: Options) -> None:
         """Creates what is missing, as far as the user may see that."""
-        self._check_level()
-        if "keeplast" in options:
-            self.level.require(LEVEL_0_10, "keep_dead")
         update = QueueUpdate(self._reads, queue, options)
         settings = self._config(queue)
         groups = self._visible_groups(queue, options, update) if settings else []
@@ -266,8 +251,6 @@ class Setup:
         """Returns the commands that create a missing group. The changes to an existing one go to the update."""
         group = named_group or (groups[0] if groups else "workers")
         if group not in groups:
-            if "unordered" in options:
-                self.level.require(LEVEL_0_8, "a limit without strict order")
             update.plan_new_group()
             return _new_group(queue, group, options)
         if named_group or len(groups) == 1:
@@ -290,8 +273,6 @@ class Setup:
             if "jobs-maxage" in options:
                 log_difference(queue, "jobs-maxage", options["jobs-maxage"], settings)
             return []
-        if self.known_level < _TRACKING_LEVEL:
-            raise JobsError(OLD_CLUSTER)
         return _new_tracking(queue, groups or ["workers"], options)
 
     def _create(self, queue: str, commands: list[Command], tracking: list[Command], update: QueueUpdate) -> bool:
@@ -311,26 +292,6 @@ class Setup:
                 raise update.with_remedy(error) from error
             raise
         return True
-
-    def overlap(self, chosen: Overlap | None) -> Overlap:
-        """Chooses the overlap of a rule that may name none."""
-        self._check_level()
-        if chosen is None:
-            return "skip-if-waiting" if self.known_level >= LEVEL_0_8 else "allow"
-        if chosen != "allow":
-            self.level.require(LEVEL_0_8, "skipping runs")
-        return chosen
-
-    def _check_level(self) -> None:
-        level = self.level.read()
-        if level == 1:
-            remedy = f"start all members of a new cluster, or else run: level {_LEVEL}"
-            raise JobsError(
-                f"jobs need feature level {_LEVEL}, and the cluster has level 1; {remedy}", kind="unavailable"
-            )
-        if level < _LEVEL:
-            remedy = f"upgrade all members to 0.7 or later, and run: level {_LEVEL}"
-            raise JobsError(f"jobs need feature level {_LEVEL}, and the cluster has level {level}; {remedy}")
 
     def _config(self, stream: str) -> dict[str, Any]:
         return as_map(unless("missing", lambda: self._reads.call("XINFO", "CONFIG", stream)))

@@ -5,7 +5,6 @@ from functools import partial
 from typing import Any
 
 from .._connection.link import Link, checked
-from .._setup.feature_level import LEVEL_0_10, FeatureLevel
 from .._setup.setup import Setup, unless
 from .._values.errors import JobsError, has_code
 from .._values.fields import Command, Word, scheduled_stream
@@ -13,7 +12,7 @@ from .._values.job_output import decode_progress
 from .._values.reference import Reference
 from .history import FailedAttempt, History
 from .job_record import CANCELABLE, JobRecord, JobState, parse_record
-from .job_store import CHANGED, LEVEL_TOO_LOW, MAX_RECORDS, UNCERTAIN, JobStore, Verdict
+from .job_store import CHANGED, MAX_RECORDS, UNCERTAIN, JobStore, Verdict
 from .remedies import REFUSALS, explained, with_remedy
 
 _FIRST_AND_LAST_CURSOR = b"0"
@@ -48,7 +47,6 @@ class ClusterStore(JobStore):
 
     def last_progress(self, job_id: Reference) -> object:
         """A copy of a tracked job's message may run in a queue that is not tracked, where it has no progress."""
-        self._link.retry(lambda: self._setup.level.require(LEVEL_0_10, "last_progress"))
         records = unless("missing", lambda: self.get([job_id], is_full=True))
         return decode_progress(records[0].last_progress) if records else None
 
@@ -67,7 +65,8 @@ class ClusterStore(JobStore):
 
     def cancel_with_earlier(self, reference: Reference, states: Sequence[JobState]) -> Verdict:
         """By key, it is not repeated after a lost reply, because the repeat could reach a later job."""
-        cancellation = _CancellationWithEarlier(self.queue, reference, states, self._setup.level)
+        command: Command = ["XJOBCANCEL", self.queue, bytes(reference), "EARLIER", *states]
+        cancellation = _CancellationWithEarlier([command], may_repeat=reference.is_id)
         return self._apply(cancellation, _right_to_cancel([reference], states))[0]
 
     def retry(self, references: Sequence[Reference], states: Sequence[JobState]) -> list[Verdict]:
@@ -76,8 +75,6 @@ class ClusterStore(JobStore):
         return self._apply(_Changes(commands, may_repeat=False), "manage")
 
     def run_now(self, rule: Reference) -> Verdict:
-        if not self._link.retry(lambda: self._setup.level.has_now(LEVEL_0_10)):
-            return LEVEL_TOO_LOW
         return self._apply(_Changes([["XJOBRETRY", self.queue, bytes(rule), "NOW"]], may_repeat=False), "manage")[0]
 
     def _apply(self, changes: "_Changes", right: str) -> list[Verdict]:
@@ -136,27 +133,7 @@ class _Changes:
 
 
 class _CancellationWithEarlier(_Changes):
-    """Each attempt chooses its command by the feature level."""
-
-    def __init__(self, queue: str, reference: Reference, states: Sequence[JobState], level: FeatureLevel) -> None:
-        super().__init__([["XJOBCANCEL", queue, bytes(reference), *states]], may_repeat=reference.is_id)
-        self._plain = self._commands
-        self._with_earlier: list[Command] = [["XJOBCANCEL", queue, bytes(reference), "EARLIER", *states]]
-        self._is_by_key = reference.is_key
-        self._level = level
-
-    def attempt(self, link: Link) -> None:
-        if self._level.reaches_earlier_jobs():
-            self._commands = self._with_earlier
-            try:
-                super().attempt(link)
-            except JobsError as error:
-                raise self._level.on_refused(error) from None
-        elif self._is_by_key:
-            self.verdicts[0] = "unknown"
-        else:
-            self._commands = self._plain
-            super().attempt(link)
+    """The reply has only the latest job's state, which does not show whether an earlier job was canceled."""
 
     def _may_follow_change(self, reason: str) -> bool:
-        return super()._may_follow_change(reason) if self._commands is self._plain else reason not in REFUSALS
+        return reason not in REFUSALS

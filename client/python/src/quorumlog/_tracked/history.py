@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import Any
 
 from .._connection.link import Link
-from .._setup.feature_level import LEVEL_0_10
 from .._setup.setup import Setup
 from .._values.errors import JobsError
 from .._values.fields import as_map
@@ -22,7 +21,7 @@ class FailedAttempt:
     """One failed attempt of a job. `started_at` is None if the leader has changed during the attempt.
 
     An attempt that has `timed_out`, as after a crash, has no `error` and no `stack`. A stack has the class names and
-    the frames of the error and its causes, but not their messages. Workers before 0.10 report none.
+    the frames of the error and its causes, but not their messages. A report may have none.
     """
 
     attempt: int
@@ -65,7 +64,6 @@ class History:
             raise
 
     def _read(self, job: Reference | str) -> Any:
-        self._setup.level.require(LEVEL_0_10, "listing a job's failures")
         self._setup.checked(self._queue, False)
         if isinstance(job, str):
             group = self._group or self._tracking_group() or self._setup.group(self._queue, None)

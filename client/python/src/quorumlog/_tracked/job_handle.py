@@ -9,7 +9,6 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._producer.awaitables import awaitable
-from .._setup.feature_level import LEVEL_0_10, needs_level
 from .._values.errors import JobRefused, JobsError, _restore, checked
 from .._values.fields import Duration, scheduled_stream, seconds
 from .._values.job import Job
@@ -17,7 +16,7 @@ from .._values.job_output import decode_progress
 from .._values.reference import Reference
 from .history import FailedAttempt
 from .job_record import RETRIABLE, JobRecord, JobState, check_states
-from .job_store import CHANGED, LEVEL_TOO_LOW, UNCERTAIN, Verdict
+from .job_store import CHANGED, UNCERTAIN, Verdict
 from .recurring_jobs import RecurringJobs
 from .remedies import REFUSALS
 from .tracked_queue import TrackedQueue
@@ -30,8 +29,8 @@ class JobStatus:
     `progress` is that of the running attempt, and `error` the last failure of a dead or retrying job. What does not
     apply or is not known is None. A plain job has its message's ID.
 
-    From feature level 12, `started_at` and `worker` describe the latest attempt, `max_attempts` is an unfinished job's
-    limit, and `last_progress` is a tracked job's last stored progress, from any attempt.
+    `started_at` and `worker` describe the latest attempt, `max_attempts` is an unfinished job's limit, and
+    `last_progress` is a tracked job's last stored progress, from any attempt.
     """
 
     __slots__ = ("__dict__", "_job", "_record", "handle")  # Serializers that use vars() see only the plain values.
@@ -196,8 +195,8 @@ class JobHandle:
         It returns whether it has done so, or None if a reply was lost. It raises JobRefused for a running job, unless
         that state is given. With the state of an ended job, it deletes what is left of that.
 
-        From feature level 12, a key's handle also cancels the key's unfinished earlier jobs in those states, and
-        returns True if it has canceled any job.
+        A key's handle also cancels the key's unfinished earlier jobs in those states, and returns True if it has
+        canceled any job.
         """
         check_states(states)
         return self._change("canceled", lambda: self._cancel(states))
@@ -205,7 +204,7 @@ class JobHandle:
     def retry(self, *states: JobState) -> bool | None:
         """Makes a scheduled or retrying job due, or requeues a dead one. It returns and raises as `cancel` does.
 
-        From feature level 12, it adds one run of a recurring job, and returns False if the rule's overlap skips that.
+        It adds one run of a recurring job, and returns False if the rule's overlap skips that.
         """
         check_states(states, RETRIABLE)
         return self._change("retried", lambda: self._retry(states))
@@ -238,10 +237,6 @@ class JobHandle:
 
     def _change(self, participle: str, action: Callable[[], Verdict]) -> bool | None:
         verdict = checked(self._producer.calls.track(action))
-        if verdict == LEVEL_TOO_LOW:
-            cause = needs_level(LEVEL_0_10, "running a recurring job now")
-            reason = "untracked" if self._reference.is_key else "recurring"
-            raise JobRefused(f"{self} can't be {participle}, because {cause}", reason)
         if verdict in REFUSALS:
             raise JobRefused(f"{self} can't be {participle}, because {REFUSALS[verdict]}", verdict)
         return None if verdict == UNCERTAIN else verdict == CHANGED

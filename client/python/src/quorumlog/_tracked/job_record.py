@@ -45,7 +45,7 @@ class JobRecord:
     has_dropped_fields: bool = False
     result: bytes | int | None = None  # A number is the size of a dropped result.
 
-    # Only a full record at feature level 12 has these.
+    # Only a full record has these.
     started_at: datetime | None = None
     worker: str | None = None
     max_attempts: int | None = None

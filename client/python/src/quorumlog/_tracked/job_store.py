@@ -13,7 +13,6 @@ MAX_RECORDS = 100  # The most that one command returns.
 
 CHANGED = "changed"
 UNCERTAIN = "uncertain"
-LEVEL_TOO_LOW = "level"
 
 # One of those words, the reason for which a job is unchanged, or an error.
 Verdict = str | JobsError

@@ -1,10 +1,8 @@
 """Adds the remedy to an error about tracked jobs."""
 
-import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from .._setup.setup import OLD_CLUSTER
 from .._values.errors import JobsError, SendError, send_error
 
 # Any other reason for which a job stays unchanged is its state.
@@ -18,11 +16,6 @@ REFUSALS = {
 }
 
 
-def lacks_tracked_jobs(error: JobsError) -> bool:
-    """Returns whether the node or the feature level is too old."""
-    return re.search(r"(?i)unknown command 'XJOB|needs level 11\b", str(error)) is not None
-
-
 def not_tracked(queue: str) -> JobsError:
     remedy = f"declare it with tracked=True, or run: queue create {queue} --tracked"
     return JobsError(f"the queue {queue!r} does not track jobs; {remedy}", kind="missing")
@@ -33,8 +26,6 @@ def with_remedy(error: JobsError, queue: str, right: str) -> JobsError:
         return send_error(with_remedy(error.__cause__, queue, right), error.added, error.uncertain)
     if error.kind == "missing":
         return not_tracked(queue)
-    if lacks_tracked_jobs(error):
-        return JobsError(OLD_CLUSTER)
     if error.kind == "forbidden":
         role = "read" if right == "read" else "append"
         return JobsError(

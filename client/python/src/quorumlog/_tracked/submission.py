@@ -1,8 +1,6 @@
 """Describes a tracked job that is to be added."""
 
-import dataclasses
 import uuid
-from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
@@ -60,7 +58,6 @@ class NewTrackedJob(NewJob):
     key: str = ""
     until: Until = "ended"
     replace: bool = False
-    replaces_retrying: bool = False
 
     @property
     def stream(self) -> str:
@@ -70,13 +67,10 @@ class NewTrackedJob(NewJob):
     def size(self) -> int:
         return super().size() + len(self.key.encode())
 
-    def for_level(self, reaches_earlier_jobs: Callable[[], bool]) -> NewJob:
-        return dataclasses.replace(self, replaces_retrying=True) if self.replace and reaches_earlier_jobs() else self
-
     def command(self, *options: Word) -> Command:
         words: list[Word] = ["XJOBADD", self.queue, self.key]
         if self.replace:
-            words += ["REPLACE", "RETRYING"] if self.replaces_retrying else ["REPLACE"]
+            words += ["REPLACE", "RETRYING"]
         elif self.until == "started":
             words += ["UNTIL", "STARTED"]
         if self.time is not None:

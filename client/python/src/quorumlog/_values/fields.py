@@ -3,7 +3,7 @@
 import json
 import math
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -119,10 +119,6 @@ class NewJob:
     def size(self) -> int:
         """An upper bound on the bytes of its command."""
         return 512 + sum(32 + 4 * len(name) + len(value) for name, value in self.fields.items())
-
-    def for_level(self, reaches_earlier_jobs: Callable[[], bool]) -> "NewJob":
-        """Returns the job itself, unless its command should have an option of feature level 12."""
-        return self
 
     def command(self, *options: Word) -> Command:
         words: list[Word] = ["XADD", self.stream, "NOMKSTREAM", *options]

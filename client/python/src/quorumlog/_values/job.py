@@ -197,7 +197,7 @@ class Job:
             self._output.set_progress(encoded)
 
     def last_progress(self) -> Any:
-        """Asks the cluster for a tracked job's last stored progress, from any attempt. That needs feature level 12.
+        """Asks the cluster for a tracked job's last stored progress, from any attempt.
 
         It is None if there is none. After a crash, it can be older than the last `set_progress`.
         """

@@ -15,8 +15,6 @@ MAX_CALLS = 10  # A letter is given up after so many calls, because each may cra
 class DeadLetterGroups:
     """It stands in for the Setup of the worker that calls on_dead."""
 
-    known_level = 0  # A group without MAXDELIVER has no isolated messages to ask for.
-
     def __init__(self, setup: Setup, link: Link, job_group: str) -> None:
         self.job_group = job_group
         self._setup = setup

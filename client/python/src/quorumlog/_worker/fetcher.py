@@ -54,7 +54,7 @@ class Fetcher:
                 return
             if self._policies.are_of_dead_letters:
                 self._read_dead_letter(consumer, queues)
-            elif self._policies.isolates_jobs and time.monotonic() >= self._next_isolated and ledger.acquire_permit():
+            elif time.monotonic() >= self._next_isolated and ledger.acquire_permit():
                 self._read_isolated(lambda: self._read(consumer, ["ISOLATED"], queues))
             else:
                 self._read_batch(consumer, queues, free)
@@ -92,9 +92,7 @@ class Fetcher:
 
     def _read_batch(self, consumer: str, queues: list[str], most: int) -> None:
         block_ms = _SHORT_BLOCK_MS if self._ledger.has_isolated_job() else _BLOCK * 1000
-        options: list[Word] = ["MAXCOUNT", most, "BLOCK", block_ms]
-        if self._policies.isolates_jobs:
-            options.append("SKIPISOLATED")
+        options: list[Word] = ["MAXCOUNT", most, "BLOCK", block_ms, "SKIPISOLATED"]
         self._ledger.on_delivered(self._read(consumer, options, queues))
 
     def _read(self, consumer: str, options: Command, queues: list[str]) -> list[HeldJob]:

@@ -4,7 +4,6 @@ import math
 import time
 from collections.abc import Callable, Mapping
 
-from .._setup.feature_level import LEVEL_0_8
 from .._setup.setup import REFRESH, Policy, Setup
 from .._values.errors import JobsError
 from .dead_letter_groups import DeadLetterGroups
@@ -24,10 +23,6 @@ class Policies:
         self.group = ""
         self.renewal_interval = 1.0
         self.have_limits = False
-
-    @property
-    def isolates_jobs(self) -> bool:
-        return self._setup.known_level >= LEVEL_0_8
 
     def invalidate(self) -> None:
         """Makes the next refresh ask the cluster."""

@@ -6,7 +6,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from .._connection.link import Link
-from .._tracked.remedies import lacks_tracked_jobs
 from .._values.errors import JobsError
 from .._values.fields import Command
 from .._values.job_output import JobOutput
@@ -97,7 +96,7 @@ class ProgressReporter:
         group = self._policies.group
         commands = [progress_command(run.held, group, run.held.consumer, run.latest[0]) for run in runs]
         for run, reply in zip(runs, self._link.call_all(commands), strict=True):
-            if isinstance(reply, JobsError) and not lacks_tracked_jobs(reply) and not run.has_warned:
+            if isinstance(reply, JobsError) and not run.has_warned:
                 run.has_warned = True
                 log.warning("the progress of %s is not stored: %s", run.held.run, reply)
             if reply != 0:  # Otherwise, the cluster may have room later.

@@ -66,7 +66,7 @@ class Receiver:
         self.ended = threading.Event()
         self.late_announcements = SerialTasks("results")
         self.fetcher = Fetcher(self.link, ledger, self.policies, order)
-        self._reporter = Reporter(self.link, ledger, self.policies, self.setup.level)
+        self._reporter = Reporter(self.link, ledger, self.policies)
         self.progress = ProgressReporter(self.link, ledger, self.policies)  # Only a worker runs its loop.
         self._renewer = Renewer(self.link, ledger, self.policies)
         self.watchdog = Watchdog(ledger, self.policies, longest_hang)

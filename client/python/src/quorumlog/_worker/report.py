@@ -4,7 +4,6 @@ from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
 from .._setup.setup import Policy
-from .._tracked.remedies import lacks_tracked_jobs
 from .._values.errors import JobsError, has_code
 from .._values.fields import Command, Word
 from .._values.log import log
@@ -25,14 +24,9 @@ class Report(NamedTuple):
     for_attempt: "Callable[[Report, int, float], Report] | None" = None
     progress: bytes | None = None  # The run's last progress, unless the cluster has confirmed that.
 
-    # These are for the failure record, and need feature level 12.
+    # These are for the failure record.
     stack: str | None = None
     policy_attempts: int | None = None  # The limit of the retry policy that applies.
-    was_refused: bool = False  # Whether a node has refused the report with them.
-
-    @property
-    def has_details(self) -> bool:
-        return self.reason is not None and self.kind != "release" and not self.was_refused
 
     @property
     def size(self) -> int:
@@ -48,7 +42,7 @@ class Report(NamedTuple):
     def is_final(self, attempt: int, most_attempts: int) -> bool:
         return self.kind == "reject" or (self.kind == "fail" and attempt >= most_attempts)
 
-    def command(self, policy: Policy, consumer: str, ids: Sequence[str], with_details: bool = False) -> Command:
+    def command(self, policy: Policy, consumer: str, ids: Sequence[str]) -> Command:
         if self.kind == "complete":
             # Elsewhere, a late success should count, or a slow job would run until it is a dead letter.
             return self.completion(policy, consumer if policy.is_limited else None, ids)
@@ -57,7 +51,7 @@ class Report(NamedTuple):
             words += ["DELAY", self.delay_ms]
         if self.reason is not None:
             words += ["REASON", cut(self.reason).encode(errors="replace")]
-        if with_details:
+        if self.reason is not None and self.kind != "release":
             words += [] if self.stack is None else ["STACK", self.stack]
             words += ["ATTEMPTS", min(self.policy_attempts or policy.attempts, policy.attempts)]
         return [*words, "IFOWNER", consumer, "IDS", len(ids), *ids]
@@ -73,10 +67,8 @@ class Report(NamedTuple):
 
     def fallback(self, job: object, reply: object) -> "Report | None":
         """Returns what to send instead if a node has refused XJOBDONE, because finished work must not run again."""
-        if not self.is_tracked or not isinstance(reply, JobsError):
+        if not isinstance(reply, JobsError):
             return None
-        if lacks_tracked_jobs(reply):
-            return COMPLETE
         if isinstance(self.result, bytes) and reply.kind == "other" and not has_code(reply, "CONFLICT"):
             log.warning("the result of %s is dropped, because the cluster has refused the report: %s", job, reply)
             return self._replace(result=len(self.result))

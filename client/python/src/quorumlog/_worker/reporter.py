@@ -4,14 +4,12 @@ import random
 from collections import defaultdict
 
 from .._connection.link import Link
-from .._setup.feature_level import LEVEL_0_10, FeatureLevel
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.fields import Command
 from .held_job import PendingReport, parse_attempt
 from .ledger import Ledger
 from .policies import Policies
 from .progress_reporter import progress_command
-from .report import Report
 
 _MAX_REPORTS = 1000
 _MAX_REQUEST_BYTES = 256 * 1024
@@ -47,9 +45,8 @@ def _note_attempt(pending: PendingReport, reply: object) -> None:
 
 
 class Reporter:
-    def __init__(self, link: Link, ledger: Ledger, policies: Policies, level: FeatureLevel) -> None:
+    def __init__(self, link: Link, ledger: Ledger, policies: Policies) -> None:
         self._link = link
-        self._level = level
         self._ledger = ledger
         self._policies = policies
 
@@ -91,20 +88,18 @@ class Reporter:
     def _send(self, batches: list[list[PendingReport]]) -> None:
         """A job's last progress goes first, because the cluster takes it only from the job's owner."""
         group = self._policies.group
-        may_have_details = any(batch[0].report.has_details for batch in batches) and self._level.has(LEVEL_0_10)
         failures = [batch[0] for batch in batches if _logs_attempt(batch[0])]
         commands = [pending.job.attempt_command(group) for pending in failures]
         for batch in batches:
             if (progress := batch[0].report.progress) is not None:
                 commands += [progress_command(pending.job, group, pending.consumer, progress) for pending in batch]
-        replies = self._link.pipeline([*commands, *(self._command(batch, may_have_details) for batch in batches)])
+        replies = self._link.pipeline([*commands, *(self._command(batch) for batch in batches)])
         for pending, reply in zip(failures, replies, strict=False):
             _note_attempt(pending, reply)
         errors = []
         for batch, reply in zip(batches, replies[len(commands) :], strict=True):
-            if fallback := self._fallback(batch[0], reply, may_have_details):
-                for pending in batch:
-                    self._ledger.replace_report(pending.job, fallback)
+            if fallback := batch[0].report.fallback(batch[0].job, reply):
+                self._ledger.replace_report(batch[0].job, fallback)
                 continue
             if isinstance(reply, JobsError):
                 errors.append(reply)
@@ -115,16 +110,8 @@ class Reporter:
         if errors:
             raise errors[0]
 
-    def _fallback(self, pending: PendingReport, reply: object, may_have_details: bool) -> Report | None:
-        """Returns what to send instead of a refused report. No failure may be lost for the sake of its details."""
-        report = pending.report
-        if may_have_details and report.has_details and isinstance(reply, JobsError) and reply.kind == "other":
-            self._level.forget()
-            return report._replace(was_refused=True)
-        return report.fallback(pending.job, reply)
-
-    def _command(self, batch: list[PendingReport], may_have_details: bool) -> Command:
+    def _command(self, batch: list[PendingReport]) -> Command:
         first = batch[0]
         ids = [pending.job.id for pending in batch]
         policy = self._policies.by_queue[first.job.queue]
-        return first.report.command(policy, first.consumer, ids, may_have_details and first.report.has_details)
+        return first.report.command(policy, first.consumer, ids)

@@ -45,7 +45,7 @@ class FakeJobs(Jobs):
     exists, and has no limits. Tracked jobs need `declare` with `tracked`. A wait runs no job, and times out
     within a second.
 
-    It has feature level 12. Its workers are named test-1, test-2 and so on, and `drain` runs jobs as test.
+    Its workers are named test-1, test-2 and so on, and `drain` runs jobs as test.
 
     Its outboxes insert real rows, and record them at once, even if the transaction then rolls back.
     """

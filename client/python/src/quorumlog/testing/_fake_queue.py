@@ -13,7 +13,6 @@ from .._client.queue import Queue
 from .._client.workers import WorkerInfo
 from .._counts import JobCounts
 from .._producer.outbox_row import Row
-from .._setup.setup import Overlap
 from .._tracked.job_record import CANCELABLE, JobState
 from .._tracked.job_store import CHANGED
 from .._tracked.submission import NewTrackedJob, Until
@@ -101,9 +100,6 @@ class FakeQueue(Queue):
 
     def _sends_need_thread(self) -> bool:
         return True
-
-    def _with_overlap(self, rule: str, chosen: Overlap | None) -> str:
-        return rule if chosen == "allow" else f"{rule} {chosen or 'skip-if-waiting'}"
 
     def _may_be_id(self, text: str) -> bool:
         return True  # A test's clock may make a serial short.
