@@ -131,9 +131,7 @@ export interface QueueOptions {
      * job stops the queue until its next run, unless strictOrder is false.
      */
     maxInFlight?: number;
-    /**
-     * If false, later jobs overtake a failed or postponed one under a maxInFlight of 1. That needs feature level 10.
-     */
+    /** If false, later jobs overtake a failed or postponed one under a maxInFlight of 1. */
     strictOrder?: boolean;
     /** Jobs with the same value in this field run one at a time, and in order. */
     orderBy?: string;
@@ -142,13 +140,12 @@ export interface QueueOptions {
     /** Keeps this many of the newest jobs even if they have ended, so that an operator can find them. Default: 0. */
     keepEnded?: number;
     /**
-     * Keeps only this many of the newest dead letters, and those that onDead has not finished. By default, all stay. It
-     * needs feature level 12.
+     * Keeps only this many of the newest dead letters, and those that onDead has not finished. By default, all stay.
      */
     keepDead?: number;
     /** Applies the given timeout, backoff, attempts and keepDead to a queue that exists. It needs the right manage. */
     update?: boolean;
-    /** Enables {@link Queue.submit} and the calls that find jobs, also for an existing queue. It needs level 11. */
+    /** Enables {@link Queue.submit} and the calls that find jobs, also for an existing queue. */
     tracked?: boolean;
     /** The longest time for which done and canceled tracked jobs are kept, with their fields. Default: one day. */
     keepResults?: number;
@@ -159,7 +156,7 @@ export interface QueueOptions {
  *
  * - `skip-if-waiting`: The run is skipped while no worker has received the previous one. This is the default.
  * - `skip-if-unfinished`: It is also skipped while the previous one runs, or waits for a retry.
- * - `allow`: Every run is added. Below feature level 10, this is the default and the only choice.
+ * - `allow`: Every run is added.
  */
 export type Overlap = 'allow' | 'skip-if-waiting' | 'skip-if-unfinished';
 
@@ -206,7 +203,7 @@ export interface FailedAttempt {
     /** Whether the worker has reported nothing, as after a crash. The attempt then has no error, class or stack. */
     timedOut: boolean;
     error: string | undefined;
-    /** The name of the thrown value's constructor. A worker of 0.9 reports neither this nor a stack. */
+    /** The name of the thrown value's constructor. A report without a stack has none. */
     errorClass: string | undefined;
     /** The classes and frames of the error and its causes, without their messages. */
     stack: string | undefined;
@@ -343,8 +340,8 @@ export interface Queue {
     /**
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one. It also cancels the
-     * key's tracked jobs that are scheduled, ready or retrying, but below feature level 12 only the latest one. If no
-     * job has this key, and it is a tracked job's ID, it cancels only that job.
+     * key's tracked jobs that are scheduled, ready or retrying. If no job has this key, and it is a tracked job's ID,
+     * it cancels only that job.
      */
     cancel(key: string): Promise<boolean | null>;
     /**
@@ -356,7 +353,7 @@ export interface Queue {
     counts(): Promise<JobCounts>;
     /**
      * Lists the newest 20 failed attempts of the plain or tracked job with this {@link Job.id}, oldest first. They are
-     * kept for up to seven days. It needs feature level 12.
+     * kept for up to seven days.
      */
     failures(id: string): Promise<FailedAttempt[]>;
     /** Lists the live workers, sorted by name. */
@@ -402,8 +399,8 @@ export interface SubmitOptions {
      */
     until?: 'ended' | 'started' | undefined;
     /**
-     * Gives the key's scheduled or ready job these fields and this time, and moves it to the back of the queue. From
-     * feature level 12, it also replaces a retrying job, whose attempts start again.
+     * Gives the key's scheduled or ready job these fields and this time, and moves it to the back of the queue. It
+     * also replaces a retrying job, whose attempts start again.
      */
     replace?: boolean | undefined;
     delay?: number | undefined;
@@ -439,21 +436,18 @@ export interface JobHandle {
     /**
      * Cancels the job if it is in one of these states, by default scheduled, ready or retrying. With the state of an
      * ended job, it deletes that. Null means that a reply was lost, so it is unknown whether this call has made the
-     * change. It rejects with {@link JobRefused}, as for a running job unless that state is named. From feature level
-     * 12, a handle from {@link Queue.job} also cancels the key's earlier unfinished jobs in these states.
+     * change. It rejects with {@link JobRefused}, as for a running job unless that state is named. A handle from
+     * {@link Queue.job} also cancels the key's earlier unfinished jobs in these states.
      */
     cancel(states?: StoredState | readonly StoredState[]): Promise<boolean | null>;
     /**
-     * Makes a scheduled or retrying job due, or requeues a dead one. It answers like {@link cancel}. From feature level
-     * 12, it adds a run of a recurring job now, and returns false if the rule's overlap skips that.
+     * Makes a scheduled or retrying job due, or requeues a dead one. It answers like {@link cancel}. It adds a run
+     * of a recurring job now, and returns false if the rule's overlap skips that.
      */
     retry(states?: RetriableState | readonly RetriableState[]): Promise<boolean | null>;
 }
 
-/**
- * A job as it was at one moment. As JSON, it has neither the fields nor the result. The optional members need feature
- * level 12.
- */
+/** A job as it was at one moment. As JSON, it has neither the fields nor the result. */
 export interface JobStatus {
     /** A plain job has the ID of its message. */
     readonly id: string | undefined;
@@ -612,7 +606,7 @@ export interface Job {
     setProgress(value: unknown): void;
     /**
      * Asks the cluster for the progress that any attempt of this tracked job has stored last, as a checkpoint. After a
-     * crash, it can be stale, so the handler must tolerate repeated work. It needs feature level 12. In a job from
+     * crash, it can be stale, so the handler must tolerate repeated work. In a job from
      * `Job.of`, it returns what was set last.
      */
     lastProgress<T = unknown>(): Promise<T | undefined>;

@@ -63,7 +63,6 @@ class ScriptedLink {
     pipelines = [];
 
     constructor() {
-        this.always('LEVEL', [9]);
         this.always('XINFO GROUPS', [['name', 'workers']]);
         this.always('XINFO CONFIG', ['idmp-duration', 100, 'idmp-maxsize', 2]);
         this.always('XINFO CONFIG mail:scheduled', ['idmp-duration', 100, 'idmp-maxsize', 2, 'replaceby', 'job-key']);
@@ -104,8 +103,16 @@ class ScriptedLink {
      * Consumer names appear as c1, c2 and so on, and a transaction is one request.
      * @param {string} start
      */
-    requests(start) {
+    fullRequests(start) {
         return this.#requests.filter(request => request.search(start) === 0);
+    }
+
+    /**
+     * Leaves out the stack and the limit of a failure, because stacks change with the code.
+     * @param {string} start
+     */
+    requests(start) {
+        return this.fullRequests(start).map(request => request.replace(/ STACK .* ATTEMPTS \d+/s, ''));
     }
 
     /** @param {string} start */

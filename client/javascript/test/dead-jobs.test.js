@@ -88,7 +88,6 @@ test('closing gives even the tenth call back', async t => {
 
 test('no letter is read while the process runs an isolated job', async t => {
     const {link, newWorker, deliverLetter} = retrying(t);
-    link.always('LEVEL', [10]);
     link.once('XREADGROUP .* ISOLATED', delivery('mail', '2-0'));
     const other = await newWorker().start(wait);
     await link.waitFor('XCLAIM');

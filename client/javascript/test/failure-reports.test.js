@@ -8,14 +8,12 @@ const {skipping} = require('../test-support/clock.js');
 const {fail, retrying} = require('../test-support/retries.js');
 const {LOST_REPLY, record, trackedMessage, until} = require('../test-support/scripted-link.js');
 
-const PLAIN_FAILURE = 'XNACK mail workers FAIL REASON Error: boom IFOWNER c1 IDS 1 1-0';
 const TRACKED = trackedMessage(1, [])[1];
 
 /** @param {import('node:test').TestContext} t */
-function atLevel(t, level = 12) {
+function reporting(t) {
     const client = retrying(t);
     const {link, newWorker, outcomes} = client;
-    link.always('LEVEL', [level]);
 
     /** @param {import('quorumlog').Handler | JobRouter} handler @param {import('quorumlog').WorkerOptions} options */
     async function run(handler, options = {}, fields = ['to', 'ada']) {
@@ -30,7 +28,7 @@ function atLevel(t, level = 12) {
     /** @param {import('quorumlog').Handler} handler */
     const runTracked = handler => run(handler, {}, /** @type {string[]} */ (TRACKED));
     const reports = () =>
-        link.requests('XNACK|XJOB').map(request => request.replace(/(\n {4}at .*\d\)?)+(?= ATT)/, ''));
+        link.fullRequests('XNACK|XJOB').map(request => request.replace(/(\n {4}at .*\d\)?)+(?= ATT)/, ''));
     return {...client, run, runTracked, reports};
 }
 
@@ -44,56 +42,37 @@ const ENDINGS = [
     ['postponing', new Postpone(7), {}, 'SILENT DELAY 7'],
 ];
 for (const [name, thrown, options, expected] of ENDINGS) {
-    test(`the report of ${name} at level 12`, async t => {
-        const {run, reports} = atLevel(t);
+    test(`the report of ${name}`, async t => {
+        const {run, reports} = reporting(t);
         await run(() => Promise.reject(thrown), options);
         assert.deepEqual(reports(), [`XNACK mail workers ${expected} IFOWNER c1 IDS 1 1-0`]);
     });
 }
 
 test("a job without a handler reports the queue's attempts, and not the policy's", async t => {
-    const {run, reports} = atLevel(t);
+    const {run, reports} = reporting(t);
     await run(new JobRouter(), {retry: {attempts: 2, delay: 1}});
     assert.match(reports()[0], / ATTEMPTS 5 /);
 });
 
-test('below level 12, a report has no new option, until a second after the raise', async t => {
-    const {link, newWorker, deliver, outcomes, reports} = atLevel(t, 11);
-    const skip = skipping(t, performance);
-    await newWorker().start(fail);
+test("a refused report stops the worker with the node's error", async t => {
+    const {link, newWorker, deliver, reports} = reporting(t);
+    const refusal = 'ERR the cluster is at feature level 11, but XNACK needs level 12';
+    link.always('XNACK', new JobsError(refusal));
     deliver();
-    await until(() => outcomes.length === 1);
-    link.always('LEVEL', [12]);
-    skip(1000);
-    deliver();
-    await until(() => outcomes.length === 2);
-    assert.equal(reports()[0], PLAIN_FAILURE);
-    assert.match(reports()[1], /STACK Error ATTEMPTS 5/);
+    await assert.rejects(newWorker().run(fail), /needs level 12/);
+    assert.equal(reports().length, 1);
 });
 
-for (const refusal of ['ERR syntax error', 'ERR the cluster is at feature level 11, but', 'TOOBIG no']) {
-    test(`after ${refusal}, a report is repeated without the new options`, async t => {
-        const {link, run, reports, outcomes} = atLevel(t);
-        link.always('XNACK .* STACK', new JobsError(refusal));
-        await run(fail);
-        assert.deepEqual([reports().slice(1), outcomes], [[PLAIN_FAILURE], ['failed']]);
-    });
-}
-
-test('a report keeps its stack through an outage, and needs no level to be sent', async t => {
-    const {link, run, reports, newWorker, deliver, outcomes} = atLevel(t);
+test('a report keeps its stack through an outage', async t => {
+    const {link, run, reports} = reporting(t);
     link.once('XNACK', new JobsError('NOLEADER none'));
     await run(fail);
     assert.match(reports()[1], / STACK /);
-    await newWorker().start(fail);
-    link.always('LEVEL', new JobsError('NOPERM no'));
-    deliver();
-    await until(() => outcomes.length === 2);
-    assert.match(reports()[2], /boom IFOWNER/);
 });
 
 test('stacks share pipelines of 256 KiB', async t => {
-    const {link, newWorker, outcomes} = atLevel(t);
+    const {link, newWorker, outcomes} = reporting(t);
     const messages = Array.from({length: 40}, (_, n) => [`${n + 1}-0`, ['to', 'ada']]);
     link.always(
         'XCLAIM',
@@ -107,20 +86,17 @@ test('stacks share pipelines of 256 KiB', async t => {
     assert.deepEqual(sizes.filter(Boolean), [31, 9]);
 });
 
-test('a success asks for no level, and sends no further progress', async t => {
-    const {link, runTracked, reports} = atLevel(t);
-    let levelRequests = 0;
+test('a success sends no further progress', async t => {
+    const {runTracked, reports} = reporting(t);
     await runTracked(job => {
-        levelRequests = link.requests('LEVEL').length;
         [1, 2].forEach(value => job.setProgress(value));
     });
     assert.deepEqual(reports(), ['XJOBPROGRESS mail workers c1 1-0 1', 'XJOBDONE mail workers 1-0']);
-    assert.equal(link.requests('LEVEL').length, levelRequests);
 });
 
 for (const thrown of [new Error('boom'), new Reject('no'), new Postpone(1)]) {
     test(`the newest progress follows the request in flight, and precedes the report of a ${thrown.name}`, async t => {
-        const {link, runTracked, reports} = atLevel(t, 11);
+        const {link, runTracked, reports} = reporting(t);
         let reportsMeanwhile;
         link.always('XJOBPROGRESS', new JobsError('OOM no room'));
         link.once('XJOBPROGRESS', async () => {
@@ -138,7 +114,7 @@ for (const thrown of [new Error('boom'), new Reject('no'), new Postpone(1)]) {
 }
 
 test('progress that gets no reply does not keep a failure from being reported, also under a policy', async t => {
-    const {link, run, reports} = atLevel(t, 11);
+    const {link, run, reports} = reporting(t);
     link.once('XJOBPROGRESS', () => new Promise(() => {}));
     /** @type {import('quorumlog').Handler} */
     const handler = job => Promise.resolve(job.setProgress(1)).then(fail);
@@ -147,7 +123,7 @@ test('progress that gets no reply does not keep a failure from being reported, a
 });
 
 test('a run keeps its outcome if closing ends while it waits for its progress', async t => {
-    const {link, newWorker, deliver, outcomes} = atLevel(t);
+    const {link, newWorker, deliver, outcomes} = reporting(t);
     const skip = skipping(t, performance);
     const answered = Promise.withResolvers();
     const waits = t.mock.method(ProgressReporter.prototype, 'awaitRequest', () => answered.promise);
@@ -167,21 +143,18 @@ test('a run keeps its outcome if closing ends while it waits for its progress', 
     assert.deepEqual(outcomes, ['failed']);
 });
 
-test('lastProgress asks for a tracked job through an outage, and needs level 12', async t => {
-    const {link, run, runTracked} = atLevel(t, 11);
+test('lastProgress asks for a tracked job through an outage', async t => {
+    const {link, run, runTracked} = reporting(t);
     /** @type {unknown[]} */
     const answers = [];
     /** @type {import('quorumlog').Handler} */
     const handler = async job => answers.push(await job.lastProgress().catch(error => error.message));
     await run(handler);
-    await runTracked(handler);
-    link.always('LEVEL', [12]);
     link.always('XJOBGET mail FULL 1:k', new JobsError('NOGROUP no'));
     link.once('XJOBGET mail FULL 1:k', [[...record('running', 1, []), 'last-progress', '{"row":7}']]);
     link.once('XJOBGET', LOST_REPLY);
     await runTracked(async job => [await handler(job), await handler(job)]);
-    assert.match(String(answers[1]), /^lastProgress needs feature level 12; .* run: level 12$/);
-    assert.deepEqual(answers.toSpliced(1, 1), [undefined, {row: 7}, undefined]);
+    assert.deepEqual(answers, [undefined, {row: 7}, undefined]);
 });
 
 test("a handler's test can seed a checkpoint", async () => {
@@ -192,7 +165,7 @@ test("a handler's test can seed a checkpoint", async () => {
 });
 
 test('a worker without a free slot shows itself in all its queues every ten seconds, until it closes', async t => {
-    const {link, jobs, mail, logged} = atLevel(t, 9);
+    const {link, jobs, mail, logged} = reporting(t);
     const skip = skipping(t, performance);
     const signs = () => link.requests('XREADGROUP GROUP workers c\\d STREAMS');
     const end = Promise.withResolvers();
@@ -215,7 +188,7 @@ test('a worker without a free slot shows itself in all its queues every ten seco
 });
 
 test('a worker does not show itself with each read', async t => {
-    const {link, newWorker} = atLevel(t);
+    const {link, newWorker} = reporting(t);
     const skip = skipping(t, performance);
     await newWorker().start(() => {});
     skip(10_000);

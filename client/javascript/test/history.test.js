@@ -3,17 +3,15 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {JobsError, Postpone, Reject, TestJobs} = require('quorumlog');
-const {skipping} = require('../test-support/clock.js');
 const {FIELDS, LOST_REPLY, record, scripted} = require('../test-support/scripted-link.js');
 
 const TOO_LOW = new JobsError('ERR the cluster is at feature level 11, but this needs level 12');
 const RULE = ['state', 'scheduled', 'position', 'scheduled:5-0', 'next-run', 9000];
 
 /** @param {import('node:test').TestContext} t */
-function tracked(t, level = 12) {
+function tracked(t) {
     const client = scripted(t);
     const {link} = client;
-    link.always('LEVEL', [level]);
     link.always('XINFO CONFIG mail$', ['idmp-duration', 100, 'idmp-maxsize', 2, 'jobs-group', 'tracking']);
     link.always('XJOBADD', [2, '7']);
     link.always('XJOBGET', [record('ready')]);
@@ -32,8 +30,8 @@ function tracked(t, level = 12) {
 }
 
 /** @param {import('node:test').TestContext} t */
-function recurring(t, level = 12, time = 'every 1h skip-if-waiting') {
-    const client = tracked(t, level);
+function recurring(t, time = 'every 1h skip-if-waiting') {
+    const client = tracked(t);
     client.link.always('XJOBGET .*key:k', [['state', 'untracked']]);
     client.link.always('XINFO SCHEDULED mail:scheduled KEY k$', [['5-0', 9000]]);
     client.link.always('XJOBGET mail FULL scheduled:5-0', [
@@ -42,8 +40,11 @@ function recurring(t, level = 12, time = 'every 1h skip-if-waiting') {
     return client;
 }
 
-const OLD_FORMS = ['XJOBADD mail k REPLACE', 'MULTI XJOBCANCEL mail key:k', 'XJOBCANCEL mail 7:k ready'];
-const NEW_FORMS = [`${OLD_FORMS[0]} RETRYING`, `${OLD_FORMS[1]} EARLIER`, 'XJOBCANCEL mail 7:k EARLIER ready'];
+const FORMS = [
+    'XJOBADD mail k REPLACE RETRYING',
+    'MULTI XJOBCANCEL mail key:k EARLIER',
+    'XJOBCANCEL mail 7:k EARLIER ready',
+];
 
 test('failures are read from the right group, and a timed-out one has no error', async t => {
     const {link, jobs, mail} = tracked(t);
@@ -62,23 +63,10 @@ test('failures are read from the right group, and a timed-out one has no error',
     assert.deepEqual(asked, ['mail tracking 1-0', 'mail audit 1-0', 'mail tracking 7:k', 'plain workers 1-0']);
 });
 
-test('failures name the level or the right that they lack', async t => {
-    const {link, mail} = tracked(t, 11);
-    await assert.rejects(mail.failures('1-0'), /failures needs feature level 12; .* run: level 12/);
-    link.always('LEVEL', [12]);
+test('failures name the right that they lack', async t => {
+    const {link, mail} = tracked(t);
     link.always('XINFO FAILURES', new JobsError('NOPERM no'));
     await assert.rejects(mail.failures('1-0'), /grant the right read=mail/);
-    link.always('LEVEL', [11]);
-    link.always('XINFO FAILURES', new JobsError('ERR unknown subcommand'));
-    await assert.rejects(mail.job('k').failures(), /run: level 12/);
-});
-
-test('the failures of an unknown or recurring key name the level too', async t => {
-    const {link, mail} = tracked(t, 11);
-    for (const state of ['unknown', 'untracked']) {
-        link.always('XJOBGET', [['state', state]]);
-        await assert.rejects(mail.job('k').failures(), /failures needs feature level 12/);
-    }
 });
 
 test('workers are the consumers that were seen within 30 seconds', async t => {
@@ -96,7 +84,7 @@ test('workers are the consumers that were seen within 30 seconds', async t => {
 
 test('replace and cancel by key reach earlier jobs, and an ID does not', async t => {
     const {link, mail, logged, changeByKey} = tracked(t);
-    assert.deepEqual(await changeByKey(), NEW_FORMS);
+    assert.deepEqual(await changeByKey(), FORMS);
     link.once('XJOBGET mail key:7:k', [['state', 'unknown']]);
     await mail.job('7:k').cancel('ready');
     await mail.jobById('7:k').cancel('ready');
@@ -111,27 +99,14 @@ test('replace and cancel by key reach earlier jobs, and an ID does not', async t
     assert.deepEqual(logged, []);
 });
 
-test('below level 12 they warn once, and notice the raise within a second', async t => {
-    const {link, logged, changeByKey} = tracked(t, 11);
-    const skip = skipping(t, performance);
-    assert.deepEqual(await changeByKey(), OLD_FORMS);
-    link.always('LEVEL', [12]);
-    skip(1000);
-    link.always('XINFO CONFIG mail$', ['jobs-group', 'workers']);
-    assert.deepEqual((await changeByKey()).slice(3), NEW_FORMS);
-    assert.match(logged.join('\n'), /^below feature level 12, replace and cancel miss [^\n]* run: level 12$/);
+test('a refusal for the level keeps its text, and is not repeated', async t => {
+    const {link, mail} = tracked(t);
+    const changes = 'XJOBADD|XJOBCANCEL|MULTI';
+    link.always(changes, TOO_LOW);
+    const calls = [mail.submit(FIELDS, {key: 'k', replace: true}), mail.cancel('k'), mail.job('k').cancel()];
+    await Promise.all(calls.map(call => assert.rejects(call, /needs level 12/)));
+    assert.equal(link.requests(changes).length, 3);
 });
-
-for (const [i, refused] of NEW_FORMS.entries()) {
-    test(`if the level has fallen, ${refused} is repeated in its old form`, async t => {
-        const {link, changeByKey} = tracked(t);
-        link.always(refused, () => {
-            link.always('LEVEL', [11]);
-            return TOO_LOW;
-        });
-        assert.deepEqual(await changeByKey(), [...NEW_FORMS.slice(0, i + 1), ...OLD_FORMS.slice(i)]);
-    });
-}
 
 test('a replacement is not overtaken by a later submission', async t => {
     const {link, mail} = tracked(t);
@@ -145,6 +120,7 @@ test("after a lost reply, the latest job's state does not tell whether an earlie
     link.once('XJOBCANCEL', LOST_REPLY);
     assert.equal(await mail.job('k').cancel(), null);
     assert.equal(await mail.job('k').cancel(), false);
+    assert.equal(link.requests('XJOBCANCEL mail 7:k EARLIER').length, 3);
     link.always('XJOBGET', [['state', 'unknown']]);
     link.once('XJOBCANCEL', LOST_REPLY);
     assert.equal(await mail.job('k').cancel(), null);
@@ -165,9 +141,8 @@ test('a rule has a status and runs now, also if it is registered again meanwhile
     assert.deepEqual(link.requests('XJOBRETRY'), Array(4).fill('XJOBRETRY mail scheduled:5-0 NOW'));
 });
 
-test('below level 12 or without the right, a rule is refused as before', async t => {
-    const {link, mail} = recurring(t, 11);
-    await assert.rejects(mail.job('k').retry(), {name: 'JobRefused', reason: 'untracked', message: /run: level 12/});
+test('without the right, a rule is refused like any untracked key', async t => {
+    const {link, mail} = recurring(t);
     link.always('XINFO SCHEDULED', new JobsError('NOPERM no'));
     await assert.rejects(mail.job('k').retry(), {name: 'JobRefused', reason: 'untracked'});
     await assert.rejects(mail.job('k').status(), {kind: 'other', message: /grant read=mail:scheduled/});

@@ -69,10 +69,10 @@ test("a follow-up declares its queue, and that lost reply is not taken for the j
 
 test('a worker starts during an outage, and declares afterwards', async t => {
     const {link, newWorker} = withLazyQueue(t);
-    link.always('LEVEL', new JobsError('NOLEADER none'));
+    link.always('XINFO CONFIG mail$', new JobsError('NOLEADER none'));
     const worker = await newWorker().start(() => {});
     await until(() => worker.state === 'waiting');
-    link.always('LEVEL', [9]);
+    link.always('XINFO CONFIG mail$', ['idmp-duration', 100, 'idmp-maxsize', 2]);
     await link.waitFor('XREADGROUP');
     assert.equal(link.requests(CREATION).length, 1);
 });

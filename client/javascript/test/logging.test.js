@@ -67,7 +67,7 @@ test('a reason has no placeholder that a logger would fill with the error', asyn
 
 test('the failures of a listener and of a worker have their reasons', async t => {
     const {link, logged, newWorker} = scripted(t);
-    link.always('XREADGROUP', new JobsError('NOPERM no right'));
+    link.always('XREADGROUP .*BLOCK', new JobsError('NOPERM no right'));
     link.deliver('1-0');
     await assert.rejects(newWorker({onResult: () => Promise.reject(refused)}).run(() => {}));
     assert.match(logged.join('\n'), /could not process .*: Error: refused/);

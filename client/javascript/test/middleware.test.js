@@ -146,7 +146,7 @@ test('an abandoned handler keeps its job and its slot until it ends', async t =>
     await newWorker().start(() => end.promise);
     await link.waitForMore('XCLAIM', 2);
     assert.deepEqual(link.requests(REPORTS), []);
-    assert.equal(link.requests('XREADGROUP').length, 1);
+    assert.equal(link.requests('XREADGROUP .*BLOCK').length, 1);
     end.resolve(null);
     assert.match(await link.waitFor(REPORTS), /FAIL .*without waiting/);
 });

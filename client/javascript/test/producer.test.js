@@ -76,7 +76,7 @@ test('delays and periods keep their milliseconds', async t => {
     await mail.schedule('k', 0.001, FIELDS);
     await mail.repeat('k', {every: 2250}, FIELDS);
     const times = link.requests('XADD').map(request => request.split('job-at ')[1]);
-    assert.deepEqual(times, ['+1s500ms', '+0s1ms job-key k', 'every 2s250ms job-key k']);
+    assert.deepEqual(times, ['+1s500ms', '+0s1ms job-key k', 'every 2s250ms skip-if-waiting job-key k']);
 });
 
 test('a failure tells what was added', async t => {
@@ -115,10 +115,8 @@ test('an error has a kind that decides on retries', async t => {
     }
 });
 
-test('runs are skipped from level 10', async t => {
+test('runs are skipped by default', async t => {
     const {link, mail} = scripted(t);
-    await assert.rejects(mail.repeat('k', {every: 1000, overlap: 'skip-if-waiting'}, FIELDS), /run: level 10/);
-    link.always('LEVEL', [10]);
     await mail.repeat('k', {every: 1000}, FIELDS);
     await mail.repeat('k', {every: 1000, overlap: 'allow'}, FIELDS);
     await mail.repeat('k', {cron: '@daily', zone: 'utc', overlap: 'skip-if-unfinished'}, FIELDS);

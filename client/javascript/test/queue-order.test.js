@@ -115,7 +115,6 @@ test('each delivered job counts, and an empty or lost reply does not', async t =
 
 test('an isolated job does not count', async t => {
     const {link, start, assertReads} = reading(t);
-    link.always('LEVEL', [10]);
     link.once('XREADGROUP .* ISOLATED', delivery('mail', '1-0'));
     await start('mail bulk', {weights: [1, 1]});
     await assertReads(['mail bulk']);

@@ -11,7 +11,6 @@ const FORBIDDEN = new JobsError('NOPERM no');
 /** @param {import('node:test').TestContext} t @param {unknown[]} policy */
 function existing(t, ...policy) {
     const client = scripted(t);
-    client.link.always('LEVEL', [12]);
     client.link.policy('backoff', 1000, 'deadletter', 'graves', ...policy);
     const changes = () => client.link.requests('MULTI').map(request => request.replace(/^MULTI |; XREQUIRE.*/g, ''));
     return {...client, changes};
@@ -75,12 +74,9 @@ test('without update, an existing queue only gets warnings that name the option'
     logged.forEach(warning => assert.match(warning, /the option update/));
 });
 
-test('a new queue gets keepDead, unless the level is too low', async t => {
+test('a new queue gets keepDead', async t => {
     const {link, jobs, logged, changes} = existing(t);
     link.always('XINFO CONFIG mail(:dead)?$', new JobsError('ERR no such key'));
-    link.always('LEVEL', [11]);
-    await assert.rejects(jobs.declare('mail', {keepDead: 3}), /keepDead needs feature level 12/);
-    link.always('LEVEL', [12]);
     await jobs.declare('mail', {keepDead: 3});
     assert.match(changes().join(), /^XGROUP CREATE [^,]*; XCFGSET mail:dead KEEPLAST 3; [^,]*$/);
     assert.deepEqual(logged, []);

@@ -65,11 +65,11 @@ test('a report without a reply is repeated, and retires the name', async t => {
 test('after a lost read, only unknown jobs are released', async t => {
     const {link, newWorker} = scripted(t);
     link.once('XPENDING', [['1-0'], ['2-0']]);
-    link.once('XREADGROUP', LOST_REPLY);
+    link.once('XREADGROUP .*BLOCK', LOST_REPLY);
     link.deliver('1-0');
     await newWorker({concurrency: 2}).start(wait);
-    const read = await link.waitFor('XREADGROUP GROUP workers c2');
-    assert.equal(read, 'XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 STREAMS mail >');
+    const read = await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT');
+    assert.equal(read, 'XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >');
     assert.deepEqual(link.requests(REPORTS), ['XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0']);
     assert.deepEqual(link.requests('XGROUP'), []);
 });
@@ -103,7 +103,6 @@ test('run ends with the kind of its cause', async t => {
 
 test('a process runs one isolated job at a time', async t => {
     const {link, newWorker} = scripted(t);
-    link.always('LEVEL', [10]);
     link.once('XREADGROUP .* ISOLATED', delivery('mail', '1-0'));
     const first = await newWorker({concurrency: 2}).start(wait);
     await link.waitFor('XREADGROUP .* MAXCOUNT 1 BLOCK 100 ');
@@ -116,15 +115,8 @@ test('a process runs one isolated job at a time', async t => {
 
 test('an idle worker asks for an isolated job once per second', async t => {
     const {link, newWorker} = scripted(t);
-    link.always('LEVEL', [10]);
     const start = performance.now();
     await newWorker().start(wait);
     await link.waitForMore('XREADGROUP', 20);
     assert.ok(link.requests('.* ISOLATED').length < 2 + (performance.now() - start) / 1000);
-});
-
-test('below level 10, nothing is isolated', async t => {
-    const {link, reportsOf} = scripted(t);
-    await reportsOf(() => {});
-    assert.deepEqual(link.requests('.*ISOLATED'), []);
 });

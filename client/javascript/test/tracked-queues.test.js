@@ -13,8 +13,6 @@ const ID = '1798931365842000:k';
 test('declare adds tracking once, and only if it is asked to', async t => {
     const {link, jobs, logged} = scripted(t);
     await jobs.declare('mail');
-    await assert.rejects(jobs.declare('mail', {tracked: true}), /run: level 11/);
-    link.always('LEVEL', [11]);
     await jobs.declare('mail', {tracked: true, keepResults: 5});
     link.always('XINFO CONFIG mail$', TRACKED);
     await jobs.declare('mail', {tracked: true, keepResults: 6});
@@ -26,7 +24,6 @@ test('declare adds tracking once, and only if it is asked to', async t => {
 
 test('a second lazy declaration adds tracking', async t => {
     const {link, jobs} = scripted(t);
-    link.always('LEVEL', [11]);
     jobs.declare('mail', {lazy: true});
     await jobs.declare('mail', {lazy: true, tracked: true}).send(FIELDS);
     assert.equal(link.requests('MULTI XCFGSET mail JOBS').length, 1);
@@ -38,7 +35,7 @@ test('a submission is repeated under the same key and ID', async t => {
     link.once('XJOBADD', LOST_REPLY);
     const handle = await mail.submit(FIELDS, {key: 'k', replace: true, delay: 1000});
     const [first, second] = link.requests('XJOBADD');
-    assert.match(first, /^XJOBADD mail k REPLACE AT \+1s IDMP \S+ 1 FIELDS to ada$/);
+    assert.match(first, /^XJOBADD mail k REPLACE RETRYING AT \+1s IDMP \S+ 1 FIELDS to ada$/);
     assert.deepEqual([second, handle.id, handle.added], [first, '7:k', false]);
     assert.deepEqual(link.requests('.*mail:scheduled'), []);
 });
@@ -59,8 +56,6 @@ test('submissions that wait for room hold up no plain send', async t => {
 
 for (const [reply, kind, remedy] of [
     ['NOGROUP no', 'missing', 'queue create mail --tracked'],
-    ["ERR unknown command 'XJOB'", 'other', 'run: level 11'],
-    ['ERR the cluster is at feature level 10, but XJOB needs level 11', 'other', 'run: level 11'],
     ['NOPERM no', 'forbidden', 'grant the right \\w+=mail, or the role'],
 ]) {
     test(`every call adds a remedy to ${reply}`, async t => {
@@ -78,7 +73,7 @@ test('after a lost reply, cancel is repeated by ID, and retry is not repeated', 
     for (const [state, answer] of Object.entries({canceled: null, unknown: null, done: false})) {
         link.once('XJOBCANCEL mail 7:k', [0, state]);
         link.once('XJOBCANCEL mail 7:k', LOST_REPLY);
-        assert.equal(await mail.job('k').cancel(), answer);
+        assert.equal(await mail.jobById('7:k').cancel(), answer);
     }
     link.once('XJOBRETRY', LOST_REPLY);
     link.once('XJOBRETRY', new JobsError('NOLEADER none'));
@@ -103,7 +98,7 @@ test("a queue's cancel notices tracking within a second, and at once after a sub
     t.mock.method(performance, 'now', () => now);
     link.always('XCANCEL', 0);
     link.always('XJOBADD', [1, '7']);
-    link.always('MULTI XJOBCANCEL mail key:k; XCANCEL mail:scheduled k', [[1, 'ready'], 0]);
+    link.always('MULTI XJOBCANCEL mail key:k EARLIER; XCANCEL mail:scheduled k', [[1, 'ready'], 0]);
     assert.equal(await mail.cancel('k'), false);
     await mail.submit(FIELDS);
     assert.equal(await mail.cancel('k'), true);
@@ -155,7 +150,6 @@ test('text from another language stays readable, and no field poses as the resul
 
 test('the remedy names the right for the whole call, and not for its first command', async t => {
     const {link, jobs, mail} = scripted(t);
-    link.always('LEVEL', [11]);
     link.always('MULTI', new JobsError("NOPERM 'xrequire' without the right read=mail"));
     await assert.rejects(jobs.declare('mail', {tracked: true}), {kind: 'forbidden', message: /the right manage/});
     link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
@@ -164,7 +158,6 @@ test('the remedy names the right for the whole call, and not for its first comma
 
 test("only a plain job's ID in place of a key gets a warning, once", async t => {
     const {link, mail, logged} = scripted(t);
-    link.always('LEVEL', [12]);
     link.always('XJOBCANCEL', [0, 'unknown']);
     link.always('XJOBGET', [['state', 'unknown']]);
     await mail.job(ID).status();
@@ -222,7 +215,7 @@ test('a lost reply for a key does not lead to the ID', async t => {
 test('after a refused lookup, cancel takes the text as a key', async t => {
     const {link, mail} = withId(t);
     link.always('MULTI', [[0, 'unknown'], 1]);
-    for (const code of ['NOPERM', 'NOGROUP', 'ERR unknown command']) {
+    for (const code of ['NOPERM', 'NOGROUP']) {
         link.once('XJOBGET', new JobsError(code));
         assert.equal(await mail.cancel(ID), true);
     }

@@ -36,26 +36,20 @@ test('a report is repeated with its owner check, and 0 confirms it', async t => 
     assert.deepEqual(await run(client, job => job.setResult(1)), Array(2).fill(`${DONE} IFOWNER c1 RESULT 1`));
 });
 
-for (const [reply, fallback] of [
-    ['TOOBIG no', 'XJOBDONE .* DROPPED 2'],
-    ["ERR unknown command 'XJOBDONE'", 'XACK .* 1-0'],
-    ['ERR the cluster is at feature level 10, but XJOBDONE needs level 11', 'XACK .* 1-0'],
-]) {
-    for (const hasFollowUp of [false, true]) {
-        test(`a job ${hasFollowUp ? 'with' : 'without'} follow-ups is done after ${reply}`, async t => {
-            const client = scripted(t);
-            client.link.always('.* RESULT', new JobsError(reply));
-            const reports = await run(client, job => {
-                job.setResult(42);
-                if (hasFollowUp) {
-                    job.followUp('mail', FIELDS);
-                }
-            });
-            assert.equal(reports.length, 2);
-            assert.match(reports[1], new RegExp(hasFollowUp ? `^MULTI ${fallback}; XADD` : `^${fallback}$`));
-            assert.equal(client.logged.join().includes('dropped'), fallback.includes('DROPPED'));
+for (const hasFollowUp of [false, true]) {
+    test(`a job ${hasFollowUp ? 'with' : 'without'} follow-ups is done after TOOBIG`, async t => {
+        const client = scripted(t);
+        client.link.always('.* RESULT', new JobsError('TOOBIG no'));
+        const reports = await run(client, job => {
+            job.setResult(42);
+            if (hasFollowUp) {
+                job.followUp('mail', FIELDS);
+            }
         });
-    }
+        assert.equal(reports.length, 2);
+        assert.match(reports[1], hasFollowUp ? /^MULTI XJOBDONE .* DROPPED 2; XADD/ : /^XJOBDONE .* DROPPED 2$/);
+        assert.match(client.logged.join(), /dropped/);
+    });
 }
 
 test('results have up to 64 KiB, and share pipelines of 256 KiB', async t => {
@@ -88,15 +82,6 @@ test('the latest progress is sent each second until it is stored', async t => {
     );
     assert.equal(sleep.mock.calls[0].arguments[0], 1000);
     assert.match(client.logged.join(), /skipped: it has 257 bytes/);
-});
-
-test('a handler can still attach its own result and progress to a job, which are not stored', async t => {
-    const reports = await run(scripted(t), job => {
-        const own = {result: new Map(), progress: () => {}};
-        const {result, progress} = Object.assign(job, own);
-        assert.deepEqual({result, progress}, own);
-    });
-    assert.deepEqual(reports, [DONE]);
 });
 
 test('unanswered progress delays no report, and a return value is not stored', async t => {

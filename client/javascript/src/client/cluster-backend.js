@@ -8,9 +8,8 @@ const {hasCode, SendError} = require('../values/errors.js');
 const {asMap, required, scheduledStream, TIME} = require('../values/fields.js');
 const {Job} = require('../values/job.js');
 const {Link} = require('../connection/link.js');
-const {LEVEL_0_8} = require('../setup/setup.js');
 const {ClusterStore} = require('../tracked/cluster-store.js');
-const {explained, isUnsupported} = require('../setup/remedies.js');
+const {explained} = require('../setup/remedies.js');
 const {JobHandle} = require('../tracked/job-handle.js');
 const {JobPoller} = require('../tracked/job-poller.js');
 const {keyReference} = require('../tracked/job-store.js');
@@ -60,7 +59,7 @@ class ClusterBackend {
     async submit(queue, jobs) {
         this.#setup.noteTracking(queue, Promise.resolve(true));
         const caller = callingRun()?.job;
-        const ids = await this.#sendTracked(jobs).catch(error => {
+        const ids = await this.#producer.send(jobs).catch(error => {
             throw new SendError(explained(error.cause, queue, 'add'), error.added, error.uncertain);
         });
         if (caller?.queue === queue && ids.includes(caller.id)) {
@@ -69,36 +68,13 @@ class ClusterBackend {
         return ids;
     }
 
-    /**
-     * If the feature level has fallen, the producer repeats a refused replacement in its older form.
-     * @param {import('../tracked/submission.js').SubmittedJob[]} jobs
-     */
-    async #sendTracked(jobs) {
-        try {
-            return await this.#producer.send(jobs);
-        } catch (error) {
-            const hasNewOption = jobs.some(job => job.submission.replacesRetrying);
-            const isDueToLevel = hasNewOption && (await this.#setup.level.explains(error).catch(() => false));
-            if (!isDueToLevel || error.added.length > 0 || error.uncertain > 0) {
-                throw error;
-            }
-            return this.#producer.send(jobs);
-        }
-    }
-
     /** @param {string} queue */
     store(queue) {
         return new ClusterStore(queue, this.#producer, this.poller);
     }
 
-    /** @param {import('../values/fields.js').NewJob} job @param {api.Overlap} [chosen] */
-    async addRecurring(job, chosen) {
-        let overlap;
-        try {
-            overlap = await this.#link.retry(() => this.#setup.overlap(chosen));
-        } catch (error) {
-            throw new SendError(error, [], 0);
-        }
+    /** @param {import('../values/fields.js').NewJob} job @param {api.Overlap} [overlap] */
+    async addRecurring(job, overlap = 'skip-if-waiting') {
         const time = overlap === 'allow' ? job.time : `${job.time} ${overlap}`;
         await this.#producer.send([{...job, time}]);
     }
@@ -142,7 +118,7 @@ class ClusterBackend {
                 return await this.#cancelBothKinds(queue, key, cancelPlain);
             } catch (error) {
                 // A right on the schedule is enough for plain jobs.
-                if (!hasCode(error, 'NOGROUP', 'NOPERM') && !isUnsupported(error)) {
+                if (!hasCode(error, 'NOGROUP', 'NOPERM')) {
                     throw error;
                 }
             }
@@ -152,17 +128,9 @@ class ClusterBackend {
 
     /** @param {string} queue @param {string} key @param {string[]} cancelPlain @returns {Promise<number>} */
     async #cancelBothKinds(queue, key, cancelPlain) {
-        const options = (await this.#producer.reachesEarlierJobs()) ? ['EARLIER'] : [];
-        try {
-            const cancelTracked = ['XJOBCANCEL', queue, keyReference(key), ...options];
-            const [[tracked], plain] = await this.#link.transaction([cancelTracked, cancelPlain]);
-            return tracked + plain;
-        } catch (error) {
-            if (options.length > 0 && (await this.#setup.level.explains(error))) {
-                return this.#cancelBothKinds(queue, key, cancelPlain);
-            }
-            throw error;
-        }
+        const cancelTracked = ['XJOBCANCEL', queue, keyReference(key), 'EARLIER'];
+        const [[tracked], plain] = await this.#link.transaction([cancelTracked, cancelPlain]);
+        return tracked + plain;
     }
 
     /** @param {string} queue @param {string | undefined} namedGroup @param {boolean} isPaused */
@@ -192,14 +160,13 @@ class ClusterBackend {
         const stream = scheduledStream(queue);
         const found = new Map();
         let cursor = '0';
-        const options = this.#setup.knownLevel >= LEVEL_0_8 ? ['FULL'] : [];
         do {
             const count = Math.min(100, most - found.size);
-            const command = ['XINFO', 'SCHEDULED', stream, count, 'CURSOR', cursor, ...options];
+            const command = ['XINFO', 'SCHEDULED', stream, count, 'CURSOR', cursor, 'FULL'];
             const [next, page] = await this.#link.ask(...command);
             const reads = page.map((/** @type {Buffer[]} */ [id]) => this.#link.ask('XRANGE', stream, id, id));
             const messages = await Promise.all(reads);
-            for (const [id, time, skippedRuns = 0] of page) {
+            for (const [id, time, skippedRuns] of page) {
                 for (const [, words] of messages.shift()) {
                     const {jobId, stored} = parseMessage(words);
                     found.set(String(id), {

@@ -43,7 +43,6 @@ class Batch {
         const first = this.#jobs[0];
         if (this.#commands.length === 0) {
             const config = await setup.checked(first.queue, first.time !== undefined);
-            await producer.prepareReplacements(this.#jobs.slice(this.#start, this.#start + config['idmp-maxsize']));
             this.#choose(config);
         }
         const sentAt = performance.now();
@@ -107,31 +106,6 @@ class Producer {
         const ids = jobs.length === 1 ? [await this.#sendOne(jobs[0], deduplicationId)] : await this.#sendBatches(jobs);
         await this.warnings.onAdded(jobs);
         return ids;
-    }
-
-    /** Tells whether replace and cancel can reach a key's job that waits for its retry, and warns otherwise. */
-    async reachesEarlierJobs() {
-        const has12 = await this.setup.level.has12();
-        if (!has12) {
-            this.warnings.onEarlierJobsMissed();
-        }
-        return has12;
-    }
-
-    /**
-     * This is part of a request's attempt, so that it neither reorders the sends nor adds to their timeout.
-     * @param {NewJob[]} jobs
-     */
-    async prepareReplacements(jobs) {
-        if (jobs.some(job => job.submission?.replaces)) {
-            // Without a need to ask, it must not even yield, or a later send would overtake these.
-            const has12 = this.setup.level.knows12 || (await this.reachesEarlierJobs());
-            for (const {submission} of jobs) {
-                if (submission?.replaces) {
-                    submission.replacesRetrying = has12;
-                }
-            }
-        }
     }
 
     /** @param {NewJob} job @param {string} [deduplicationId] */

@@ -17,7 +17,6 @@ const {newName, nextId} = require('./producer-names.js');
  * @property {import('../connection/link.js').Link} link
  * @property {import('../setup/setup.js').Setup} setup
  * @property {Error | undefined} outage
- * @property {(jobs: import('../values/fields.js').NewJob[]) => Promise<void>} prepareReplacements
  */
 
 class SendPipeline {
@@ -74,7 +73,6 @@ class SendPipeline {
         try {
             if (this.#safeRepeatMs === undefined) {
                 const config = await setup.checked(sends[0].job.queue, sends[0].job.time !== undefined);
-                await this.#producer.prepareReplacements(sends.map(send => send.job));
                 this.#assignIds(sends, config['idmp-maxsize']);
                 this.#safeRepeatMs = safeRepeatMs(config);
             }

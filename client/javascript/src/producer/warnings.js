@@ -4,7 +4,6 @@
 
 /** @import {NewJob} from '../values/fields.js' */
 const {asMap, hasField} = require('../values/fields.js');
-const {LEVEL_0_10, UPGRADE_TO_0_10} = require('../setup/feature-level.js');
 const {unless} = require('../setup/setup.js');
 
 const MAX_QUEUES = 10_000;
@@ -21,7 +20,6 @@ class Warnings {
     #lookups = new Map();
     #hasWarnedOfId = false;
     #hasWarnedOfOwnKey = false;
-    #hasWarnedOfLevel = false;
 
     /** @param {import('../connection/link.js').Link} link @param {import('../setup/setup.js').Setup} setup */
     constructor(link, setup) {
@@ -88,15 +86,6 @@ class Warnings {
             this.#hasWarnedOfOwnKey = true;
             const problem = `the handler of ${job} has submitted its own key, which adds no job`;
             this.#link.settings.log.warn(`${problem}; for another run, use the option until: 'started'`);
-        }
-    }
-
-    onEarlierJobsMissed() {
-        if (!this.#hasWarnedOfLevel) {
-            this.#hasWarnedOfLevel = true;
-            const problem =
-                "replace and cancel miss a key's earlier job that waits for its retry, so that job still runs";
-            this.#link.settings.log.warn(`below feature level ${LEVEL_0_10}, ${problem}; ${UPGRADE_TO_0_10}`);
         }
     }
 

@@ -1,10 +1,8 @@
-// Tells the user what to change if a queue, a user's rights or the cluster do not allow tracked jobs.
+// Tells the user what to change if a queue or a user's rights do not allow tracked jobs.
 
 'use strict';
 
 const {JobsError, kindOf} = require('../values/errors.js');
-
-const TRACKING_LEVEL = 11;
 
 /** @param {string} queue @param {Error} [cause] */
 function notTracked(queue, cause) {
@@ -17,17 +15,6 @@ function mayNotTrack(queue, cause) {
     const remedy = `grant the right manage on ${queue} and ${queue}:*, or run: queue create ${queue} --tracked`;
     return new JobsError(`${cause.message}; to turn tracking on, ${remedy}`, {cause});
 }
-
-/** @param {Error} [cause] */
-function oldCluster(cause) {
-    const remedy = `upgrade all members to 0.9 or later, and run: level ${TRACKING_LEVEL}`;
-    // A new cluster has level 1 until all its members have started.
-    const kind = cause?.message.includes('at feature level 1,') ? 'unavailable' : 'other';
-    return new JobsError(`tracked jobs need feature level ${TRACKING_LEVEL}; ${remedy}`, {cause, kind});
-}
-
-/** @param {Error} error */
-const isUnsupported = error => /^(EXECABORT .*)?ERR (unknown command|the cluster is at feature)/.test(error.message);
 
 /**
  * Adds the remedy to a node's error.
@@ -44,15 +31,9 @@ function explained(error, queue, right) {
             cause: error,
         });
     }
-    if (kindOf(error) === 'missing') {
-        return notTracked(queue, error);
-    }
-    return isUnsupported(error) ? oldCluster(error) : error;
+    return kindOf(error) === 'missing' ? notTracked(queue, error) : error;
 }
 
 exports.explained = explained;
-exports.isUnsupported = isUnsupported;
 exports.mayNotTrack = mayNotTrack;
 exports.notTracked = notTracked;
-exports.oldCluster = oldCluster;
-exports.TRACKING_LEVEL = TRACKING_LEVEL;

@@ -6,11 +6,10 @@
 /** @import {QueueOptions} from '../../api.js' */
 const {hasCode, JobsError} = require('../values/errors.js');
 const {asMap, DEAD_SUFFIX, KEY, scheduledStream, TIME} = require('../values/fields.js');
-const {FeatureLevel} = require('./feature-level.js');
 const {LazyQueues} = require('./lazy-queues.js');
 const {backoffMistake, checkOrder, checkOwnOptions, declaredPolicy, DEFAULT_GROUP} = require('./queue-options.js');
 const {asksForChanges, changesLimits, QueueUpdate} = require('./queue-update.js');
-const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('./remedies.js');
+const {mayNotTrack} = require('./remedies.js');
 
 /**
  * What a worker must know of a group.
@@ -25,9 +24,6 @@ const {mayNotTrack, oldCluster, TRACKING_LEVEL} = require('./remedies.js');
  */
 
 const REFRESH_MS = 60_000;
-/** The feature level with isolated jobs, skipped runs and limits without strict order. */
-const LEVEL_0_8 = 10;
-const LEVEL = 9;
 /** Another client may turn tracking on at any time. */
 const TRACKING_REFRESH_MS = 1000;
 const MAX_REMEMBERED = 10_000;
@@ -107,11 +103,6 @@ class Setup {
     /** @param {import('../connection/link.js').Link} link */
     constructor(link) {
         this.#link = link;
-        this.level = new FeatureLevel(link);
-    }
-
-    get knownLevel() {
-        return this.level.known;
     }
 
     /**
@@ -137,7 +128,6 @@ class Setup {
     /** @param {string} stream @param {string} queue */
     async #check(stream, queue) {
         await this.lazyQueues.declare(queue);
-        await this.#checkLevel();
         const config = await this.#config(stream);
         if (!config) {
             throw missing(stream, queue);
@@ -234,10 +224,6 @@ class Setup {
 
     /** @param {string} queue @param {QueueOptions} options */
     async #createMissing(queue, options) {
-        await this.#checkLevel();
-        if (options.keepDead !== undefined) {
-            await this.level.require('keepDead');
-        }
         /** @type {Command[]} */
         const commands = [];
         const update = new QueueUpdate(queue, options);
@@ -245,9 +231,6 @@ class Setup {
         const groups = settings ? await this.#visibleGroups(queue, options, update) : [];
         const group = options.group ?? groups?.[0] ?? DEFAULT_GROUP;
         if (groups && !groups.includes(group)) {
-            if (options.strictOrder === false) {
-                this.#requireNewLevel('a limit without strict order');
-            }
             commands.push(...newGroup(queue, group, options));
             await this.#planKeepDead(queue, queue + DEAD_SUFFIX, options, update, true);
         } else if (groups && (options.group || groups.length === 1)) {
@@ -371,51 +354,12 @@ class Setup {
             this.#compare(queue, {'jobs-group': group, 'jobs-maxage': keepResults}, settings);
             return [];
         }
-        if (this.knownLevel < TRACKING_LEVEL) {
-            throw oldCluster();
-        }
         if (group === undefined && groups.length > 1) {
             throw new JobsError(`the queue '${queue}' has ${groups.length} consumer groups; name the one to track`);
         }
         const outcomes = `${queue}:outcomes`;
         const jobs = ['XCFGSET', queue, 'JOBS', group ?? groups[0] ?? DEFAULT_GROUP, scheduledStream(queue), outcomes];
         return keepResults === undefined ? [jobs] : [jobs, ['XCFGSET', outcomes, 'MAXAGE', keepResults]];
-    }
-
-    /**
-     * Chooses the overlap of a rule that may name none.
-     * @param {import('../../api.js').Overlap} [chosen]
-     */
-    async overlap(chosen) {
-        await this.#checkLevel();
-        if (chosen === undefined) {
-            return this.knownLevel >= LEVEL_0_8 ? 'skip-if-waiting' : 'allow';
-        }
-        if (chosen !== 'allow') {
-            this.#requireNewLevel('skipping runs');
-        }
-        return chosen;
-    }
-
-    /** @param {string} feature */
-    #requireNewLevel(feature) {
-        if (this.knownLevel < LEVEL_0_8) {
-            const remedy = `upgrade all members to 0.8 or later, and run: level ${LEVEL_0_8}`;
-            throw new JobsError(`${feature} needs feature level ${LEVEL_0_8}; ${remedy}`);
-        }
-    }
-
-    async #checkLevel() {
-        const level = await this.level.read();
-        if (level === 1) {
-            const remedy = `start all members of a new cluster, or else run: level ${LEVEL}`;
-            const message = `jobs need feature level ${LEVEL}, and the cluster has level 1; ${remedy}`;
-            throw new JobsError(message, {kind: 'unavailable'});
-        }
-        if (level < LEVEL) {
-            const remedy = `upgrade all members to 0.7 or later, and run: level ${LEVEL}`;
-            throw new JobsError(`jobs need feature level ${LEVEL}, and the cluster has level ${level}; ${remedy}`);
-        }
     }
 
     /**
@@ -446,7 +390,6 @@ class Setup {
     }
 }
 
-exports.LEVEL_0_8 = LEVEL_0_8;
 exports.missing = missing;
 exports.REFRESH_MS = REFRESH_MS;
 exports.Setup = Setup;

@@ -122,23 +122,11 @@ class ClusterStore {
 
     /** @param {string} reference @param {string[]} states @returns {Promise<Verdict>} */
     async cancelWithEarlier(reference, states) {
-        if (await this.#repeat(() => this.#producer.reachesEarlierJobs())) {
-            const command = ['XJOBCANCEL', this.queue, reference, 'EARLIER', ...states];
-            // By the key, a repeat could reach a later job. The reply names only the state of the latest one.
-            const change = new Change(command, !isKey(reference), each => each !== 'changed' && !isRefusal(each));
-            const [verdict] = await this.#apply([change], rightToCancel([reference], states));
-            if (!(await this.#isDueToLevel(verdict))) {
-                return verdict;
-            }
-            this.#producer.warnings.onEarlierJobsMissed();
-        }
-        const [verdict] = isKey(reference) ? ['unknown'] : await this.cancel([reference], states);
+        const command = ['XJOBCANCEL', this.queue, reference, 'EARLIER', ...states];
+        // By the key, a repeat could reach a later job. The reply names only the state of the latest one.
+        const change = new Change(command, !isKey(reference), each => each !== 'changed' && !isRefusal(each));
+        const [verdict] = await this.#apply([change], rightToCancel([reference], states));
         return verdict;
-    }
-
-    /** @param {Verdict} verdict */
-    async #isDueToLevel(verdict) {
-        return typeof verdict !== 'string' && this.#repeat(() => this.#setup.level.explains(verdict));
     }
 
     /** @param {string} key */
@@ -150,11 +138,8 @@ class ClusterStore {
 
     /** @param {string} position */
     async runNow(position) {
-        if (!(await this.#repeat(() => this.#setup.level.has12Now()))) {
-            return undefined;
-        }
         const [verdict] = await this.#apply([new Change(['XJOBRETRY', this.queue, position, 'NOW'], false)], 'manage');
-        return (await this.#isDueToLevel(verdict)) ? undefined : verdict;
+        return verdict;
     }
 
     /** @param {string} reference @param {string} [group] */

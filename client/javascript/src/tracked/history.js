@@ -62,15 +62,11 @@ class History {
      * @returns {Promise<api.FailedAttempt[]>}
      */
     async failures(queue, reference, namedGroup) {
-        await this.#setup.level.require("listing a job's failures");
         try {
             const group = await this.#group(queue, reference, namedGroup);
             const records = await this.#link.call('XINFO', 'FAILURES', queue, group, reference);
             return records.map(parseFailure);
         } catch (error) {
-            if (await this.#setup.level.explains(error)) {
-                await this.#setup.level.require("listing a job's failures");
-            }
             throw error.kind === 'forbidden' ? explained(error, queue, 'read') : error;
         }
     }

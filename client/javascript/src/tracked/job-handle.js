@@ -194,12 +194,11 @@ class JobHandle {
     async #retry(states) {
         const {reference, state} = await this.#target();
         const recurring = new RecurringJobs(this.#store);
-        const action = `retry ${this}`;
         if (isKey(reference)) {
-            return state === 'untracked' ? recurring.runByKey(suffixOf(reference), states, action) : String(state);
+            return state === 'untracked' ? recurring.runByKey(suffixOf(reference), states) : String(state);
         }
         const [verdict] = await this.#store.retry([reference], states);
-        return verdict === 'recurring' ? recurring.run(reference, states, action, verdict) : verdict;
+        return verdict === 'recurring' ? recurring.run(reference, states) : verdict;
     }
 
     toJSON() {

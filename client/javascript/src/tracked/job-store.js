@@ -20,7 +20,7 @@
  * @property {(reference: string, states: string[]) => Promise<Verdict>} cancelWithEarlier also the key's earlier jobs
  * @property {(references: string[], states: string[]) => Promise<Verdict[]>} retry
  * @property {(key: string) => Promise<string | undefined>} scheduledPosition of the key's scheduled message
- * @property {(position: string) => Promise<Verdict | undefined>} runNow for a rule, if the feature level allows it
+ * @property {(position: string) => Promise<Verdict>} runNow for a rule
  * @property {(reference: string, group?: string) => Promise<import('../../api.js').FailedAttempt[]>} failures
  * @property {(waiter: import('./waiter.js').Waiter) => void} watch shows the waiter its job until the wait ends
  */

@@ -6,8 +6,6 @@
 /** @import {JobStore, Verdict} from './job-store.js' */
 const {JobsError} = require('../values/errors.js');
 const {scheduledStream, TIME} = require('../values/fields.js');
-const {needsLevel} = require('../setup/feature-level.js');
-const {JobRefused} = require('./errors.js');
 
 /** Registering a rule again gives it a new position, perhaps between two requests. */
 const MAX_LOOKUPS = 3;
@@ -64,10 +62,9 @@ class RecurringJobs {
     /**
      * @param {string} key of a plain scheduled message
      * @param {string[]} states
-     * @param {string} action for the message of a refusal
      * @returns {Promise<Verdict>}
      */
-    async runByKey(key, states, action) {
+    async runByKey(key, states) {
         /** @type {Verdict} */
         let verdict = 'unknown';
         for (let lookups = 0; verdict === 'unknown' && lookups < MAX_LOOKUPS; lookups++) {
@@ -80,7 +77,7 @@ class RecurringJobs {
             if (!record || !isRule(record.content?.stored?.[TIME])) {
                 return 'untracked';
             }
-            verdict = await this.run(record.reference, states, action, 'untracked');
+            verdict = await this.run(record.reference, states);
         }
         return verdict;
     }
@@ -88,16 +85,10 @@ class RecurringJobs {
     /**
      * @param {string} position of a rule
      * @param {string[]} states
-     * @param {string} action
-     * @param {import('../../api.js').RefusalReason} reason for a refusal, as 0.9 has it
      * @returns {Promise<Verdict>}
      */
-    async run(position, states, action, reason) {
-        if (!states.includes('scheduled')) {
-            return 'scheduled';
-        }
-        const verdict = await this.#store.runNow(position);
-        return verdict ?? new JobRefused(action, reason, needsLevel('running a recurring job now'));
+    async run(position, states) {
+        return states.includes('scheduled') ? this.#store.runNow(position) : 'scheduled';
     }
 }
 

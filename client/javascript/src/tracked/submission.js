@@ -55,8 +55,6 @@ function timeOf({delay, at}) {
 class Submission {
     /** The answer sets this. */
     isAdded = false;
-    /** The producer sets this, if the cluster's feature level allows it. */
-    replacesRetrying = false;
 
     /** @param {api.SubmitOptions} options */
     constructor(options) {
@@ -92,7 +90,7 @@ class Submission {
     command(job, options) {
         const words = ['XJOBADD', job.queue, this.key];
         if (this.replaces) {
-            words.push('REPLACE', ...(this.replacesRetrying ? ['RETRYING'] : []));
+            words.push('REPLACE', 'RETRYING');
         } else if (this.isUntilStarted) {
             words.push('UNTIL', 'STARTED');
         }

@@ -39,16 +39,6 @@ function decodeProgress(text) {
     }
 }
 
-/**
- * Programs for 0.8 may keep their own values on a job, under the names of its newer getters.
- * @param {Job} job
- * @param {string} name
- * @param {unknown} value
- */
-function attach(job, name, value) {
-    Object.defineProperty(job, name, {value, writable: true, enumerable: true, configurable: true});
-}
-
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
@@ -131,10 +121,6 @@ class Job {
         return this.#context.death;
     }
 
-    set death(value) {
-        attach(this, 'death', value);
-    }
-
     get signal() {
         return this.#context.controller.signal;
     }
@@ -180,16 +166,8 @@ class Job {
         return decodeValue(this.#context.result);
     }
 
-    set result(value) {
-        attach(this, 'result', value);
-    }
-
     get progress() {
         return decodeValue(this.#context.progress);
-    }
-
-    set progress(value) {
-        attach(this, 'progress', value);
     }
 
     /** @param {unknown} value */

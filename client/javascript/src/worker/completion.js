@@ -3,7 +3,6 @@
 'use strict';
 
 const {hasCode, JobsError} = require('../values/errors.js');
-const {isUnsupported} = require('../setup/remedies.js');
 
 const MAX_RESULT_BYTES = 64 * 1024;
 
@@ -13,7 +12,6 @@ class Completion {
     #resultBytes;
     /** Why the result is dropped. @type {string | undefined} */
     #refusal;
-    #isSupported = true;
 
     /** @param {{queue: string, id: string, toString: () => string}} held @param {string} [result] */
     constructor(held, result) {
@@ -28,9 +26,6 @@ class Completion {
     /** @param {string} group @param {string[]} ownerCheck @returns {import('../values/fields.js').Command} */
     command(group, ownerCheck) {
         const {queue, id} = this.#held;
-        if (!this.#isSupported) {
-            return ['XACK', queue, group, ...ownerCheck, id];
-        }
         const words = ['XJOBDONE', queue, group, id, ...ownerCheck];
         if (this.#refusal) {
             return [...words, 'DROPPED', this.#resultBytes];
@@ -39,21 +34,12 @@ class Completion {
     }
 
     /**
-     * Returns whether a smaller or older command should follow this reply. Failing would repeat finished work.
+     * Returns whether a smaller command should follow this reply. Failing would repeat finished work.
      * @param {unknown} reply
      */
     fallBack(reply) {
-        if (
-            !(reply instanceof JobsError) ||
-            reply.kind !== 'other' ||
-            hasCode(reply, 'CONFLICT') ||
-            !this.#isSupported
-        ) {
+        if (!(reply instanceof JobsError) || reply.kind !== 'other' || hasCode(reply, 'CONFLICT')) {
             return false;
-        }
-        if (isUnsupported(reply)) {
-            this.#isSupported = false;
-            return true;
         }
         if (this.#result === undefined) {
             return false;

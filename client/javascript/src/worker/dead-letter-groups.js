@@ -13,8 +13,6 @@ const MAX_CALLS = 10;
 
 /** It stands in for the Setup of the worker that calls onDead. */
 class DeadLetterGroups {
-    /** A group without MAXDELIVER has no isolated messages to ask for. */
-    knownLevel = 0;
     #setup;
     #link;
     #group;

@@ -65,11 +65,7 @@ class Fetcher {
         try {
             if (this.#policies.areOfDeadLetters) {
                 await this.#readDeadLetter(consumer, queues);
-            } else if (
-                this.#policies.isolatesJobs &&
-                performance.now() >= this.#nextIsolated &&
-                ledger.acquirePermit()
-            ) {
+            } else if (performance.now() >= this.#nextIsolated && ledger.acquirePermit()) {
                 await this.#readIsolated(() => this.#read(consumer, ['ISOLATED'], queues));
             } else {
                 await this.#readBatch(consumer, queues, free);
@@ -126,10 +122,7 @@ class Fetcher {
     /** @param {string} consumer @param {string[]} queues @param {number} most */
     async #readBatch(consumer, queues, most) {
         const blockMs = this.#ledger.hasIsolatedJob ? SHORT_BLOCK_MS : BLOCK_MS;
-        const options = ['MAXCOUNT', most, 'BLOCK', blockMs];
-        if (this.#policies.isolatesJobs) {
-            options.push('SKIPISOLATED');
-        }
+        const options = ['MAXCOUNT', most, 'BLOCK', blockMs, 'SKIPISOLATED'];
         const jobs = await this.#read(consumer, options, queues);
         this.#ledger.onDelivered(jobs);
     }

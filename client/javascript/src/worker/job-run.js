@@ -105,9 +105,8 @@ class JobRun {
             return undefined;
         }
         // The record has the job's fields, which must not hold up the reports.
-        const {progressLink, level} = this.#receiver;
+        const {progressLink} = this.#receiver;
         const read = async () => {
-            await level.require('lastProgress');
             // In a queue without tracking, a copy of a tracked job's message is plain.
             const records = await unless('missing', lookUp(progressLink, this.job.queue, [jobId], true));
             return records?.[0].lastProgress;

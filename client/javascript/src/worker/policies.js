@@ -4,7 +4,7 @@
 
 /** @import {Policy, Setup} from '../setup/setup.js' */
 const {JobsError} = require('../values/errors.js');
-const {LEVEL_0_8, REFRESH_MS} = require('../setup/setup.js');
+const {REFRESH_MS} = require('../setup/setup.js');
 const {DeadLetterGroups} = require('./dead-letter-groups.js');
 
 const RENEWAL_MS = 1000;
@@ -55,10 +55,6 @@ class Policies {
      */
     timeout(queue) {
         return this.of(queue).timeout;
-    }
-
-    get isolatesJobs() {
-        return this.#setup.knownLevel >= LEVEL_0_8;
     }
 
     /**

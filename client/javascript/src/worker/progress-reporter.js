@@ -4,7 +4,6 @@
 
 const timers = require('node:timers/promises');
 const {isRetriable} = require('../values/errors.js');
-const {isUnsupported} = require('../setup/remedies.js');
 
 const MAX_PROGRESS_BYTES = 256;
 const INTERVAL_MS = 1000;
@@ -88,7 +87,7 @@ class ProgressReporter {
                 this.#stored = {text, deliveries};
             }
         } catch (error) {
-            if (!isRetriable(error) && !isUnsupported(error) && error.kind !== 'closed') {
+            if (!isRetriable(error) && error.kind !== 'closed') {
                 this.#warnOnce(error.message);
             }
         }

@@ -5,7 +5,6 @@
 const {DeferredRuns} = require('./deferred-runs.js');
 const {LONGEST_TIMER_MS} = require('../values/condition.js');
 const {isRetriable} = require('../values/errors.js');
-const {FeatureLevel} = require('../setup/feature-level.js');
 const {Fetcher} = require('./fetcher.js');
 const {backOff, Link} = require('../connection/link.js');
 const {Outages} = require('./outages.js');
@@ -54,7 +53,6 @@ class Receiver {
         this.progressLink = new Link(settings, UNREF);
         this.#reads = new Link(settings, UNREF);
         // The client's own link may be closed before the last report, and would keep the process alive.
-        this.level = new FeatureLevel(this.link);
         this.#fetcher = new Fetcher(this.#reads, ledger, policies, new QueueOrder(policies.queues, options));
         this.watchdog = new Watchdog(ledger, policies, options);
         this.deferredRuns = new DeferredRuns(ledger, this.log);
@@ -78,7 +76,7 @@ class Receiver {
             this.#keepAlive = setInterval(() => {}, LONGEST_TIMER_MS);
         }
         void this.#readUntilClosing();
-        void this.#repeat(new Reporter(this.link, this.ledger, this.policies, this.level));
+        void this.#repeat(new Reporter(this.link, this.ledger, this.policies));
         void this.#repeat(new Renewer(this.link, this.ledger, this.policies));
         void this.#repeat(this.watchdog);
         void this.#repeat(this.deferredRuns);

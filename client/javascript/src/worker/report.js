@@ -8,7 +8,7 @@
  * @property {'complete' | 'fail' | 'release' | 'reject'} kind
  * @property {number} [delayMs] the wait before the next run, instead of the queue's backoff
  * @property {string} [reason]
- * @property {{stack: string, attempts: number}} [record] the rest of the failure record, from feature level 12
+ * @property {{stack: string, attempts: number}} [record] the rest of the failure record
  * @property {string} [progress] the run's last one, if that may not be stored yet
  * @property {import('./completion.js').Completion} [completion] for the success of one tracked job
  * @property {(attempt: number, random: number) => Report} [forAttempt] applies a retry policy once the attempt is known

@@ -4,11 +4,10 @@
 
 /** @import {PendingReport} from './held-job.js' */
 /** @import {Ledger} from './ledger.js' */
-/** @import {FeatureLevel} from '../setup/feature-level.js' */
 /** @import {Link} from '../connection/link.js' */
 /** @import {Policies} from './policies.js' */
 const {checked} = require('../connection/connection.js');
-const {hasCode, isRetriable, JobsError} = require('../values/errors.js');
+const {hasCode, isRetriable} = require('../values/errors.js');
 const {encodedSize} = require('../values/fields.js');
 const {parseAttempt} = require('./held-job.js');
 const {reportCommand} = require('./report.js');
@@ -36,14 +35,6 @@ function logsAttempt({confirmation}) {
 /** @param {PendingReport} pending */
 const needsAttempt = ({report}) => report.forAttempt !== undefined;
 
-/** @param {PendingReport} pending */
-const hasRecord = ({report}) => report.record !== undefined;
-
-/** @param {PendingReport} pending @returns {PendingReport} */
-function withoutRecord(pending) {
-    return hasRecord(pending) ? {...pending, report: {...pending.report, record: undefined}} : pending;
-}
-
 /**
  * A later run of the job may have stored its own progress.
  * @param {PendingReport} pending
@@ -54,33 +45,26 @@ class Reporter {
     #link;
     #ledger;
     #policies;
-    #level;
 
-    /** @param {Link} link @param {Ledger} ledger @param {Policies} policies @param {FeatureLevel} level */
-    constructor(link, ledger, policies, level) {
+    /** @param {Link} link @param {Ledger} ledger @param {Policies} policies */
+    constructor(link, ledger, policies) {
         this.#link = link;
         this.#ledger = ledger;
         this.#policies = policies;
-        this.#level = level;
     }
 
     /** @param {() => boolean} isOver */
     async step(isOver) {
         const ledger = this.#ledger;
         await ledger.changed.wait(() => isOver() || ledger.reports().length > 0, 1000, {ref: false});
-        let reports = ledger.reports().slice(0, MAX_REPORTS);
+        const reports = ledger.reports().slice(0, MAX_REPORTS);
         if (isOver() || reports.length === 0) {
             return;
         }
         try {
-            if (!this.#level.knows12 && reports.some(hasRecord)) {
-                await this.#refreshLevel();
-                reports = ledger.reports().slice(0, MAX_REPORTS);
-            }
             const decided = reports.some(needsAttempt) ? await this.#applyRetryPolicies(reports) : reports;
             if (decided.length > 0) {
-                const supported = this.#level.knows12 ? decided : decided.map(withoutRecord);
-                await this.#send([...Map.groupBy(supported, batchKey).values()]);
+                await this.#send([...Map.groupBy(decided, batchKey).values()]);
             }
         } catch (error) {
             // If the table is full, only reading on can empty it. A refused report is not repeated.
@@ -91,17 +75,6 @@ class Reporter {
             throw error;
         }
         ledger.setUnconfirmedReports(false);
-    }
-
-    /** After a refusal, the reports go without their records. */
-    async #refreshLevel() {
-        try {
-            await this.#level.has12();
-        } catch (error) {
-            if (isRetriable(error)) {
-                throw error;
-            }
-        }
     }
 
     /**
@@ -161,26 +134,12 @@ class Reporter {
         const finalReplies = [];
         for (const [i, reply] of replies.slice(lookups.length + progress.length).entries()) {
             // After a fallback, the next step sends the report again.
-            if (!this.#fallBack(batches[i], reply)) {
+            if (!batches[i][0].report.completion?.fallBack(reply)) {
                 this.#onReply(batches[i], reply);
                 finalReplies.push(reply);
             }
         }
         finalReplies.forEach(checked);
-    }
-
-    /**
-     * Returns whether a smaller or older command should follow this reply. A refused option must not lose a report.
-     * @param {PendingReport[]} batch
-     * @param {unknown} reply
-     */
-    #fallBack(batch, reply) {
-        if (hasRecord(batch[0]) && reply instanceof JobsError && reply.kind === 'other') {
-            this.#level.forget();
-            batch.map(withoutRecord).forEach(({job, report}) => this.#ledger.replaceReport(job, report));
-            return true;
-        }
-        return batch[0].report.completion?.fallBack(reply) ?? false;
     }
 
     /** @param {PendingReport} pending */
@@ -208,7 +167,7 @@ class Reporter {
         let bytes = 0;
         for (const batch of batches) {
             const command = this.#command(batch);
-            bytes += batch[0].report.completion || hasRecord(batch[0]) ? encodedSize(command) : 0;
+            bytes += batch[0].report.completion || batch[0].report.record ? encodedSize(command) : 0;
             if (bytes > PIPELINE_BYTES) {
                 break;
             }
