@@ -3,12 +3,10 @@ package io.quorumlog.spring;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.OutboxRelay;
-import io.quorumlog.jobs.OutboxStatus;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DataSizeUnit;
 import org.springframework.boot.convert.DurationUnit;
@@ -35,25 +33,11 @@ public record OutboxProperties(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receiptsAge,
         @DataSizeUnit(DataUnit.MEGABYTES) @Nullable DataSize receiptsSize,
         @Nullable String schema) {
-    static final OutboxProperties DISABLED =
-            new OutboxProperties(false, true, OutboxStatus.DEFAULT_MAX_AGE, null, null);
-
-    /** Binds the properties. An empty schema, as from an unset variable, counts as none. */
-    @ConstructorBinding
+    /** An empty schema, as from an unset variable, counts as none. */
     public OutboxProperties {
         if (schema != null && schema.isEmpty()) {
             schema = null;
         }
-    }
-
-    /** Creates the properties without a schema. */
-    public OutboxProperties(
-            final boolean enabled,
-            final boolean relay,
-            final Duration maxAge,
-            final @Nullable Duration receiptsAge,
-            final @Nullable DataSize receiptsSize) {
-        this(enabled, relay, maxAge, receiptsAge, receiptsSize, null);
     }
 
     OutboxAdmin admin(final DataSource source) {

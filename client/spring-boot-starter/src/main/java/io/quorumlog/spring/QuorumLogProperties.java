@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -52,68 +51,6 @@ public record QuorumLogProperties(
         @DefaultValue Map<String, Recurring> recurring,
         @DefaultValue OutboxProperties outbox,
         @DefaultValue("true") boolean transactionWarningEnabled) {
-    /** Binds the properties. */
-    @ConstructorBinding
-    public QuorumLogProperties {}
-
-    /** Creates the properties of an application that is warned of direct sends inside transactions. */
-    public QuorumLogProperties(
-            final List<String> servers,
-            final @Nullable String user,
-            final @Nullable String password,
-            final @Nullable String tlsCa,
-            final @Nullable String tlsCert,
-            final @Nullable String tlsKey,
-            final Duration sendTimeout,
-            final Duration gracePeriod,
-            final boolean workersEnabled,
-            final Map<String, Queue> queues,
-            final Map<String, Recurring> recurring,
-            final OutboxProperties outbox) {
-        this(
-                servers,
-                user,
-                password,
-                tlsCa,
-                tlsCert,
-                tlsKey,
-                sendTimeout,
-                gracePeriod,
-                workersEnabled,
-                queues,
-                recurring,
-                outbox,
-                true);
-    }
-
-    /** Creates the properties of an application without a relay. */
-    public QuorumLogProperties(
-            final List<String> servers,
-            final @Nullable String user,
-            final @Nullable String password,
-            final @Nullable String tlsCa,
-            final @Nullable String tlsCert,
-            final @Nullable String tlsKey,
-            final Duration sendTimeout,
-            final Duration gracePeriod,
-            final boolean workersEnabled,
-            final Map<String, Queue> queues,
-            final Map<String, Recurring> recurring) {
-        this(
-                servers,
-                user,
-                password,
-                tlsCa,
-                tlsCert,
-                tlsKey,
-                sendTimeout,
-                gracePeriod,
-                workersEnabled,
-                queues,
-                recurring,
-                OutboxProperties.DISABLED);
-    }
-
     /**
      * The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. Setting {@code tracked}
      * also turns tracking on for an existing queue, but removing it turns nothing off. With {@code update}, an existing queue gets the
@@ -134,81 +71,6 @@ public record QuorumLogProperties(
             @DurationUnit(SECONDS) @Nullable Duration keepResults,
             @Nullable Integer keepDead,
             @DefaultValue("false") boolean update) {
-        /** Binds the properties. */
-        @ConstructorBinding
-        public Queue {}
-
-        /** Creates the options of a queue that keeps all dead jobs, and is not updated. */
-        public Queue(
-                final @Nullable String group,
-                final @Nullable Duration timeout,
-                final @Nullable Duration backoff,
-                final @Nullable Integer attempts,
-                final @Nullable Integer maxInFlight,
-                final @Nullable String orderBy,
-                final @Nullable Integer rate,
-                final Duration rateSpan,
-                final boolean strictOrder,
-                final @Nullable Integer keepEnded,
-                final boolean tracked,
-                final @Nullable Duration keepResults) {
-            this(
-                    group,
-                    timeout,
-                    backoff,
-                    attempts,
-                    maxInFlight,
-                    orderBy,
-                    rate,
-                    rateSpan,
-                    strictOrder,
-                    keepEnded,
-                    tracked,
-                    keepResults,
-                    null,
-                    false);
-        }
-
-        /** Creates the options of a queue without tracked jobs. */
-        public Queue(
-                final @Nullable String group,
-                final @Nullable Duration timeout,
-                final @Nullable Duration backoff,
-                final @Nullable Integer attempts,
-                final @Nullable Integer maxInFlight,
-                final @Nullable String orderBy,
-                final @Nullable Integer rate,
-                final Duration rateSpan,
-                final boolean strictOrder,
-                final @Nullable Integer keepEnded) {
-            this(
-                    group,
-                    timeout,
-                    backoff,
-                    attempts,
-                    maxInFlight,
-                    orderBy,
-                    rate,
-                    rateSpan,
-                    strictOrder,
-                    keepEnded,
-                    false,
-                    null);
-        }
-
-        /** Creates the options of a queue in which a limit of 1 means strict order. */
-        public Queue(
-                final @Nullable String group,
-                final @Nullable Duration timeout,
-                final @Nullable Duration backoff,
-                final @Nullable Integer attempts,
-                final @Nullable Integer maxInFlight,
-                final @Nullable String orderBy,
-                final @Nullable Integer rate,
-                final Duration rateSpan) {
-            this(group, timeout, backoff, attempts, maxInFlight, orderBy, rate, rateSpan, true, null);
-        }
-
         QueueOptions options() {
             QueueOptions options = QueueOptions.defaults().strictOrder(strictOrder);
             options = group == null ? options : options.group(group);
@@ -234,20 +96,6 @@ public record QuorumLogProperties(
             @DurationUnit(SECONDS) @Nullable Duration every,
             @DefaultValue Map<String, String> fields,
             @Nullable Overlap overlap) {
-        /** Binds the properties. */
-        @ConstructorBinding
-        public Recurring {}
-
-        /** Creates a recurring job with the default overlap. */
-        public Recurring(
-                final String queue,
-                final @Nullable String cron,
-                final @Nullable ZoneId zone,
-                final @Nullable Duration every,
-                final Map<String, String> fields) {
-            this(queue, cron, zone, every, fields, null);
-        }
-
         /** Throws for a missing property, and warns of JSON that YAML has read as a map or a list. */
         void check(final String key) {
             times(key);

@@ -2,8 +2,6 @@ package io.quorumlog.spring;
 
 import static io.quorumlog.spring.Applications.assertHas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,7 +13,6 @@ import io.quorumlog.jobs.JobState;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.JobsException;
 import io.quorumlog.jobs.TestJobs;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,15 +133,5 @@ class TrackedListenersIT {
     void aListenerThatReturnsItsResultFailsTheStart() {
         final Exception error = assertThrows(IllegalStateException.class, () -> start(Returning.class, "tracked=true"));
         assertHas(error.toString(), "must return void", "setResult");
-    }
-
-    @Test
-    void theReleasedConstructorCreatesAnUntrackedQueue() {
-        final var queue =
-                new QuorumLogProperties.Queue(null, null, null, null, 1, null, null, Duration.ofSeconds(1), false, 50);
-        assertEquals(50, queue.keepEnded());
-        assertFalse(queue.strictOrder());
-        assertFalse(queue.tracked());
-        assertNull(queue.keepResults());
     }
 }
