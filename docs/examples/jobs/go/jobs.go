@@ -49,7 +49,6 @@ type Queue struct {
 	stream, group string
 	nodes         []*redis.Client
 	current       atomic.Int64
-	hasOwnerCheck atomic.Bool
 }
 
 func NewQueue(stream, group string) (*Queue, error) {
@@ -152,17 +151,12 @@ func (q *Queue) Work(ctx context.Context, handle func(Job) error) error {
 	return nil
 }
 
-// prepare finds out whether the cluster has IFOWNER, and returns an XACK without its ID.
+// prepare checks that the group exists, and returns an XACK without its ID.
 func (q *Queue) prepare(me string) ([]any, error) {
-	level, err := q.attempt([]any{"XPENDING", q.stream, q.group}, []any{"LEVEL"})
-	if err != nil {
-		return nil, err
-	}
-	q.hasOwnerCheck.Store(level.([]any)[0].(int64) >= 9)
-	reply, err := q.attempt([]any{"XINFO", "CONFIG", q.stream, q.group})
+	reply, err := q.attempt([]any{"XPENDING", q.stream, q.group}, []any{"XINFO", "CONFIG", q.stream, q.group})
 	policy, _ := reply.([]any)
 	// Under a limit or an order, a late XACK would start the next job too early. Otherwise it saves an attempt.
-	if q.hasOwnerCheck.Load() && (slices.Contains(policy, "maxpending") || slices.Contains(policy, "orderby")) {
+	if slices.Contains(policy, "maxpending") || slices.Contains(policy, "orderby") {
 		return []any{"XACK", q.stream, q.group, "IFOWNER", me}, nil
 	}
 	return []any{"XACK", q.stream, q.group}, err
@@ -215,14 +209,7 @@ func (q *Queue) fail(job Job, me string, failure error) error {
 
 // After a timeout, XCLAIM and XNACK would take the job away from its next worker.
 func (q *Queue) ifMine(job Job, me string, command []any) (any, error) {
-	if q.hasOwnerCheck.Load() {
-		return q.attempt(append(command, "IFOWNER", me))
-	}
-	pending, err := q.attempt([]any{"XPENDING", q.stream, q.group, job.ID, job.ID, 1, me})
-	if err != nil || len(pending.([]any)) == 0 {
-		return nil, err
-	}
-	return q.attempt(command)
+	return q.attempt(append(command, "IFOWNER", me))
 }
 
 // attempt sends one pipeline and returns its last reply, or chooses the next node and returns ErrUnconfirmed.

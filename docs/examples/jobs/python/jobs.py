@@ -51,7 +51,6 @@ class Queue:
         self._nodes = [_client(server.strip()) for server in servers.split(",")]
         self._current = 0
         self._stream, self._group = stream, group
-        self._has_owner_check = False
 
     def send(self, key: str, fields: Mapping[str, str | bytes], delay_ms: float = 0) -> str:
         """Adds a job and returns its ID.
@@ -85,12 +84,11 @@ class Queue:
         me = f"{socket.gethostname()}-{uuid.uuid4()}"
         read = ["XREADGROUP", "GROUP", self._group, me, "COUNT", "1", "BLOCK", "1000", "STREAMS", self._stream, ">"]
         group = [self._stream, self._group]
-        while not (setup := self._attempt(["XPENDING", *group], ["LEVEL"], ["XINFO", "CONFIG", *group])):
+        while not (setup := self._attempt(["XPENDING", *group], ["XINFO", "CONFIG", *group])):
             if stopping.is_set():
                 return
-        self._has_owner_check = setup[1][0] >= 9
         # Under a limit or an order, a late XACK would start the next job too early. Otherwise it saves an attempt.
-        owner = ["IFOWNER", me] if self._has_owner_check and {b"maxpending", b"orderby"} & set(setup[2][::2]) else []
+        owner = ["IFOWNER", me] if {b"maxpending", b"orderby"} & set(setup[1][::2]) else []
         ack: list[Command] = []  # It is sent with every read until a node confirms it.
         while not stopping.is_set():
             replies = self._attempt(*ack, read)
@@ -110,10 +108,7 @@ class Queue:
 
         def if_mine(command: Command) -> list[Any] | None:
             # After a timeout, XCLAIM and XNACK would take the job away from its next worker.
-            if self._has_owner_check:
-                return self._attempt([*command, "IFOWNER", me])
-            replies = self._attempt(["XPENDING", self._stream, self._group, job.id, job.id, 1, me])
-            return self._attempt(command) if replies and replies[0] else replies
+            return self._attempt([*command, "IFOWNER", me])
 
         def renew() -> None:
             while not done.wait(1):
