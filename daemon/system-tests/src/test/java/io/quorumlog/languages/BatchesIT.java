@@ -108,7 +108,7 @@ final class BatchesIT {
 
     /** The program sends a batch whose condition fails and prints the error. Then it prints the indexes of a valid one. */
     static void check(final ProcessCluster cluster, final Supplier<RunningProgram> start) {
-        cluster.awaitLevel(Level.WRITERS);
+        cluster.awaitLevel(Level.NEWEST);
         final long before = cluster.append("before");
         final List<String> lines;
         try (RunningProgram program = start.get()) {

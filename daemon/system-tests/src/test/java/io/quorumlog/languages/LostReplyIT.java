@@ -46,7 +46,7 @@ final class LostReplyIT {
     static void startCluster() throws IOException {
         CLUSTER.open();
         CLUSTER.startAll();
-        CLUSTER.awaitLevel(Level.WRITERS);
+        CLUSTER.awaitLevel(Level.NEWEST);
         for (int id = 1; id <= CLUSTER.size(); id++) {
             final int port = CLUSTER.clientPort(id);
             PROXIES.add(new NodeProxy(

@@ -54,7 +54,7 @@ final class PlainUrlIT {
     void librariesWithoutRetriesDoNotNoticeFailovers() throws IOException {
         cluster.setting("election-timeout-ms", Integer.getInteger("timeoutMs", 1000))
                 .startAll();
-        cluster.awaitLevel(Level.VERSION_0_4);
+        cluster.awaitLevel(Level.NEWEST);
         cluster.lead(2);
         for (final GroupConsumer consumer : GroupConsumer.values()) {
             consumer.library.assume();
@@ -91,7 +91,7 @@ final class PlainUrlIT {
             cluster.setting(id, "http", firstHttpPort + id - 1);
         }
         cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_4);
+        cluster.awaitLevel(Level.NEWEST);
         try (LoadBalancer balancer = LoadBalancer.toAnyNode(cluster, id -> firstHttpPort + id - 1)) {
             final String connecting = GroupConsumer.PYTHON_WITH_URL
                     .replace("ADDRESS", "127.0.0.1:" + balancer.port())

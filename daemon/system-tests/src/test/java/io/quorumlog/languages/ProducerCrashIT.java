@@ -35,7 +35,7 @@ final class ProducerCrashIT {
     void leavesNoDuplicateAndNoGap(final Library library) throws IOException {
         library.assume();
         final ProcessCluster cluster = SHARED.get();
-        cluster.awaitLevel(Level.WRITERS);
+        cluster.awaitLevel(Level.NEWEST);
         final Path directory = Files.createDirectories(cluster.directory().resolve(library.name()));
         final int block = library == Library.REDIS_PY ? 0 : 1;
         final String program = LanguagesPage.connecting(library.program(cluster))

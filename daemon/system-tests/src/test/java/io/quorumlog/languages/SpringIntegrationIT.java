@@ -50,7 +50,7 @@ final class SpringIntegrationIT {
     @Test
     void adaptersCreateGroupsSendReceiveAndAcknowledgeThroughALeaderKill() {
         cluster.startAll();
-        cluster.awaitLevel(Level.STREAMS);
+        cluster.awaitLevel(Level.NEWEST);
         final LettuceConnectionFactory factory = new LettuceConnectionFactory(new RedisSentinelConfiguration(
                 "quorumlog", Set.of(cluster.servers().split(",", -1))));
         spring.registerBean(LettuceConnectionFactory.class, () -> factory);

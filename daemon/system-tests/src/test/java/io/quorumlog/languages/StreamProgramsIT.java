@@ -57,7 +57,7 @@ final class StreamProgramsIT {
         }
         try (LoadBalancer balancer = new LoadBalancer(cluster, id -> firstHttpPort + id - 1)) {
             cluster.startAll();
-            cluster.awaitLevel(Level.STREAMS);
+            cluster.awaitLevel(Level.NEWEST);
             startConsumers();
             try (SocketIoServer east = SocketIoServer.start("east", cluster, balancer.port());
                     SocketIoServer west = SocketIoServer.start("west", cluster, balancer.port());

@@ -68,7 +68,7 @@ final class StreamsIT {
     void everyAcknowledgedMessageIsThereOnceAndInOrder() throws IOException {
         Stream.of(Library.REDIS_PY, Library.IOREDIS).forEach(Library::assume);
         cluster.startAll();
-        cluster.awaitLevel(Level.STREAMS);
+        cluster.awaitLevel(Level.NEWEST);
         try (RunningProgram consumer = start(Library.IOREDIS, CONSUMER);
                 RunningProgram producer = start(Library.REDIS_PY, PRODUCER);
                 RunningProgram first = start(Library.REDIS_PY, CONDITIONAL_PRODUCER.replace("STREAM", "account-1"));

@@ -214,13 +214,4 @@ final class ConnectionRulesIT extends WiredScenarios {
 
         assertEquals(List.of("a"), values(queue, "n"));
     }
-
-    @Test
-    void aNewClusterThatAwaitsItsMembersIsAnOutage() {
-        wire.once("LEVEL", node -> "*2\r\n:1\r\n:10\r\n");
-
-        app.call("declare", other);
-
-        assertEquals(1L, redis("EXISTS", other));
-    }
 }

@@ -82,8 +82,8 @@ final class ProducerRulesIT extends WiredScenarios {
 
     @Test
     void errorsNameTheRemedyAndCreateNothing() {
-        wire.once("LEVEL", node -> node.call().replaceAll(":\\d+", ":8"));
-        app.fails("run: level 9", "declare", queue);
+        wire.once("XINFO", node -> "-ERR the cluster is at feature level 11, but this node needs level 12\r\n");
+        app.fails("needs level 12", "declare", queue);
         app.fails("uncertain=0.*queue create", "send", queue, "n=a");
         app.fails("kind=MISSING.*queue create", "start", queue);
         assertEquals(0L, redis("EXISTS", queue));
