@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of tracked jobs, which need level 11. The caller of a change has reserved its effects.
+ * The rows of tracked jobs. The caller of a change has reserved its effects.
  *
  * <pre>
  *  'j' | queue number (8) | hash of the key (16)   serial (8) | place (1) | stream number (8) | ID (16) [| attempt (8) | progress]

@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores {@link JobSettings}, which need level 11: {@code 'J' | queue number (8) → highest forgotten serial (8) | MAXAGE (8) | four
+ * Stores {@link JobSettings}: {@code 'J' | queue number (8) → highest forgotten serial (8) | MAXAGE (8) | four
  * names}. The caller of a change has reserved its effects.
  */
 public final class JobSettingRows {

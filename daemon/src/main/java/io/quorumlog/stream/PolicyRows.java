@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Lists the streams that the policy sweeper must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. A stream with a {@link CountLimit}
- * also has {@code 'a' | stream number (8) → messages to keep (8) [| flag (1)]}. The flag means KEEPLAST, and needs level 12.
+ * also has {@code 'a' | stream number (8) → messages to keep (8) [| flag (1)]}. The flag means KEEPLAST.
  * The sweeper deletes the rows that are no longer needed.
  */
 public final class PolicyRows {

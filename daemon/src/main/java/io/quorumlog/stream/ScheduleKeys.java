@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of the selected stream's REPLACEBY, which need level 9. Only {@link ScheduleRows} changes those of keys, together with
+ * The rows of the selected stream's REPLACEBY. Only {@link ScheduleRows} changes those of keys, together with
  * those of times. The field stays while SCHEDULE is off.
  *
  * <pre>
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *  'K' | stream number (8) | hash of the key (16)   time (8) | ID (16) [| when the time was computed (8) | hash of the rule (8) [| last run]]
  * </pre>
  *
- * The last run needs level 10. It is the number of its stream (8), its ID (16), and how many runs were skipped since (8).
+ * The last run, which rows of format 9 lack, is the number of its stream (8), its ID (16), and how many runs were skipped since (8).
  */
 public final class ScheduleKeys {
     static final byte TYPE = RowKind.SCHEDULE_KEY.type;

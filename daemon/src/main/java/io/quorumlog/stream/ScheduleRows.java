@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The names are those of the stream, the field and the target, each after its length (2). Times and IDs in keys are big-endian.
- * The rows of messages that can't move have times that never come, so version 0.5 leaves them alone too. "Errors" is their number.
+ * The rows of messages that can't move have times that never come. "Errors" is their number.
  */
 public final class ScheduleRows {
     public static final byte TYPE = RowKind.SCHEDULE.type;

@@ -2,7 +2,6 @@ package io.quorumlog.bench.jobs;
 
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.bench.cluster.NodeQuery;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.stream.Collectors;
 final class QuorumLogBroker implements Broker {
     private final String name;
     private final LocalCluster cluster;
-    private final long level;
 
     QuorumLogBroker(final String name, final LocalCluster cluster) throws IOException {
         this.name = name;
@@ -24,7 +22,6 @@ final class QuorumLogBroker implements Broker {
                     "XGROUP POLICY " + QUEUE + " " + GROUP + " REDELIVER " + REDELIVER_MS + " MAXDELIVER "
                             + MAX_DELIVERIES + " DEADLETTER dead",
                     "XCFGSET " + QUEUE + " TRIMACKED 0"));
-            level = ((Reply.Number) ((Reply.Array) query.ask("LEVEL")).values().get(0)).value();
         }
     }
 
@@ -84,8 +81,7 @@ final class QuorumLogBroker implements Broker {
     @Override
     public Optional<String> libraryServers() {
         return Optional.of(cluster.addresses().stream()
-                        .map(node -> node.getHostString() + ":" + node.getPort())
-                        .collect(Collectors.joining(",")))
-                .filter(servers -> level >= Level.VERSION_0_7);
+                .map(node -> node.getHostString() + ":" + node.getPort())
+                .collect(Collectors.joining(",")));
     }
 }

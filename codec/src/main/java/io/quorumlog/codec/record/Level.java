@@ -4,6 +4,8 @@ package io.quorumlog.codec.record;
  * The levels of a cluster: what its members may send to each other and write to their files. All members agree on one,
  * by an entry, and it never falls. A member says up to which level it speaks, and one that speaks less than the
  * cluster's level can't take part. So a format can change while the members are replaced one after the other.
+ *
+ * <p>The levels below {@link #OLDEST} are named only for the readers of stored records.
  */
 public final class Level {
     /** The first level, which no record and no file of it names. */
@@ -17,26 +19,15 @@ public final class Level {
 
     /** Named streams. */
     public static final int STREAMS = 5;
-    /** The formats of version 0.4. */
+    /** Forwarding, large transactions, policies and the compaction mode. */
     public static final int VERSION_0_4 = 6;
     /** Compaction waits for backups, messages imply the change of their row, and packs exist. */
     public static final int VERSION_0_5 = 7;
-    /** The formats of version 0.6. */
-    public static final int VERSION_0_6 = 8;
-    /** The formats of version 0.7. */
-    public static final int VERSION_0_7 = 9;
-    /** The formats of version 0.8. */
-    public static final int VERSION_0_8 = 10;
-    /** The formats of version 0.9. */
-    public static final int VERSION_0_9 = 11;
-    /** The formats of version 0.10. */
-    public static final int VERSION_0_10 = 12;
-    /** The formats of version 0.11. */
-    public static final int VERSION_0_11 = 13;
-    /** The lowest level at which a node serves: the highest one of the previous release. */
-    public static final int OLDEST = VERSION_0_10;
-    /** The highest level that this version supports. */
-    public static final int NEWEST = VERSION_0_11;
+
+    /** The lowest level at which a node serves: the highest one of the previous release. A leader raises an older log to it. */
+    public static final int OLDEST = 12;
+    /** The highest level that this version supports. An existing cluster reaches it only by the command LEVEL. */
+    public static final int NEWEST = 13;
 
     private Level() {}
 }

@@ -2,11 +2,10 @@ package io.quorumlog.codec.text;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The text of a recurring message's rule, which need not be valid. Nodes and imports share it to tell which feature level a rule needs.
+ * The text of a recurring message's rule, which need not be valid.
  *
  * @param words all except the mode
  */
@@ -39,31 +38,6 @@ public record RuleText(String text, List<String> words, Mode mode) {
             }
         }
         return new RuleText(text, words, Mode.EVERY_RUN);
-    }
-
-    /** Names a part that needs feature level 10, because version 0.7 can't read it. */
-    public Optional<String> partOfLevel10() {
-        if (mode != Mode.EVERY_RUN) {
-            return Optional.of("the mode " + mode.word());
-        }
-        if (words.size() < 3 || !words.get(0).equalsIgnoreCase("cron")) {
-            return Optional.empty();
-        }
-        final List<String> fields = words.subList(1, words.size() - 1);
-        if (fields.size() == 1 && fields.get(0).startsWith("@")) {
-            return Optional.of(quote(fields.get(0)));
-        }
-        if (fields.size() == 6 && fields.get(0).equals("0")) {
-            return Optional.of("the field for seconds");
-        }
-        if (fields.size() != 5) {
-            return Optional.empty();
-        }
-        final String zone = words.get(words.size() - 1);
-        if (zone.equalsIgnoreCase("UTC") && !zone.equals("UTC")) {
-            return Optional.of("the spelling " + quote(zone));
-        }
-        return fields.contains("?") ? Optional.of(quote("?")) : Optional.empty();
     }
 
     public String quoted() {

@@ -23,7 +23,7 @@ public final class Replacement {
     public static final CommandError KEYS_SUSPENDED = CommandError.aborting(
             "TRYAGAIN SCHEDULE OFF has suspended this stream's keys; resume them with XCFGSET key SCHEDULE field target, or end them with XCFGSET key REPLACEBY OFF");
 
-    /** An outbox relay of version 0.8 matches its first words, and then fails one row instead of holding the whole stream. */
+    /** The outbox relay matches its first words, and then fails one row instead of holding the whole stream. */
     static final CommandError KEY_IS_TRACKED = CommandError.aborting(
             "ERR this key belongs to a recurring or tracked job, here a tracked one; submit it with REPLACE, or cancel it first");
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** XINFO WAITING, for the selected stream. */
 final class WaitingInfo {
-    /** The position of FULL, which adds the fields that version 0.5 lacks. */
+    /** The position of FULL, which adds further fields. */
     static final int OPTION = 4;
 
     private static final int GROUP = 3;

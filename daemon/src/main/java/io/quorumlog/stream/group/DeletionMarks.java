@@ -9,7 +9,7 @@ import io.quorumlog.table.RowMap;
 
 /**
  * Tells the messages of the selected stream that were deleted by their ID, as a consumer does when it is done, from trimmed ones:
- * {@code 'x' | stream number (8) | ID (16)}, without a value. Earlier versions ignore these rows.
+ * {@code 'x' | stream number (8) | ID (16)}, without a value.
  */
 public final class DeletionMarks {
     public static final byte TYPE = RowKind.DELETION_MARK.type;

@@ -18,13 +18,13 @@ public final class GroupRow {
 
     private static final byte[] ON_DEAD_PREFIX = "on-dead:".getBytes(StandardCharsets.US_ASCII);
 
-    // The values of the field for a policy's order, which is 0 otherwise. The second needs level 10.
+    // The values of the field for a policy's order, which is 0 otherwise.
     private static final long ORDERBY = 1;
     private static final long UNORDERED = 2;
 
     private static final int PENDING_FIELD = 4;
     private static final int VALUE_LENGTH = 17 * Long.BYTES;
-    /** With MAXPENDING, which needs level 7. */
+    /** With MAXPENDING. */
     private static final int LIMITED_LENGTH = 25 * Long.BYTES;
 
     /** If all later fields are 0. No earlier version writes this length. */
@@ -62,10 +62,10 @@ public final class GroupRow {
     /** Whether the last redelivery left no room for new messages, which therefore come first now. */
     public boolean prefersNew;
 
-    /** The Unix time in milliseconds, or 0 if the group is not paused. It needs level 8, and fills the field of prefersNew above its lowest bit. */
+    /** The Unix time in milliseconds, or 0 if the group is not paused. It fills the field of prefersNew above its lowest bit. */
     long pausedSinceMs;
 
-    /** Whether the group has a {@link RateLimit}. It needs level 9, and is the highest bit of the same field. */
+    /** Whether the group has a {@link RateLimit}. It is the highest bit of the same field. */
     boolean hasRate;
 
     /** Under ORDERBY, the pending messages that are in the {@link KeyQueues}. */

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The spans of wall-clock time that do not count toward a delivery's timeout, because no XACK could be accepted or the clock skipped
- * them. One row keeps them for the next leader: {@code 'o' → time of writing (8) | start (8) | end (8) ...}. Version 0.4 ignores it.
+ * them. One row keeps them for the next leader: {@code 'o' → time of writing (8) | start (8) | end (8) ...}.
  */
 public final class Outages {
     private static final byte TYPE = RowKind.OUTAGES.type;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that XGROUP CREATE or SETID last made the selected group skip, so that TRIMACKED can tell them from finished ones.
- * The row's value is {@code ID before the range (16) | its last ID (16) | highest ID received before a reset (16) | client}. The offline checks of version 0.5 would reject it.
+ * The row's value is {@code ID before the range (16) | its last ID (16) | highest ID received before a reset (16) | client}.
  */
 public final class SkippedRange {
     private static final int CLIENT_OFFSET = 6 * Long.BYTES;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The time in a message's SCHEDULE field. Fractions of a millisecond are rounded up, so that no message is early.
  *
  * @param ms 0 means at once
- * @param isConverted whether the field holds another form than Unix milliseconds, which are all that version 0.5 reads
+ * @param isConverted whether the field holds another form than Unix milliseconds
  * @param fault why the time can't be read; otherwise null
  * @param isRule whether the field is meant as a rule, which is null if it has a fault
  */
@@ -43,7 +43,7 @@ public record ScheduledTime(
     public static final String ADVICE =
             "send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s";
 
-    /** In the year 5138. Version 0.5 takes a later time for invalid, and moves its message at once. */
+    /** In the year 5138.  */
     private static final long MAX_MS = 100_000_000_000_000L;
 
     private static final int MAX_LENGTH = 40;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ final class CleanerIT {
             cluster.withProductionFlags().mountDisk(id, DISK, DISK_MIB);
         }
         cluster.startAll();
-        cluster.awaitLevel(5);
+        cluster.awaitLevel(Level.NEWEST);
         final long startNs = System.nanoTime();
         try {
             for (int i = 0; i < 8; i++) {

@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.quorumlog.codec.record.Level;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +28,7 @@ final class CompactionIT {
             cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB.get(id - 1));
         }
         cluster.startAll();
-        cluster.awaitLevel(6);
+        cluster.awaitLevel(Level.NEWEST);
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
             assertEquals("1-0", client.call("XADD", "quiet", "1", "f", "v"));
         }

@@ -30,7 +30,7 @@ final class ForwardedComparisonIT {
     @Test
     void repliesAreEqual() throws IOException {
         cluster.startAll();
-        cluster.awaitLevel(Level.VERSION_0_4);
+        cluster.awaitLevel(Level.NEWEST);
         try (RedisServer server = new RedisServer(cluster.directory(), RedisComparison.REDIS_OPTIONS);
                 RawConnection member = new RawConnection(cluster.client(1));
                 RawConnection redis = new RawConnection(server.client())) {

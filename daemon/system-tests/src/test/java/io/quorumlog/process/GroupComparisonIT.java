@@ -40,7 +40,7 @@ final class GroupComparisonIT {
     void repliesAreEqual() throws IOException {
         try (RedisServer redis = new RedisServer(cluster.directory())) {
             cluster.startAll();
-            cluster.awaitLevel(Level.STREAMS);
+            cluster.awaitLevel(Level.NEWEST);
             int unplannedElections = 0;
             boolean isRepeat = false;
             for (int round = 0; round < ROUNDS; round += isRepeat ? 0 : 1) {

@@ -25,7 +25,7 @@ final class MembershipChaosIT {
     void noEntryIsLostOrDoubled() {
         cluster.withShortElectionTimeout();
         cluster.bootstrap(1);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
 
         try (ExactlyOnceLoad load = new ExactlyOnceLoad(cluster.servers(1))) {
             load.awaitMore();

@@ -31,7 +31,7 @@ final class MembershipMistakesIT {
     private void bootstrap(final int... ids) {
         cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.bootstrap(ids);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
     }
 
     private ClientProcess cli(final Object... words) {

@@ -25,7 +25,7 @@ final class MembershipRunbooksIT {
     @Test
     void trimmedLogGrowsToThreeMembersAndShrinksAgain() throws IOException {
         cluster.bootstrap(1);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
         final long first = cluster.append("trimmed") + 1;
         cluster.change("TRIM", first);
         final long term = cluster.term();
@@ -87,7 +87,7 @@ final class MembershipRunbooksIT {
         cluster.setting("tls-peers", "only").setting("tls-clients", "off").setting("anonymous", "any");
         issueCertificates(1, 2, 3);
         cluster.bootstrap(1, 2, 3);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
 
         try (ExactlyOnceLoad load = new ExactlyOnceLoad(cluster.servers(1, 2, 3))) {
             load.awaitMore();
@@ -121,7 +121,7 @@ final class MembershipRunbooksIT {
     @Test
     void clientsOutliveTheMoveOfAllMembers() throws IOException {
         cluster.bootstrap(1, 2, 3);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
 
         try (ExactlyOnceLoad load = new ExactlyOnceLoad(cluster.servers(1, 2, 3))) {
             final Runbook move = runbook("Move a whole cluster").start(4, 5, 6);

@@ -41,7 +41,7 @@ final class RedisComparisonIT {
     void repliesAreEqual() throws IOException {
         try (RedisServer redis = new RedisServer(cluster.directory(), RedisComparison.REDIS_OPTIONS)) {
             cluster.startAll();
-            cluster.awaitLevel(Level.STREAMS);
+            cluster.awaitLevel(Level.NEWEST);
             for (int round = 0; round < ROUNDS; round++) {
                 if (round > 0) {
                     killLeader();

@@ -51,7 +51,6 @@ final class RetentionSettingsIT {
         cluster.start(2);
         cluster.start(3);
         cluster.awaitAllCount();
-        untilTrue("the newest level", () -> cluster.figure(1, "level") == Level.NEWEST);
         new LargeAppends(cluster).append(OVER_LIMIT_MIB);
 
         assertEquals(0, cluster.terminate(3));
@@ -86,27 +85,20 @@ final class RetentionSettingsIT {
     }
 
     @Test
-    void newClusterReachesTheNewestLevelWhenItsLastMemberJoins() {
+    void newClusterWithoutItsLastMemberHasTheNewestLevelAndRetentionWaits() {
         cluster.withShortElectionTimeout();
         cluster.setting("retain-bytes", LIMIT).setting("retain-free-bytes", 10);
         cluster.start(1);
         cluster.start(2);
         final int leader = cluster.awaitLeader();
-        assertEquals(1, cluster.figure(leader, "level"));
+        cluster.awaitLevel(Level.NEWEST);
         awaitLine(leader, "WARN retain-free-bytes=10 is only 10 bytes");
-        awaitLine(leader, "WARN the cluster is at feature level 1");
         awaitLine(leader, "WARN retention waits for the settings of member 3");
-        restart(leader, Map.of());
-
-        cluster.start(3);
-
-        untilTrue("the newest level", () -> cluster.figure(3, "level") == Level.NEWEST);
     }
 
     @Test
     void trimmedSecretLeavesEveryDiskAndIsNotCopiedToANewOne() {
         final int wiped = cluster.follower(cluster.startAll());
-        untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);
         final long secret = cluster.append("hunter2-secret");
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
             assertEquals(secret + 1, client.call("TRIM", secret + 1));
@@ -136,7 +128,6 @@ final class RetentionSettingsIT {
         cluster.withShortElectionTimeout();
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.EXT4, 320));
         cluster.startAll();
-        untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);
         final String payload = "x".repeat(500_000);
         for (int restarts = 0; restarts < 3; restarts++) {
             untilTrue("the disks to fill", () -> {

@@ -24,7 +24,7 @@ final class SurvivorRunbooksIT {
     void clusterLosesItsMajorityAndLaterAllItsDisks() throws IOException {
         cluster.withShortElectionTimeout();
         cluster.bootstrap(1, 2, 3);
-        cluster.awaitLevel(Level.MEMBERSHIP);
+        cluster.awaitLevel(Level.NEWEST);
         final List<RespClient.Entry> before = loseMajorityAndRecover();
         assertOldMemberIsRefused();
 

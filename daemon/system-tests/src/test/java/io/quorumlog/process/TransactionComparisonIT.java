@@ -41,7 +41,7 @@ final class TransactionComparisonIT {
         System.out.println("seed " + SEED + " (-Dseed=" + SEED + ")");
         try (RedisServer server = new RedisServer(cluster.directory(), RedisComparison.REDIS_OPTIONS)) {
             cluster.startAll();
-            cluster.awaitLevel(Level.STREAMS);
+            cluster.awaitLevel(Level.NEWEST);
             for (int protocol = 2; protocol <= 3; protocol++) {
                 compareTransactions(server, protocol);
                 // The next transactions see what the log has of these.

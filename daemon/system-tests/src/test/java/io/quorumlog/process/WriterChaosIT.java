@@ -103,7 +103,7 @@ final class WriterChaosIT {
     @Test
     void writersLeaveNoDuplicateAndNoGap() {
         cluster.startAll();
-        cluster.awaitLevel(Level.WRITERS);
+        cluster.awaitLevel(Level.NEWEST);
         final AppendLoad plain = AppendLoad.paced(cluster, 2);
         try (plain;
                 Importer first = new Importer("first");
