@@ -101,8 +101,7 @@ public final class Admission {
                     ? redirectAfterElection(context)
                     : redirect(context.node().notLeader(), context);
         }
-        // A leader's first entry raises an old log, or is the first of a new cluster. Either way, its commit ends the
-        // wait.
+        // Below the oldest level, a leader's first entry is the raise, or starts a new cluster.
         final boolean needsCommit = consensus.level() < Level.OLDEST || command.is(CommandFlag.CONTROL);
         return needsCommit && !consensus.knowsWhatIsCommitted()
                 ? Outcome.AFTER_FIRST_COMMIT

@@ -63,7 +63,6 @@ final class JobAddCommand extends JobWriteCommand {
 
     @Override
     Step plan(final Request request, final JobQueue queue) {
-
         token = submission.token(request);
         final StreamId remembered = new StreamId();
         if (token != null && streams.idmp().find(token, remembered)) {

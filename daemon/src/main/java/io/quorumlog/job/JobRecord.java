@@ -65,8 +65,6 @@ final class JobRecord {
         }
         if (isFull) {
             addAttempts();
-        }
-        if (isFull) {
             addMessage();
         }
     }

@@ -97,7 +97,6 @@ final class JobSweeper implements BackgroundTask {
     }
 
     boolean sweepSince(final long timeNs) {
-
         final boolean isSwept =
                 streams.isReady() && (streams.jobs().count() == 0 || (term == raft.term() && sweptNs > timeNs));
         isSweepWanted |= !isSwept;

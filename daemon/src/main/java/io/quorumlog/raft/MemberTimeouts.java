@@ -30,7 +30,6 @@ final class MemberTimeouts {
 
     /** Returns the heartbeat interval of a quiescent leader. */
     long quiescentHeartbeatNs() {
-
         return Math.max(heartbeatNs(), shortestNs() / RaftLimits.REST_HEARTBEAT_SHARE);
     }
 

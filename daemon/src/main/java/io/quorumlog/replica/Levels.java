@@ -124,7 +124,6 @@ final class Levels {
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
     long raise(final Raft raft, final int level) {
-
         payload.putShort(0, (short) level, LITTLE_ENDIAN);
         return raft.proposeControl(RecordKind.LEVEL, payload, 0, Short.BYTES);
     }

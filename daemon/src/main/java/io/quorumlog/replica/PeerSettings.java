@@ -26,7 +26,6 @@ final class PeerSettings {
         this.environment = environment;
         saved = environment.host().knownPeers();
         retention.putAll(saved.retention());
-
         onMembership();
     }
 
@@ -42,7 +41,6 @@ final class PeerSettings {
     }
 
     void onGreeting(final int member, final MemberSettings settings) {
-
         settings.retention().forEach((id, theirs) -> {
             if (id == member) {
                 retention.put(id, theirs);

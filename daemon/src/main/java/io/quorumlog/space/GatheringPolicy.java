@@ -51,7 +51,6 @@ final class GatheringPolicy {
     }
 
     private Obstacle obstacle() {
-
         // With retain-free-bytes, each pack would cause the plain entries before it to be deleted sooner.
         if (host.mostGenerous().freeBytes() > 0 && hasPlainEntries()) {
             return Obstacle.PLAIN_ENTRIES;
@@ -87,7 +86,6 @@ final class GatheringPolicy {
     private String reason(final Obstacle obstacle) {
         return switch (obstacle) {
             case NONE -> "";
-
             case PLAIN_ENTRIES -> "retain-free-bytes would delete plain entries sooner";
             case UNKNOWN_DISK -> "member " + capacity.unknownVoter() + " has not reported its disk space";
             case LOW_DISK ->

@@ -390,7 +390,6 @@ final class MemberCapacity {
     /** See {@code Consensus.largeBatchObstacle}. */
     @Nullable
     String largeBatchObstacle() {
-
         int small = own.isLowOnMemory ? own.member : 0;
         for (int i = 0; i < reports.size(); i++) {
             small = reports.at(i).isLowOnMemory ? reports.id(i) : small;

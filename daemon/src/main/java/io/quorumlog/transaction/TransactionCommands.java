@@ -24,7 +24,6 @@ final class TransactionCommands {
 
     /** The error for a command that may not follow MULTI; null if it is to be queued. */
     static @Nullable String refusal(final @Nullable Command command) {
-
         return command == null || command.is(CommandFlag.QUEUED_IN_MULTI)
                 ? null
                 : "ERR '" + command.lowerCaseName()
@@ -72,7 +71,6 @@ final class TransactionCommands {
         if (unfinished != null) {
             return unfinished.resume();
         }
-
         if (transaction.failure() != null) {
             return context.fail("EXECABORT " + transaction.failure());
         }

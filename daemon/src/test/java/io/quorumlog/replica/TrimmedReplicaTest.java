@@ -355,7 +355,6 @@ class TrimmedReplicaTest {
         start(Level.FIRST);
         append();
         start(Level.NEWEST);
-
         disk.free = 500_000_000;
         seconds(1);
         assertEquals(0, log.baseIndex(), "entries within the limit are deleted only at the last moment");

@@ -51,7 +51,6 @@ public final class AckCommand implements Handler {
 
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
-
         final Parts parts = call.parts();
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return parts.end(0, true, result);

@@ -117,7 +117,6 @@ public final class DeleteExCommand implements Handler, LongRequest {
 
     @Override
     public Result apply(final Request request, final Call unused, final Result result) {
-
         // Redis reports an invalid ID only if the stream and the group exist.
         if (ids.size() < count && select()) {
             return result.error(Errors.INVALID_ID);

@@ -47,7 +47,6 @@ public final class FailureInfo {
 
     /** The stream is selected. It may wait for the disk. */
     void read(final Request request, final Call call) {
-
         final ArgumentCursor arguments = call.arguments(request, ID);
         message = request.echo(ID).contains(":")
                 ? jobs.messageOf(arguments)

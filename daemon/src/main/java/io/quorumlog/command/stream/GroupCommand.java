@@ -210,7 +210,6 @@ public final class GroupCommand implements Handler {
         if (call.streams().groups().row().isPaused() == pauses) {
             return result.integer(0);
         }
-
         call.wakeReaders(request.argumentBytes(KEY));
         return result.integer(1)
                 .changed(Lookups.audited(call.streams().operations().setPaused(pauses), request, call));

@@ -109,7 +109,6 @@ final class GroupSources {
     CommandError check() {
         answering = 0;
         planBytes = ReplyPlan.PART_BYTES;
-
         for (final Source source : all) {
             final CommandError error = check(source);
             if (error != null) {

@@ -100,7 +100,6 @@ public final class Lookups {
     }
 
     private static CommandError tooManyPending(final Streams streams) {
-
         return CommandError.limit(Errors.REDIS_OOM + "the group has "
                 + streams.groups().row().pending() + " pending messages, and table-bytes=" + streams.tableLimitText()
                 + " is nearly full; acknowledge some with XACK");

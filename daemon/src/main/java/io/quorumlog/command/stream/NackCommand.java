@@ -143,7 +143,6 @@ public final class NackCommand implements Handler {
     }
 
     private @Nullable String refusal(final Policy policy) {
-
         if (delayMs != NO_DELAY && policy.redeliverMs() == 0) {
             return "ERR DELAY needs a group whose policy has REDELIVER, or nothing would deliver the message again; see XGROUP HELP";
         }

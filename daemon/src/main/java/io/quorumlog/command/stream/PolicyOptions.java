@@ -119,7 +119,6 @@ final class PolicyOptions {
         if (request.argumentCount() == FIRST) {
             return describe(streams.groups(), result);
         }
-
         final Groups groups = streams.groups();
         final Policy old = groups.row().policy();
         if (isCurrent(groups)) {

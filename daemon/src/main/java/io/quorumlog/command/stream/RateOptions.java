@@ -43,7 +43,6 @@ final class RateOptions {
         if (isCurrent(call.streams().groups())) {
             return result.ok();
         }
-
         final CommandError full = call.streams().groups().row().hasRate()
                 ? null
                 : Lookups.tableError(call.streams(), TableRoom.Use.GROUP_SETTING);

@@ -60,7 +60,6 @@ record StateCheck(String state, long deliveries) {
     /** The reply to EXEC if one of the IDs between two positions has changed; otherwise null. */
     @Nullable
     String conflict(final Request request, final int from, final int to, final Call call) {
-
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
             return "CONFLICT the stream or the group of IFSTATE does not exist";
         }

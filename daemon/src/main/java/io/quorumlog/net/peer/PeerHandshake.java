@@ -122,7 +122,6 @@ final class PeerHandshake {
         if (dialed != null && theirs.from() != dialed.id()) {
             return "member " + theirs.from() + " answers at the address of member " + dialed.id();
         }
-
         if (dialed != null && !isDynamic && nodeId > theirs.from()) {
             return NO_CHANGE;
         }

@@ -24,7 +24,6 @@ final class SettingsMismatchLogger {
     }
 
     void onUp(final int theirElectionTimeoutMs, final boolean isPageCache) {
-
         if (theirElectionTimeoutMs != electionTimeoutMs && theirElectionTimeoutMs != saidElectionTimeoutMs) {
             LOG.warn(
                     "member {} has election-timeout-ms={}, but this member has {}: the longer timeout determines the"

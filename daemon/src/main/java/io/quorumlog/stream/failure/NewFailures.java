@@ -43,7 +43,6 @@ public final class NewFailures {
 
     /** What to reserve for this many attempts. They also get what the change leaves of its own reservation. */
     public int bytes(final int attempts) {
-
         final int textBytes = report == null ? 0 : FailureTexts.bytes(report.reason) + FailureTexts.bytes(report.stack);
         return (int) Math.min(GroupWriter.MAX_EXTRA_BYTES, textBytes + (long) attempts * FailureRecords.ADD_BYTES);
     }

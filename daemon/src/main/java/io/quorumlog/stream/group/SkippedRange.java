@@ -63,7 +63,6 @@ public final class SkippedRange {
      * @param client null if the group has received the messages before its new position elsewhere, as after an import
      */
     public void onMoved(final StreamId from, final @Nullable String client) {
-
         final Range old = Objects.requireNonNullElse(get(), Range.NONE);
         final StreamId to = group.lastId;
         // If the group has not moved since its last skip, it has received nothing after that began.
