@@ -88,7 +88,7 @@ test('replace and cancel by key reach earlier jobs, and an ID does not', async t
     link.once('XJOBGET mail key:7:k', [['state', 'unknown']]);
     await mail.job('7:k').cancel('ready');
     await mail.jobById('7:k').cancel('ready');
-    assert.deepEqual(link.requests('XJOBCANCEL').slice(1), [OLD_FORMS[2], OLD_FORMS[2]]);
+    assert.deepEqual(link.requests('XJOBCANCEL').slice(1), Array(2).fill('XJOBCANCEL mail 7:k ready'));
     await mail.submitAll([{fields: FIELDS, key: 'k', replace: true}]);
     link.always('MULTI', Array(2).fill([1, '7']));
     await mail.submitAll([

@@ -17,8 +17,6 @@ const {kindOf} = require('./json.js');
 /**
  * Replaces XADD for a tracked job.
  * @typedef {object} TrackedCommand
- * @property {boolean} replaces
- * @property {boolean} replacesRetrying the producer sets this before it asks for the command
  * @property {(job: NewJob, options: Command) => Command} command
  * @property {(reply: any) => string} onReply returns the job's ID
  */

@@ -161,7 +161,7 @@ class UnreadStepTest(PrioritiesTest):
     def test_a_worker_without_steps_reads_first(self) -> None:
         del self.options["priorities"]
         self.start_worker(queues="a,b")
-        self.assertIn("MAXCOUNT", self.link.wait_for("XREADGROUP"))
+        self.assertIn(" ISOLATED ", self.link.wait_for("XREADGROUP"))
 
 
 class ReadingTest(PrioritiesTest):
