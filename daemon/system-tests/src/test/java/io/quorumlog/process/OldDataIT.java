@@ -99,10 +99,17 @@ final class OldDataIT {
     private static void assertOnlyTheLevelHasChanged(final ProcessCluster cluster, final StoredData data) {
         for (int id = 1; id <= cluster.size(); id++) {
             assertEquals(Level.OLDEST, cluster.figure(id, "level"));
-            assertEquals(
-                    data.name().equals("policies") ? "on" : "off",
-                    cluster.status(id).get("compaction"));
+            assertEquals(storedCompaction(data), cluster.status(id).get("compaction"));
         }
+    }
+
+    /** Since 0.4, {@code scripts/cluster} has chosen {@code auto} for a new cluster, unless its level was below 6. */
+    private static String storedCompaction(final StoredData data) {
+        return switch (data.name()) {
+            case "policies" -> "on";
+            case "writers", "members", "streams", "raised" -> "off";
+            default -> data.release().isAtLeast(StoredRelease.V0_4) ? "auto" : "off";
+        };
     }
 
     /** The log has the addresses at which the data was written, and clients would be sent there. */

@@ -7,18 +7,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Checks that a node has all that a release has stored, and continues its work. */
 final class StoredContents {
+    /** A full job record has gained these keys since release 0.9. */
+    private static final Pattern KEYS_OF_LEVEL_12 = Pattern.compile("\\t(last-progress|worker|max-attempts)\\t[^\\t]+");
+
     private StoredContents() {}
 
     /** The CLI prints the same about writers, streams and groups as the release's CLI printed for its own node. */
     static void assertSameReplies(StoredData data, ProcessCluster node) throws IOException {
         ToolRun replies = ToolRun.client(node, Files.readString(data.file(".commands")));
         assertEquals(0, replies.status(), replies::output);
-        assertIterableEquals(
-                Files.readAllLines(data.file(".replies")),
-                replies.output().lines().toList());
+        String text = data.release() == StoredRelease.V0_9
+                ? KEYS_OF_LEVEL_12.matcher(replies.output()).replaceAll("")
+                : replies.output();
+        assertIterableEquals(Files.readAllLines(data.file(".replies")), text.lines().toList());
     }
 
     /** Whether the data has queues, schedules or state machines, whose next steps the replies do not show. */
