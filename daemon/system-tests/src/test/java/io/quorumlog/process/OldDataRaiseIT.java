@@ -29,11 +29,11 @@ final class OldDataRaiseIT {
 
     @Test
     void inspectionChangesNoFileButAReadOnlyNodeRaisesTheLevel() throws IOException {
-        StoredRelease.V0_3.data("raised").unpackInto(single);
+        StoredRelease.V0_3.data("writers").unpackInto(single);
         Map<Path, Long> before = checksums(single.dataDir(1));
 
         ToolRun.offline(single, 1, "--verify").expect(0, "sound");
-        ToolRun.offline(single, 1, "--dump", "1", "999").expect(0, "early");
+        ToolRun.offline(single, 1, "--dump", "1", "999").expect(0, "late");
         assertEquals(before, checksums(single.dataDir(1)));
 
         single.setting("read-only", true).startAll();
