@@ -56,10 +56,15 @@ final class ReleasedLibraryTest {
         }
     }
 
+    /** A record in an interface is always public, even if the interface is not. */
+    private static boolean isPublic(final Class<?> type) {
+        return type == null || (Modifier.isPublic(type.getModifiers()) && isPublic(type.getEnclosingClass()));
+    }
+
     /** All that a program can rely on, a line for each thing; none for a class that is not public. */
     private static List<String> offer(final Class<?> type) throws IllegalAccessException {
         final List<String> offer = new ArrayList<>();
-        if (!Modifier.isPublic(type.getModifiers())) {
+        if (!isPublic(type)) {
             return offer;
         }
         offer.add(type + " extends " + type.getSuperclass());
