@@ -76,12 +76,14 @@ final class RetentionSettingsIT {
         final int follower = cluster.follower(cluster.startAll());
         new LargeAppends(cluster).append(OVER_LIMIT_MIB);
 
-        restart(follower, Map.of("QUORUMLOG_RETAIN_FREE_BYTES", "1" + "0".repeat(16)));
+        final String beyondAnyDisk = "1" + "0".repeat(16);
+        restart(follower, Map.of("QUORUMLOG_RETAIN_FREE_BYTES", beyondAnyDisk, "QUORUMLOG_RETAIN_BYTES", beyondAnyDisk));
         cluster.awaitCommit(follower, cluster.append("after"));
 
         assertNothingIsTrimmed();
         awaitLine(follower, "retain-free-bytes deletes nothing while any member has it off");
         awaitLine(follower, "ERROR retain-free-bytes=10000000000000000 can't be met");
+        awaitLine(follower, "the log can't reach that size");
     }
 
     @Test
