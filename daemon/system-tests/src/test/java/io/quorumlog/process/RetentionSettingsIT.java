@@ -77,7 +77,9 @@ final class RetentionSettingsIT {
         new LargeAppends(cluster).append(OVER_LIMIT_MIB);
 
         final String beyondAnyDisk = "1" + "0".repeat(16);
-        restart(follower, Map.of("QUORUMLOG_RETAIN_FREE_BYTES", beyondAnyDisk, "QUORUMLOG_RETAIN_BYTES", beyondAnyDisk));
+        restart(
+                follower,
+                Map.of("QUORUMLOG_RETAIN_FREE_BYTES", beyondAnyDisk, "QUORUMLOG_RETAIN_BYTES", beyondAnyDisk));
         cluster.awaitCommit(follower, cluster.append("after"));
 
         assertNothingIsTrimmed();

@@ -23,7 +23,8 @@ final class StoredContents {
         String text = data.release() == StoredRelease.V0_9
                 ? KEYS_OF_LEVEL_12.matcher(replies.output()).replaceAll("")
                 : replies.output();
-        assertIterableEquals(Files.readAllLines(data.file(".replies")), text.lines().toList());
+        assertIterableEquals(
+                Files.readAllLines(data.file(".replies")), text.lines().toList());
     }
 
     /** Whether the data has queues, schedules or state machines, whose next steps the replies do not show. */
