@@ -120,7 +120,11 @@ abstract class Scenarios {
 
     /** Returns whether all jobs have been delivered and have ended. */
     boolean isDrained() {
-        final String group = redis("XINFO GROUPS", queue).toString();
+        return isDrained(queue);
+    }
+
+    boolean isDrained(final String name) {
+        final String group = redis("XINFO GROUPS", name).toString();
         return group.contains("pending, 0,") && group.contains("lag, 0");
     }
 
@@ -151,6 +155,10 @@ abstract class Scenarios {
 
     static void assertFinds(final String pattern, final Object text) {
         assertTrue(Pattern.compile(pattern).matcher(text.toString()).find(), () -> "no '" + pattern + "' in " + text);
+    }
+
+    static List<String> sorted(final List<String> lines) {
+        return lines.stream().sorted().toList();
     }
 
     static List<String> numbers(final int count) {

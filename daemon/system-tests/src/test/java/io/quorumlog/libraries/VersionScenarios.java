@@ -53,6 +53,11 @@ abstract class VersionScenarios extends Scenarios {
         return cli;
     }
 
+    /** Waits until all jobs of a queue have been delivered and have ended. */
+    void awaitDrained(final String name) {
+        ProcessCluster.untilTrue("the queue " + name + " to drain", () -> isDrained(name));
+    }
+
     /** Starts a program that finds the cluster through its environment. */
     Driver start(
             final String name,
