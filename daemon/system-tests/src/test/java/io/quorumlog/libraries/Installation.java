@@ -33,7 +33,7 @@ enum Installation {
     private static final Map<Key, Path> DIRECTORIES = new ConcurrentHashMap<>();
 
     /** These programs of the checkout run on the previous release's libraries, so they may use no later API. */
-    private static final List<Class<?>> PROGRAMS_FOR_PREVIOUS = List.of(OldOutboxSender.class);
+    private static final List<Class<?>> PROGRAMS_FOR_PREVIOUS = List.of(OldOutboxSender.class, MachineLoad.class);
 
     String classPath() {
         return this == CURRENT ? CLASS_PATH : directory(Language.JAVA) + ":" + previousClassPath();
