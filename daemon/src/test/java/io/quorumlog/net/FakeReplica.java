@@ -1,5 +1,6 @@
 package io.quorumlog.net;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
@@ -51,7 +52,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
     volatile boolean isQuiescent;
     volatile Error errorOnDurable;
     volatile String entriesUnderWay;
-    volatile int level = Level.OLDEST;
+    volatile int neededLevel = Level.OLDEST;
     volatile Map<Integer, Retained> retention = Map.of(1, Retained.ALL, 2, Retained.ALL, 3, Retained.ALL);
     volatile MemberSettings greeting;
     long turns;
@@ -114,9 +115,15 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
         return Level.NEWEST;
     }
 
+    /** This log can store no message of a stream. */
+    @Override
+    public String diskError(final DiskUse use, final int bytes) {
+        return use == DiskUse.MESSAGES ? "OOM no streams" : null;
+    }
+
     @Override
     public int neededLevel() {
-        return level;
+        return neededLevel;
     }
 
     @Override
@@ -126,7 +133,7 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
 
     @Override
     public String levelRefusal(final int speaks, final int supports) {
-        return speaks < level ? "it speaks level " + speaks : null;
+        return speaks < neededLevel ? "it speaks level " + speaks : null;
     }
 
     @Override

@@ -48,6 +48,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PeerLinksTest {
+    /** The default of a {@link TestNode}. */
+    private static final int LONG_TIMEOUT_MS = 60_000;
+
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @AfterEach
@@ -77,16 +80,21 @@ class PeerLinksTest {
     }
 
     private static byte[] handshakeOfCluster(final long high, final long low, final int from, final int... members) {
-        return handshake(high, low, 1, from, members);
+        return encodeHandshake(high, low, 1, LONG_TIMEOUT_MS, from, members);
     }
 
     /** Of another process than the other handshakes, which have the incarnation 1. */
     private static byte[] handshakeOfDouble(final int from, final int... members) {
-        return handshake(0, 0, 2, from, members);
+        return encodeHandshake(0, 0, 2, LONG_TIMEOUT_MS, from, members);
     }
 
-    private static byte[] handshake(
-            final long high, final long low, final long incarnation, final int from, final int... members) {
+    private static byte[] encodeHandshake(
+            final long high,
+            final long low,
+            final long incarnation,
+            final int timeoutMs,
+            final int from,
+            final int... members) {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Handshake.MAX_LENGTH]);
         final Handshake handshake = new Handshake()
                 .wrapAndEncode(buffer, 0, from, 1)
@@ -94,7 +102,7 @@ class PeerLinksTest {
                 .incarnation(incarnation)
                 .members(members)
                 .levels(Level.OLDEST, Level.OLDEST)
-                .settings(TestNode.MAX_ENTRY_BYTES, 60_000, false)
+                .settings(TestNode.MAX_ENTRY_BYTES, timeoutMs, false)
                 .retention(0, 0)
                 .extension(Level.OLDEST, 0);
         return bytes(buffer, handshake);
@@ -675,7 +683,7 @@ class PeerLinksTest {
         final Socket old = connectAs(node, 1);
         node.awaitEvents("up 1");
 
-        node.replica.level = Level.NEWEST;
+        node.replica.neededLevel = Level.NEWEST;
         node.loop.wakeUp();
         node.awaitEvents("up 1", "down 1");
         assertTrue(endsSoon(old));
@@ -779,7 +787,11 @@ class PeerLinksTest {
     void memberThatReceivesALargeFrameSendsFourKeepAlivesPerElectionTimeout() throws IOException {
         final AtomicLong nowNs = new AtomicLong(1);
         final TestNode node = closed(new TestNode(2, 0, nowNs::get, TestNode.ELECTION_TIMEOUT_NS, TestNode.nobody(1)));
-        final Socket leader = connectAs(node, 1);
+        final Socket leader = closed(node.peerSocket());
+        final int timeoutMs = (int) TimeUnit.NANOSECONDS.toMillis(TestNode.ELECTION_TIMEOUT_NS);
+        leader.getOutputStream().write(encodeHandshake(0, 0, 1, timeoutMs, 1, 1, 2));
+        assertEquals(MessageKind.HANDSHAKE, nextKind(leader));
+        leader.getOutputStream().write(keepAlive(1));
         node.awaitEvents("up 1");
         nowNs.addAndGet(TestNode.ELECTION_TIMEOUT_NS / 4);
         takeATurn(node);
