@@ -118,10 +118,8 @@ export class StreamView {
         }
         const {from, to, text = ''} = here();
         const scheduled = this.#settings?.schedule && !to && (text || !from) ? await this.#source.scheduled({stream: this.#stream, text: textOf(text)}) : null;
-        if (scheduled && 'problem' in scheduled) {
-            return scheduled;
-        }
-        if (scheduled && (!text || scheduled.messages.length)) {
+        // While the leader is still reading a schedule's keys, it refuses this request, and the ordinary list serves.
+        if (scheduled && !('problem' in scheduled) && (!text || scheduled.messages.length)) {
             return {...scheduled, next: null, isByTime: true};
         }
         const query = {stream: this.#stream, from, to, text: textOf(text)};
